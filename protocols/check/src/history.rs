@@ -10,6 +10,7 @@
 //!   is ok without an output returned something nobody kept: it constrains nothing.
 //! - [`Outcome::Failed`]: it surely did not happen. A failed compare-and-set that says what it saw instead
 //!   (`output` is not empty) is an observation: a read of that value, which must differ from the expected one.
+//!   So is a transaction that was refused for what it read, and says so: see [`History::with_refusals_as_reads`].
 //! - [`Outcome::Unknown`], and [`Outcome::Open`] until more is known: it may take effect at any later moment,
 //!   even after the client gave up, or never. The client goes on as a new process on the same lane.
 
@@ -268,6 +269,25 @@ impl History {
         let last = events.flatten().max();
         let ids = operations.iter().map(|operation| operation.id).collect();
         History { operations, ids, last }
+    }
+
+    /// The same, but a transaction that was refused for what it read ("not enough money") stands as one that only read,
+    /// and is ok: its client was told something about the data, and that needs a place in the order like any other answer.
+    ///
+    /// Such a refusal is a failed `txn` whose output is the reason, followed by those reads. One that gives a reason alone
+    /// (a conflict, a time-out) says nothing about the data and stays as it is.
+    #[must_use]
+    pub fn with_refusals_as_reads(mut self) -> History {
+        let is_read = |step: &Value| matches!(step, Value::List(parts) if parts.first() == Some(&"r".into()));
+        for operation in self.operations.iter_mut().filter(|one| one.outcome == Outcome::Failed) {
+            let [Value::Text(_), reads @ ..] = &operation.output[..] else { continue };
+            if operation.function == "txn" && !reads.is_empty() && reads.iter().all(is_read) {
+                operation.input.retain(|step| is_read(step));
+                operation.output.remove(0);
+                operation.outcome = Outcome::Ok;
+            }
+        }
+        self
     }
 
     /// Position of the last event.

@@ -54,6 +54,7 @@ pub mod proof;
 pub mod read;
 pub mod story;
 mod table;
+mod txn;
 pub mod unfold;
 pub mod value;
 pub mod write;

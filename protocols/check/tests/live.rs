@@ -106,7 +106,7 @@ fn a_bank_is_one_object_of_transactions() {
     assert_eq!(judges.verdict_at(G::Serializable, 6), Verdict::Holds);
 }
 
-/// What comes back from one that did not happen is the reason, and nothing that it saw.
+/// A reason alone says nothing of what it saw.
 #[test]
 fn a_transaction_that_failed_may_say_why() {
     let mut judges = Judges::new(ModelName::ListAppend, &[G::Serializable]).unwrap();
@@ -116,6 +116,34 @@ fn a_transaction_that_failed_may_say_why() {
     judges.complete(1, 0, Outcome::Failed, why.into_iter().collect()).unwrap();
     while judges.work(1_000) == 0 {}
     assert_eq!(judges.verdict_at(G::Serializable, 1), Verdict::Holds);
+}
+
+/// The anomaly of Fekete, O'Neil and O'Neil (2004), with a refusal in the place of the one who only reads: it has seen the
+/// second transaction and not the first, which has not seen the second.
+#[test]
+fn what_a_refused_transaction_says_it_read_needs_a_place_in_the_order() {
+    let step = |parts: &[Value]| Value::from(parts.to_vec());
+    let asks = |key: &str| step(&["r".into(), key.into()]);
+    let saw = |key: &str, list: &[Value]| step(&["r".into(), key.into(), step(list)]);
+    let append = |key: &str, value: i64| step(&["append".into(), key.into(), value.into()]);
+    let verdict = |told: Vec<Value>| {
+        let mut judges = Judges::new(ModelName::ListAppend, &[G::Serializable]).unwrap();
+        let txn = |id: u32, steps: Vec<Value>| Invocation::new(id.into(), id, "txn", None, steps.into());
+        judges.invoke(0, txn(0, vec![asks("y"), asks("x"), append("x", 1)])).unwrap();
+        judges.invoke(1, txn(1, vec![append("y", 2)])).unwrap();
+        judges.complete(2, 1, Outcome::Ok, vec![append("y", 2)].into()).unwrap();
+        judges.invoke(3, txn(2, vec![asks("x"), asks("y"), append("x", 3)])).unwrap();
+        judges.complete(4, 2, Outcome::Failed, told.into()).unwrap();
+        judges
+            .complete(5, 0, Outcome::Ok, vec![saw("y", &[]), saw("x", &[]), append("x", 1)].into())
+            .unwrap();
+        while judges.work(100_000) == 0 {}
+        judges.verdict_at(G::Serializable, 5)
+    };
+    let refusal = |x: &[Value]| vec!["not enough".into(), saw("x", x), saw("y", &[2.into()])];
+    assert_eq!(verdict(refusal(&[])), Verdict::Broken { at: 5, key: None });
+    assert_eq!(verdict(refusal(&[1.into()])), Verdict::Holds);
+    assert_eq!(verdict(vec!["another was faster".into()]), Verdict::Holds);
 }
 
 /// Tea was answered at 30 ns. Who reads milk more than a microsecond later reads what is too old.

@@ -114,7 +114,7 @@ pub fn recorded_until(trace: &Trace, model: &str, events: EventId) -> Result<Imp
         let (event, _) = trace.history.get(usize::try_from(position).ok()?)?;
         i64::try_from(trace.event(*event)?.at.0).ok()
     };
-    Ok(Imported::made(model.parse().ok(), history, lanes, &time))
+    Ok(Imported::made(model.parse().ok(), history.with_refusals_as_reads(), lanes, &time))
 }
 
 /// Who asks, as files have it: one thing at a time. A client that asks for several at once (for many devices) is as many

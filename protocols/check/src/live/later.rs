@@ -5,14 +5,11 @@ use std::sync::Arc;
 
 use crate::consistency::{self, Finding, Setting};
 use crate::history::{History, Operation};
-use crate::isolation::{
-    self, Answer, Builder, Conventions, Draft, Goal, Model as Level, Moment, Objects, Step, Transactions,
-};
-use crate::judge::{Verdict, known_call, open_call};
-use crate::models::{CellCall, Registers};
+use crate::isolation::{self, Answer, Conventions, Goal, Model as Level};
+use crate::judge::Verdict;
 use crate::names::{Guarantee, ModelName};
 use crate::story::Story;
-use crate::value::Value;
+use crate::txn;
 
 /// So few events are looked at anew with each that comes.
 const FEW: usize = 100;
@@ -99,7 +96,7 @@ impl Later {
     }
 
     fn look_at(&self, history: &History, position: u64) -> Result<Look, String> {
-        let mut then = history.as_of(position);
+        let mut then = history.as_of(position).with_refusals_as_reads();
         if !self.guarantee.is_of_sessions() {
             // Where processes have no say each operation is one of a process of its own.
             let apart = |one: &Operation| Operation { process: one.id, ..one.clone() };
@@ -109,7 +106,8 @@ impl Later {
         if let Some(level) = level(self.guarantee).filter(|_| self.model.is_transactional()) {
             // What repeatable read asks for besides is found by looking at all levels.
             let goal = if level == Level::RepeatableRead { Goal::All } else { Goal::One(level) };
-            let transactions = Arc::new(transactions(&then, self.model)?);
+            let transactions =
+                Arc::new(txn::transactions(&then, self.model).map_err(|wrong| wrong.to_string())?);
             let examination = isolation::Examination::new(transactions, goal, STEPS);
             return Ok(Look::Level(Box::new(examination), level, then));
         }
@@ -177,33 +175,4 @@ impl Look {
 
 fn level(guarantee: Guarantee) -> Option<Level> {
     Level::promised_by(guarantee.name(), &Conventions::jepsen())
-}
-
-/// The transactions of a history whose operations are `txn`: lists of steps as [`Registers`] takes them.
-fn transactions(history: &History, model: ModelName) -> Result<Transactions, String> {
-    let objects = if model == ModelName::ListAppend { Objects::Lists } else { Objects::Registers };
-    let (mut builder, registers) = (Builder::new(objects, Conventions::jepsen()), Registers::default());
-    for operation in history.operations() {
-        let call = known_call(&registers, operation).or_else(|| open_call(&registers, operation));
-        let step = |(key, call): &(Arc<str>, CellCall)| {
-            let key = Value::Text(Arc::clone(key));
-            Some(match call {
-                CellCall::Read(seen) => Step::Read { key, seen: seen.clone() },
-                CellCall::Write(value) => Step::Write { key, value: value.clone() },
-                CellCall::Append(value) => Step::Append { key, value: value.clone() },
-                _ => return None,
-            })
-        };
-        let steps = call.iter().flat_map(|call| call.0.iter()).filter_map(step).collect();
-        let draft = Draft {
-            label: operation.id,
-            process: operation.process,
-            began: Some(Moment::at(operation.invoked)),
-            ended: operation.completed.map(Moment::at),
-            outcome: operation.outcome,
-            steps,
-        };
-        builder.add(&draft).map_err(|wrong| wrong.to_string())?;
-    }
-    Ok(builder.finish())
 }
