@@ -162,6 +162,24 @@ fn every_command_takes_a_link_with_whatever_stands_beside_its_run() {
 }
 
 #[test]
+fn transactions_are_judged_by_their_link_as_by_their_file() {
+    let folder = Folder::new();
+    let file = folder.file("history.jsonl");
+    for (isolation, code) in [("isolation=serializable", HELD), ("isolation=snapshot", VIOLATION)] {
+        let both = ["--at", "1s take c1 ann 150", "--at", "1s take c2 bob 150"];
+        let run = ["run", "percolator", "--for", "3s", "--set", "load=off", "--set", isolation];
+        let ran = json(&[&run[..], &both, &["--history", &file, "--json"]].concat()).1;
+        let verdicts = |history: &str| {
+            let (said, judged) = json(&["check", history, "--json"]);
+            assert_eq!(said, code, "{isolation}: {judged}");
+            let claims = judged["claims"].as_array().unwrap().iter();
+            claims.map(|claim| (claim["guarantee"].clone(), claim["holds"].clone())).collect::<Vec<_>>()
+        };
+        assert_eq!(verdicts(&format!("#{}", ran["link"].as_str().unwrap())), verdicts(&file));
+    }
+}
+
+#[test]
 fn a_long_run_also_says_how_to_see_it_again() {
     let mut words = vec!["run".to_owned(), "raft".to_owned(), "--for".to_owned(), "3s".to_owned()];
     for at in 0..60 {

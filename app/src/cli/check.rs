@@ -250,18 +250,18 @@ impl Models {
     /// What follows for models that nobody asked for.
     fn told(&self) -> Vec<String> {
         let mut lines = Vec::new();
-        let mut tell = |what: &str, chief: &[&str], all: usize, rest: &str| {
+        let mut tell = |what: &str, chief: &[&str], all: usize, [one, several]: [&str; 2]| {
             if !chief.is_empty() {
                 let more = match all - chief.len() {
                     0 => String::new(),
-                    1 => format!(", and 1 model {rest}"),
-                    more => format!(", and {more} models {rest}"),
+                    1 => format!(", and 1 model that {one}"),
+                    more => format!(", and {more} models that {several}"),
                 };
                 lines.push(format!("{what}: {}{more}", chief.join(", ")));
             }
         };
-        tell("held", &self.strongest_held, self.holds.len(), "that they imply");
-        tell("ruled out", &self.weakest_broken, self.broken.len(), "that imply them");
+        tell("held", &self.strongest_held, self.holds.len(), ["they imply"; 2]);
+        tell("ruled out", &self.weakest_broken, self.broken.len(), ["implies them", "imply them"]);
         lines
     }
 }

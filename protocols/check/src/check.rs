@@ -94,6 +94,9 @@ pub enum CheckError {
     /// An operation means nothing to the model.
     #[error("{}{error}", place(*.line))]
     Model { line: Option<u64>, error: ModelError },
+    /// The transactions that a run has recorded do not fit each other.
+    #[error("{because}")]
+    NoTransactions { because: String },
 }
 
 fn place(line: Option<u64>) -> String {
@@ -241,6 +244,19 @@ impl Shown {
     }
 }
 
+/// What a run has recorded of transactions, as the reader of its file would hand it on. Any other history stays as it is.
+fn step_by_step(imported: Imported) -> Result<Imported, CheckError> {
+    let Subject::Objects(history) = &imported.subject else { return Ok(imported) };
+    if !imported.model.is_transactional() {
+        return Ok(imported);
+    }
+    let mut transactions = crate::txn::transactions(history, imported.model)
+        .map_err(|wrong| CheckError::NoTransactions { because: wrong.to_string() })?;
+    let clients = history.operations().iter().map(|one| (one.process, lane(&imported, one.lane).into()));
+    transactions.name_processes(clients.collect());
+    Ok(Imported { subject: Subject::Transactions(Arc::new(transactions)), ..imported })
+}
+
 /// The place of an operation, or transaction, in its history.
 fn place_of(imported: &Imported, id: u64) -> Option<u32> {
     match &imported.subject {
@@ -312,6 +328,7 @@ impl Checking {
     /// # Errors
     /// If it cannot be judged as asked.
     pub fn new(imported: Imported, request: &Request) -> Result<Self, CheckError> {
+        let imported = step_by_step(imported)?;
         let mut asked = request.guarantees.clone();
         if asked.is_empty() {
             asked = usual(&imported);
