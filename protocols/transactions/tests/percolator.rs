@@ -29,6 +29,24 @@ fn snapshots_alone_let_write_skew_through() {
     assert!((0..20).any(|seed| kept(&run, seed, "serializable") == Some(false)));
 }
 
+/// Nobody here only looks: all that the oracle may not hear of are refusals.
+#[test]
+fn a_refusal_has_its_place_in_the_order() {
+    let even = ["load=off", "latency_min=10ms", "latency_max=10ms", "sync_min=0s", "sync_max=0s", "work=0s"];
+    let broken_at = |mistake: &str| {
+        let settings = [&even[..], &[mistake]].concat();
+        let is_broken = |at: &u64| {
+            let refused = format!("{at}ms take c3 ann 400 to n3");
+            let commands = ["1s add c1 bob 100 to n3", "1.04s take c2 ann 150 to n2", &*refused];
+            let setup = setup(&LAB, 1, Level::None, Time::millis(3_000), &settings, &commands);
+            play(&LAB, setup).verdict() != "strict-serializable"
+        };
+        (1_000..1_300).step_by(5).filter(is_broken).collect::<Vec<_>>()
+    };
+    assert!(broken_at("missed_reads=on").contains(&1_090));
+    assert_eq!(broken_at("missed_reads=off"), [0; 0]);
+}
+
 /// Whoever has committed answers its client, though it goes over to another pace between the two.
 #[test]
 fn a_pace_that_changes_on_the_way_costs_no_answer() {

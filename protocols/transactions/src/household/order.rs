@@ -107,17 +107,20 @@ impl Order {
 
     /// Its steps for the history; with what it saw, once that is known.
     pub fn steps(&self, what: &Arc<str>, seen: Option<&[(Account, Cell)]>) -> Vec<Value> {
-        let read = |account: &Account| {
-            let cell = seen.and_then(|seen| seen.iter().find(|(of, _)| of == account));
-            let found = cell.map(|(_, cell)| cell.to_value());
-            Value::List(["r".into(), account.to_value()].into_iter().chain(found).collect())
-        };
         let booked = |account: Account| {
             let booking = self.booking(account, what)?;
             Some(Value::List(["append".into(), account.to_value(), booking.to_value()].into()))
         };
         let books = self.books.iter().filter_map(|(account, _)| booked(*account));
-        self.looks.iter().map(read).chain(books).collect()
+        self.reads(seen.unwrap_or_default()).chain(books).collect()
+    }
+
+    /// Those of its steps that read.
+    pub fn reads(&self, seen: &[(Account, Cell)]) -> impl Iterator<Item = Value> {
+        self.looks.iter().map(|account| {
+            let found = seen.iter().find(|(of, _)| of == account).map(|(_, cell)| cell.to_value());
+            Value::List(["r".into(), account.to_value()].into_iter().chain(found).collect())
+        })
     }
 
     /// The command by which a hand asks for what has these steps, but for who asks.

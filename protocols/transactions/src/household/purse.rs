@@ -1,13 +1,13 @@
 //! What clients of such a bank remember, and ask of their own accord.
 
-use super::{Account, Cell, Order, total};
+use super::{Account, Cell, Order, too_little, total};
 use crate::bank::Coins;
 use serde::Serialize;
 use sim::ActorId;
 use sim::client::unique;
 use sim::rand::RngExt;
 use sim::random::Draw;
-use sim::story::{Operation, Value};
+use sim::story::{Operation, ToValue, Value};
 use std::sync::Arc;
 
 /// A household with no more than this is left alone, and so is one with as many bookings.
@@ -69,9 +69,18 @@ impl Purse {
         (order.steps(&self.what, Some(seen)), told)
     }
 
-    /// It was not done: so much is left.
-    pub fn refused(&mut self, order: &Order, left: Coins, habits: Habits) {
+    /// It was not done, for only so much is left. What the history keeps of that: the reason, and the reads on which it rests,
+    /// which checkers judge like any others; and what the client was told.
+    pub fn refused(
+        &mut self,
+        order: &Order,
+        left: Coins,
+        seen: &[(Account, Cell)],
+        habits: Habits,
+    ) -> (Vec<Value>, String) {
         self.leave(order, left, 0, habits);
+        let told = too_little(left);
+        ([told.to_value()].into_iter().chain(order.reads(seen)).collect(), told)
     }
 
     /// Goes on to the next household, where one that is used has spent its money.

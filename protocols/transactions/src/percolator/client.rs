@@ -18,6 +18,15 @@ pub struct Customer {
     purse: Purse,
     /// In which life each worker was when it was last heard; the first, where it was not.
     lives: SortedMap<ActorId, u32>,
+    /// The life that the open request was first sent to. Retries name the same, or a later life would carry it out again.
+    meant_for: u32,
+}
+
+impl Customer {
+    fn hear(&mut self, worker: ActorId, life: u32) {
+        let known = self.lives.entry(worker).or_insert(life);
+        *known = life.max(*known);
+    }
 }
 
 impl Requests for Customer {
@@ -47,6 +56,7 @@ impl Requests for Customer {
         self.purse.next(context.me(), settings.habits());
         let own = u16::try_from((me - 1) % u64::from(settings.workers.max(1))).unwrap_or_default();
         let node = request.node.unwrap_or(ActorId::node(2 + own));
+        self.meant_for = self.lives.get(&node).copied().unwrap_or(1);
         let text = request.ask.to_string();
         let id = context.invoke("txn", "", request.ask.steps(&self.purse.what, None), text.clone());
         context.fact(Fact::Client(ClientFact::Asked { text: text.into(), node }));
@@ -64,8 +74,7 @@ impl Requests for Customer {
             let text = order.to_string().into();
             context.fact(Fact::Client(ClientFact::Retried { text, node }));
         }
-        let life = self.lives.get(&node).copied().unwrap_or(1);
-        let what = Arc::clone(&self.purse.what);
+        let (life, what) = (self.meant_for, Arc::clone(&self.purse.what));
         context.send(node, Message::Request { number: open.number, life, what, order });
         Some(context.settings().timeout)
     }
@@ -76,12 +85,16 @@ impl Requests for Customer {
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
-        let Message::Reply { number, answer } = message else { return };
+        let (number, answer) = match message {
+            Message::Reply { number, answer } => (number, answer),
+            Message::Back { life } => return client.memory.hear(from, life),
+            _ => return,
+        };
         let Some(open) = client.take(number, context) else { return };
         let order = &open.request.ask;
         if let Answer::New { life } = answer {
             // Whatever became of it, nobody can tell.
-            client.memory.lives.insert(from, life);
+            client.memory.hear(from, life);
             client.memory.gave_up(&open, context);
             return client.complete(open.id, Outcome::Unknown, None, from, context);
         }
@@ -91,12 +104,11 @@ impl Requests for Customer {
                 let (steps, told) = client.memory.purse.done(order, seen, habits);
                 (Outcome::Ok, steps, told)
             }
-            refused => {
-                if let Answer::NotEnough { left } = refused {
-                    client.memory.purse.refused(order, *left, habits);
-                }
-                (Outcome::Failed, vec![refused.detail().to_value()], refused.detail())
+            Answer::NotEnough { left, seen } => {
+                let (output, told) = client.memory.purse.refused(order, *left, seen, habits);
+                (Outcome::Failed, output, told)
             }
+            beaten => (Outcome::Failed, vec![beaten.detail().to_value()], beaten.detail()),
         };
         let (text, answer) = (order.to_string().into(), told.into());
         context.fact(Fact::Client(ClientFact::Answered { text, answer, node: from }));

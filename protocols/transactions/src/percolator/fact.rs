@@ -43,7 +43,7 @@ pub enum Fact {
     #[says("{me} finds that “{holder}” is dead, and has it rolled back in {account}")]
     #[matters]
     Clears { account: Account, holder: Arc<str> },
-    #[says("{me} does not do “{what}”: the household has only {left}")]
+    #[says("{me} finds too little for “{what}”: the household has only {left}")]
     TooLittle { what: Arc<str>, left: Coins },
     /// From here on it happened.
     #[says("{me} has committed “{what}”, from {start} to {at}")]

@@ -32,7 +32,7 @@ const ABOUT: About = About {
     summary: "Every transaction reads the store as it was when it began, and one cell decides whether it has happened: \
               so anybody can finish or undo what a dead one left. \
               But two that look at the same and write beside each other may both miss what the other does.",
-    revision: 1,
+    revision: 2,
     lesson: "write-skew",
     model: "list-append",
     version: "",

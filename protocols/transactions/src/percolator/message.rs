@@ -13,15 +13,16 @@ pub enum Answer {
     /// It is done; this is what it had found before.
     #[says("ok")]
     Done { seen: Arc<[(Account, Cell)]> },
+    /// Nothing is booked: by what it has found, only so much is left.
     #[says("not enough")]
     #[detail("{}", too_little(*left))]
-    NotEnough { left: Coins },
+    NotEnough { left: Coins, seen: Arc<[(Account, Cell)]> },
     #[says("try later")]
     #[detail("no, again and again others were in the way: {why}")]
     Beaten { why: Why },
-    /// The worker has started anew, and does not know what became of earlier requests.
-    #[says("I am new")]
-    #[detail("I have just started, and know nothing of that")]
+    /// The request was meant for an earlier life of the worker, which may have carried it out.
+    #[says("don't know")]
+    #[detail("I have restarted since you last heard from me, and cannot tell whether I did that before")]
     New { life: u32 },
 }
 
@@ -79,6 +80,10 @@ pub enum Message {
     #[says("{}", answer.label())]
     #[detail("reply to {number}: {}", answer.detail())]
     Reply { number: u64, answer: Answer },
+    /// To every client, once: a worker has restarted. Who misses it hears so in the answer to its next order.
+    #[says("I am back")]
+    #[detail("I have restarted, and remember no request from before")]
+    Back { life: u32 },
 
     /// A time to begin at, please.
     #[says("time?")]

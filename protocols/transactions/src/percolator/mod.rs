@@ -25,7 +25,8 @@
 //!
 //! # Serializable ([`oracle`])
 //! Who wants to commit says what it has read and written. None may that would leave one which has missed another's write and whose own
-//! was missed. Those who only look have to say it as well.
+//! was missed. Those who only look have to say it as well (Fekete, O'Neil and O'Neil, SIGMOD Record 2004), and so have those who find
+//! too little and book nothing: their “no” rests on what they read.
 //!
 //! # The bank
 //! That of [`household`](crate::household): two accounts belong together and may not be overdrawn together, which is what write

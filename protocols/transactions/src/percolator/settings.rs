@@ -137,8 +137,8 @@ pub struct Potholes {
         Invariant::Covered
     )]
     pub ignore_locks: bool,
-    /// The oracle is not told what was read by those who only look: they change nothing, after all. But what they saw can be of no
-    /// order with the others (Fekete, O'Neil and O'Neil 2004).
+    /// The oracle is not told what was read by those who only look, or find too little: they change nothing, after all. But what
+    /// they saw can be of no order with the others (Fekete, O'Neil and O'Neil 2004).
     #[breaks("those who only look are not counted", "strict-serializable", "serializable")]
     pub missed_reads: bool,
 }

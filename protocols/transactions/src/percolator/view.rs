@@ -57,6 +57,7 @@ fn of_worker(worker: &Worker, view: &mut ActorView) {
             Phase::Begins => "wants to begin",
             Phase::Reads => "reads",
             Phase::Locks => "locks",
+            Phase::Ends if open.lacks.is_some() => "has found too little, and reports what it read",
             Phase::Ends => "wants to commit",
             Phase::Commits(_) => "commits",
             Phase::Spreads(_) => "has committed, and tells all accounts",
@@ -117,7 +118,7 @@ fn misses(one: &Past, other: &Past) -> bool {
     let is_missing = |account: &Account| {
         one.seen.get(account).is_some_and(|cell| cell.iter().all(|booking| booking.what != other.what))
     };
-    let before = other.at.is_some() && other.start < one.at.unwrap_or(one.start);
+    let before = !other.refused && other.at.is_some() && other.start < one.at.unwrap_or(one.start);
     before && other.order.books.iter().any(|(account, _)| is_missing(account))
 }
 
@@ -142,7 +143,7 @@ fn transactions(cluster: &Cluster<'_, Percolator>) -> Strip {
         let crossed = others().any(|other| misses(one, other) && misses(other, one) || overlooks(one, other));
         let until = one.at.map_or_else(String::new, |at| at.to_string());
         let entries = vec![
-            Entry::new(one.order.to_string()),
+            Entry::new(format!("{}{}", one.order, if one.refused { ": no" } else { "" })),
             Entry::new(one.start.to_string()),
             Entry::new(until),
             Entry::new(missed.join(", ")).tone(if crossed { Tone::Odd } else { Tone::Plain }),

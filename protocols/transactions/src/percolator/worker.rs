@@ -8,7 +8,7 @@ use super::message::{Answer, Fate, Message, Why};
 use super::settings::{Isolation, Looks, Pace};
 use super::stamp::Stamp;
 use super::{Context, Event, Timer};
-use crate::bank::Alarm;
+use crate::bank::{Alarm, Coins};
 use crate::household::{Account, Cell, Order};
 use serde::Serialize;
 use sim::ordered::SortedMap;
@@ -50,6 +50,8 @@ pub struct Open {
     pub start: Stamp,
     /// What it has read.
     seen: SortedMap<Account, Cell>,
+    /// What is left, where it has found too little. From then on it is one that only looks.
+    pub lacks: Option<Coins>,
     pub phase: Phase,
     /// Accounts that have not answered in this phase.
     left: Vec<Account>,
@@ -60,11 +62,21 @@ pub struct Open {
 impl Open {
     /// Where it is decided whether all of it has happened.
     fn primary(&self) -> Option<Account> {
-        self.order.books.first().map(|(account, _)| *account)
+        self.booked().next()
     }
 
+    /// The accounts that it writes: none once it has found too little.
     fn booked(&self) -> impl Iterator<Item = Account> {
-        self.order.books.iter().map(|(account, _)| *account)
+        self.order.books.iter().map(|(account, _)| *account).filter(|_| self.lacks.is_none())
+    }
+
+    /// What its client is told when it is over.
+    fn answer(&self) -> Answer {
+        let seen = self.seen.iter().map(|(account, cell)| (*account, Arc::clone(cell))).collect();
+        match self.lacks {
+            Some(left) => Answer::NotEnough { left, seen },
+            None => Answer::Done { seen },
+        }
     }
 }
 
@@ -73,6 +85,8 @@ impl Open {
 pub struct Past {
     pub what: Arc<str>,
     pub order: Order,
+    /// It found too little, and has booked nothing.
+    pub refused: bool,
     pub start: Stamp,
     /// None where it only looked, and nobody gave it a time to end.
     pub at: Option<Stamp>,
@@ -104,6 +118,12 @@ impl Worker {
     pub fn start(recovery: Recovery, context: &mut Context<'_>) -> Self {
         let life = recovery.starts + 1;
         context.fact(Fact::Runs { life });
+        if life > 1 {
+            // Real clients see their connection break, and make a new one.
+            for client in 1..=context.settings().clients {
+                context.send(ActorId::client(client), Message::Back { life });
+            }
+        }
         Self {
             life,
             ticket: recovery.first_number(),
@@ -230,7 +250,7 @@ impl Worker {
         order: Order,
         context: &mut Context<'_>,
     ) {
-        if life != self.life {
+        if life != self.life && !order.only_looks() {
             // An earlier life may have committed it: to run it now could do it twice.
             return context.send(client, Message::Reply { number, answer: Answer::New { life: self.life } });
         }
@@ -255,6 +275,7 @@ impl Worker {
             tries: 0,
             start: Stamp::default(),
             seen: SortedMap::new(),
+            lacks: None,
             phase: Phase::Rests,
             left: Vec::new(),
             due: Time::ZERO,
@@ -327,21 +348,20 @@ impl Worker {
         let (pace, opening) = (context.settings().pace, context.settings().opening);
         let Some(open) = self.open.get_mut(&ticket) else { return };
         match open.phase {
-            Phase::Reads if open.order.only_looks() => {
-                let settings = context.settings();
-                if settings.isolation == Isolation::Snapshot || settings.potholes.missed_reads {
-                    return self.looked(ticket, None, context);
-                }
-                open.phase = Phase::Ends;
-            }
             Phase::Reads => {
-                if let Some(left) = open.order.lacks(&open.seen, opening) {
+                open.lacks = open.order.lacks(&open.seen, opening);
+                if let Some(left) = open.lacks {
                     context.fact(Fact::TooLittle { what: Arc::clone(&open.what), left });
-                    self.reply(ticket, Answer::NotEnough { left }, context);
-                    self.open.remove(&ticket);
-                    return;
                 }
-                (open.phase, open.left) = (Phase::Locks, open.booked().collect());
+                open.left = open.booked().collect();
+                // “Not enough” tells a client what was read as much as a balance does: the oracle has to hear of both.
+                let is_counted = context.settings().isolation == Isolation::Serializable
+                    && !context.settings().potholes.missed_reads;
+                open.phase = match open.primary() {
+                    Some(_) => Phase::Locks,
+                    None if is_counted => Phase::Ends,
+                    None => return self.looked(ticket, None, context),
+                };
             }
             Phase::Locks => open.phase = Phase::Ends,
             Phase::Commits(at) => {
@@ -376,8 +396,7 @@ impl Worker {
 
     fn done(&mut self, ticket: u64, context: &mut Context<'_>) {
         let Some(open) = self.open.get(&ticket) else { return };
-        let seen = open.seen.iter().map(|(account, cell)| (*account, Arc::clone(cell))).collect();
-        self.reply(ticket, Answer::Done { seen }, context);
+        self.reply(ticket, open.answer(), context);
     }
 
     fn looked(&mut self, ticket: u64, at: Option<Stamp>, context: &mut Context<'_>) {
@@ -389,7 +408,8 @@ impl Worker {
     fn remember(&mut self, ticket: u64, at: Option<Stamp>) {
         let Some(open) = self.open.get(&ticket) else { return };
         let (what, order) = (Arc::clone(&open.what), open.order.clone());
-        self.past.push_back(Past { what, order, start: open.start, at, seen: open.seen.clone() });
+        let (refused, seen) = (open.lacks.is_some(), open.seen.clone());
+        self.past.push_back(Past { what, order, refused, start: open.start, at, seen });
         if self.past.len() > SHOWN {
             self.past.pop_front();
         }
@@ -477,7 +497,7 @@ impl Worker {
         let is_beaten = open.tries >= context.settings().tries;
         let most = context.settings().resend.0;
         let span = Span(context.draw().random_range(0..=most)) * open.tries;
-        (open.phase, open.due) = (Phase::Rests, context.monotonic() + span);
+        (open.phase, open.due, open.lacks) = (Phase::Rests, context.monotonic() + span, None);
         if !context.settings().potholes.blind_retry {
             open.seen.clear();
         }

@@ -9,11 +9,11 @@ use super::settings::{Looks, Settings};
 use super::txn::{Claim, Txn};
 use super::{Context, Spanner, Timer, now};
 use crate::bank::{ClientFact, Coins, Request};
-use crate::household::{Account, Cell, Order, Purse, too_little};
+use crate::household::{Account, Cell, Order, Purse};
 use serde::Serialize;
 use sim::client::{Client, Open, Pace, Requests, Timers, addressee};
 use sim::ordered::{SortedMap, SortedSet};
-use sim::story::{Outcome, ToValue};
+use sim::story::Outcome;
 use sim::{ActorId, OperationId, Span, Time};
 use std::sync::Arc;
 
@@ -173,6 +173,7 @@ impl Requests for Customer {
         if !current.left.is_empty() {
             return;
         }
+        let seen: Vec<(Account, Cell)> = current.seen.clone().into_iter().collect();
         let (outcome, output, told) = match current.phase {
             Phase::Reads => {
                 let lacks = order.lacks(&current.seen, habits.opening);
@@ -181,12 +182,10 @@ impl Requests for Customer {
                 return client.memory.ask(&order, context);
             }
             Phase::Refuses(left) => {
-                purse.refused(&order, left, habits);
-                let told = too_little(left);
-                (Outcome::Failed, vec![told.to_value()], told)
+                let (output, told) = purse.refused(&order, left, &seen, habits);
+                (Outcome::Failed, output, told)
             }
             Phase::Looks(_) | Phase::Commits => {
-                let seen: Vec<(Account, Cell)> = std::mem::take(&mut current.seen).into_iter().collect();
                 let (steps, told) = purse.done(&order, &seen, habits);
                 (Outcome::Ok, steps, told)
             }
