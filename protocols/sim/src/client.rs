@@ -14,6 +14,7 @@ use rand::RngExt;
 use serde::Serialize;
 use std::collections::VecDeque;
 use std::fmt::Debug;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 /// Requests by hand that may wait at one client.
@@ -315,6 +316,17 @@ pub fn addressee(words: &[Arc<str>]) -> Result<(&[Arc<str>], Option<ActorId>), S
         }
         all => Ok((all, None)),
     }
+}
+
+/// Checks that whom a request names, if anybody, is among the nodes with these numbers.
+///
+/// # Errors
+/// Says who can be asked.
+pub fn can_be_asked(node: Option<ActorId>, numbers: RangeInclusive<u16>) -> Result<(), String> {
+    let Some(node) = node.filter(|node| !numbers.contains(&node.number())) else { return Ok(()) };
+    let (first, last) = numbers.into_inner();
+    let others = if first == last { format!("n{first}") } else { format!("one of n{first} to n{last}") };
+    Err(format!("{node} takes no requests here: ask {others}"))
 }
 
 /// Words of a shopping list; a number makes the later ones unique. Clients write each value once, so that histories are easy

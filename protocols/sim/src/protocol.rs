@@ -170,6 +170,17 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
     fn looks_around(&self) -> bool {
         false
     }
+
+    /// A parameter was set during the run: these are the settings from now on.
+    fn set(&mut self, _settings: &P::Settings) {}
+
+    /// When it wants to look again though no fact may come: what is overdue says nothing. Asked after every event.
+    fn due(&self) -> Option<Time> {
+        None
+    }
+
+    /// An event has been handled at [`Monitor::due`] or later.
+    fn on_due(&mut self, _at: Time, _report: &mut Report) {}
 }
 
 /// What has a place in [`Protocol::invariants`]: an invariant of a lab's list, or that number.
@@ -446,6 +457,18 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     /// Says what should stand there.
     fn check_verb(_verb: &str, _words: &[std::sync::Arc<str>]) -> Result<(), String> {
         Ok(())
+    }
+
+    /// The same, where that depends on the settings: whom a request may be addressed to.
+    ///
+    /// # Errors
+    /// Says what should stand there.
+    fn check_verb_under(
+        _settings: &Self::Settings,
+        verb: &str,
+        words: &[std::sync::Arc<str>],
+    ) -> Result<(), String> {
+        Self::check_verb(verb, words)
     }
 
     /// A message bent in one of the [`Protocol::lies`]; none where that lie does not apply to it.

@@ -48,10 +48,12 @@ fn here<'a, P: Protocol>(parameters: &'a Parameters, sites: Option<&'a [&'a str]
         timers: P::timers(),
         lies: P::lies(),
         verbs: P::verbs(),
-        check_verb: P::check_verb,
+        check_verb: |parameters, verb, words| P::check_verb_under(&P::settings(parameters), verb, words),
         sites,
     }
 }
+
+type CheckVerb = fn(&Parameters, &str, &[Arc<str>]) -> Result<(), String>;
 
 /// What there is in a lab.
 struct Here<'a> {
@@ -61,7 +63,7 @@ struct Here<'a> {
     timers: &'static [&'static str],
     lies: &'static [&'static str],
     verbs: &'static [Verb],
-    check_verb: fn(&str, &[Arc<str>]) -> Result<(), String>,
+    check_verb: CheckVerb,
     /// Those that the run names, where they are known.
     sites: Option<&'a [&'a str]>,
 }
@@ -208,7 +210,7 @@ impl Here<'_> {
             }
             _ => None,
         });
-        (self.check_verb)(verb, &resolved).map_err(refused)
+        (self.check_verb)(self.parameters, verb, &resolved).map_err(refused)
     }
 }
 

@@ -7,7 +7,7 @@ use crate::kernel::Slot;
 use crate::kernel::faults::Effect;
 use crate::kernel::state::{Asked, Waiting};
 use crate::kernel::step::Offer;
-use crate::protocol::{Happening, Protocol, Timer};
+use crate::protocol::{Happening, Monitor as _, Protocol, Timer};
 use crate::random::Purpose;
 use crate::story::Mark;
 use crate::trace::{EventKind, Recorder};
@@ -133,6 +133,7 @@ impl<P: Protocol> World<P> {
             return false;
         }
         self.settings = P::settings(&self.parameters);
+        self.monitor.set(&self.settings);
         self.kernel.network = P::network(&self.settings).into();
         true
     }

@@ -276,6 +276,11 @@ impl<P: Protocol> World<P> {
         } else {
             self.after_handler(slot, event, facts, worked, aborted, recorder);
         }
+        if self.monitor.due().is_some_and(|due| due <= self.kernel.now()) {
+            let mut report = Report::at(self.kernel.monotonic(slot), None);
+            self.monitor.on_due(self.kernel.now(), &mut report);
+            self.record(report, event, recorder);
+        }
     }
 
     fn copy_message(&mut self, of: u32, to: u32) {
@@ -323,6 +328,12 @@ impl<P: Protocol> World<P> {
         let (now, id) = (self.kernel.now(), self.kernel.id(slot));
         let state = self.actors[usize::from(slot)].as_ref();
         self.monitor.observe(now, id, happening, state, &mut report);
+        self.record(report, event, recorder);
+    }
+
+    /// Of each invariant only the first time counts that it is reached, or broken.
+    fn record(&mut self, report: Report, event: EventId, recorder: &mut Recorder<'_>) {
+        let now = self.kernel.now();
         for invariant in report.reached {
             if let Some(standing) = self.standings.get_mut(usize::from(invariant)) {
                 standing.reached.get_or_insert((event, now));
