@@ -6,7 +6,7 @@ use sim::ids::{ActorId, EventId};
 use sim::lab::{Claim, FaultClass};
 use sim::story::{Mark, Operation, Outcome};
 use sim::time::{Span, Time};
-use sim::trace::Trace;
+use sim::trace::{EventKind, Trace};
 use std::collections::BTreeMap;
 
 /// Whether nothing in reach of the claim stalls while all is well: from the beginning or the last mend on, until something is
@@ -165,20 +165,16 @@ fn stall(trace: &Trace, heal: Time, until: Time, within: Span) -> Option<Breach>
     answers.values_mut().for_each(|times| times.sort_unstable());
     for (place, operation) in trace.story.operations.iter().enumerate() {
         let from = operation.invoked.max(heal);
-        let due = from + within;
-        if due > until || operation.completed.is_some_and(|at| at < heal) {
+        if from + within > until || operation.completed.is_some_and(|at| at < heal) {
             continue;
         }
         // Its own answer is among them.
         let times = answers.get(&operation.client).map_or(&[][..], Vec::as_slice);
-        if times.get(times.partition_point(|at| *at < from)).is_some_and(|at| *at <= due) {
-            continue;
-        }
-        // Whoever has given up and asked for nothing since does not wait.
-        let mut since = trace.story.operations[place + 1..].iter().take_while(|o| o.invoked < due);
-        if operation.completed.is_some_and(|at| at < due) && !since.any(|o| o.client == operation.client) {
-            continue;
-        }
+        let answer = times.get(times.partition_point(|at| *at < from));
+        let is_missed = |due: &Time| *due <= until && answer.is_none_or(|at| at > due);
+        let due = Some(from + within).filter(is_missed);
+        let due = due.and_then(|due| still_waits(trace, place, due, within));
+        let Some(due) = due.filter(is_missed) else { continue };
         let others = answers.values().any(|times| times.iter().any(|at| (from..=due).contains(at)));
         let event = trace.events.partition_point(|record| record.at <= due).saturating_sub(1);
         return Some(Breach {
@@ -195,6 +191,31 @@ fn stall(trace: &Trace, heal: Time, until: Time, within: Span) -> Option<Breach>
         });
     }
     None
+}
+
+/// When the client of the operation at this place has waited for a claim's span, which would be at `due` if it asked all the time;
+/// none where it stops asking before. A claim leaves time for the pauses that clients make of their own accord. But a hand may rest
+/// for most of the span: that does not count.
+fn still_waits(trace: &Trace, place: usize, mut due: Time, within: Span) -> Option<Time> {
+    let (first, later) = trace.story.operations[place..].split_first()?;
+    let by_hand = |operation: &Operation| {
+        trace.event(operation.invoked_by).is_some_and(|event| event.kind == EventKind::Verb)
+    };
+    let is_long = |idle: Span| idle * 2 > within;
+    let mut own = later.iter().filter(|operation| operation.client == first.client);
+    let (mut busy_until, mut asked_again) = (first.completed, false);
+    while let Some(over) = busy_until.filter(|at| *at < due) {
+        let Some(next) = own.next().filter(|next| next.invoked < due) else {
+            let rests = by_hand(first) && is_long(due.since(over));
+            return (asked_again && !rests).then_some(due);
+        };
+        let idle = next.invoked.since(over);
+        if by_hand(next) && is_long(idle) {
+            due += idle;
+        }
+        (busy_until, asked_again) = (next.completed.map(|at| at.max(over)), true);
+    }
+    Some(due)
 }
 
 #[cfg(test)]
