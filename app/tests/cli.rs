@@ -180,6 +180,40 @@ fn transactions_are_judged_by_their_link_as_by_their_file() {
 }
 
 #[test]
+fn a_link_is_judged_by_the_bounds_that_its_lab_promises() {
+    let judged = |more: &[&str], guarantee: &str| {
+        let ran = json(&[&["run", "derived", "--seed", "20", "--for", "10s", "--json"], more].concat()).1;
+        say(&["check", &format!("#{}", ran["link"].as_str().unwrap()), "--guarantee", guarantee]).code
+    };
+    assert_ne!(judged(&[], "convergent"), VIOLATION, "a copy may lag for a moment after the last write");
+    assert_eq!(judged(&[], "bounded-staleness"), HELD);
+    assert_eq!(
+        judged(&["--set", "silence_is_fresh=on", "--at", "2s cut n3 | n1"], "bounded-staleness"),
+        VIOLATION
+    );
+}
+
+#[test]
+fn logs_under_keys_are_known_in_a_file_that_names_no_model() {
+    let folder = Folder::new();
+    for file in [folder.file("jobs.edn"), folder.file("jobs.json")] {
+        say(&["run", "jobs", "--for", "3s", "--history", &file]);
+        let (code, judged) = json(&["check", &file, "--json"]);
+        assert_eq!((code, &judged["model"]), (HELD, &"log".into()), "{judged}");
+    }
+}
+
+#[test]
+fn a_run_says_why_a_promise_is_not_decided() {
+    let twice = ["--at", "1s put c2 offer=milk", "--at", "2s put c2 offer=milk", "--at", "3s get c2 offer"];
+    let run = ["run", "derived", "--for", "4s", "--set", "fresh=session", "--set", "load=off"];
+    let (code, ran) = json(&[&run[..], &twice, &["--json"]].concat());
+    let open = ran["claims"].as_array().unwrap().iter().find(|claim| claim["holds"].is_null()).unwrap();
+    assert_eq!(code, OPEN);
+    assert!(say(&[&run[..], &twice].concat()).out.contains(open["undecided"].as_str().unwrap()));
+}
+
+#[test]
 fn a_long_run_also_says_how_to_see_it_again() {
     let mut words = vec!["run".to_owned(), "raft".to_owned(), "--for".to_owned(), "3s".to_owned()];
     for at in 0..60 {

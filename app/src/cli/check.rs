@@ -63,6 +63,7 @@ fn worse(one: u8, other: u8) -> u8 {
 }
 
 /// What was asked for, understood.
+#[derive(Clone)]
 struct How {
     options: Options,
     request: Request,
@@ -102,7 +103,7 @@ impl How {
         let steps = u64::try_from(budget.as_millis()).unwrap_or(u64::MAX).saturating_mul(STEPS_A_MILLISECOND);
         Ok(Self {
             options,
-            request: Request { guarantees, steps: Some(steps), memory: asked.memory },
+            request: Request { guarantees, steps: Some(steps), memory: asked.memory, ..Request::default() },
             budget,
         })
     }
@@ -136,7 +137,10 @@ fn one(path: &Path, how: &How, out: &mut Out<'_, '_>) -> Result<Report, Bad> {
         let run = ask::opened(link)?.run;
         let execution = super::run::execute(&run, out);
         let history = ::run::history::recorded(execution.trace(), run.lab().model(&run.parameters));
-        return judged("the run of this link", path, history.map_err(Bad::said)?, how, out);
+        let promised = ::run::judge::setting(run.lab(), &run.parameters);
+        let mut how = how.clone();
+        (how.request.bound, how.request.settle) = (promised.bound, promised.settle);
+        return judged("the run of this link", path, history.map_err(Bad::said)?, &how, out);
     }
     let (name, imported) = if path == Path::new("-") {
         out.progress("reading standard input");

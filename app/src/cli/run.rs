@@ -246,8 +246,9 @@ fn claimed(claim: &ClaimReport, lines: &mut Vec<String>) {
             lines.push(format!("               {why}"));
         }
     }
-    let Some(evidence) = &claim.evidence else { return };
     let mut line = |text: String| lines.push(format!("               {text}"));
+    claim.undecided.iter().cloned().for_each(&mut line);
+    let Some(evidence) = &claim.evidence else { return };
     line(evidence.sentence.clone());
     for proof in &evidence.operations {
         line(match proof.answered {

@@ -50,6 +50,7 @@ use std::sync::Arc;
 use serde::Serialize;
 use thiserror::Error;
 
+use crate::consistency::Bound;
 use crate::history::{History, Outcome};
 use crate::isolation::Conventions;
 use crate::isolation::lattice::{Model, Scope};
@@ -69,6 +70,10 @@ pub struct Request {
     pub steps: Option<u64>,
     /// How many bytes each search may keep; [`MEMORY`] unless said.
     pub memory: Option<u64>,
+    /// How old what is read may be, where somebody has promised that. Without a bound staleness is only measured.
+    pub bound: Bound,
+    /// How long after the last write reads need not agree yet. Both are in nanoseconds where the history has a clock.
+    pub settle: u64,
 }
 
 /// How many bytes a search may keep where nobody says.

@@ -163,7 +163,7 @@ fn the_dear_does_not_keep_the_cheap_from_its_turn() {
     }
     text += &done(&[(200, "read", "nil", "99")]);
     let asked = [G::Linearizable, G::Sequential, G::MonotonicReads, G::Regular];
-    let request = Request { guarantees: asked.to_vec(), steps: Some(u64::MAX), memory: None };
+    let request = Request { guarantees: asked.to_vec(), steps: Some(u64::MAX), ..Request::default() };
     let mut checking = Checking::new(imported(&text, &Options::default()), &request).unwrap();
     for _ in 0..400 {
         if checking.advance(20_000) {

@@ -91,7 +91,7 @@ Read skew: a transaction missed a write whose effects it saw, or that came befor
   T3  process 1, 6 to 7: read x [1 3 4], read y [2 3 4 5], append z 3
 T1 appended 8 to y, and T2 read y as [2 3 4 5 8]: T1 comes before T2.
 T2 appended 4 to z, and T3 appended 3 to z after it: T2 comes before T3.
-T3 read y as [2 3 4 5], before T1 appended 8 to y: T3 comes before T1.
+T3 read y as [2 3 4 5], and did not see that T1 appended 8 to y: T3 comes before T1.
 So T1 before T2 before T3 before T1: a circle. No order has it.
 ";
     assert_eq!(told(&history, &finding), expected);
@@ -159,11 +159,11 @@ Whichever order of versions is tried, the transactions cannot be explained at th
   T4  process 4: read x 2, read y 1
 Suppose T1 is before T2 in writing x.
   T2 wrote z=2, and T3 read z=2: T2 comes before T3.
-  T3 read x=1, before T2 wrote x=2: T3 comes before T2.
+  T3 read x=1, and did not see that T2 wrote x=2: T3 comes before T2.
   So T2 before T3 before T2: a circle. No order has it.
 Suppose T2 is before T1 in writing x.
   T1 wrote y=1, and T4 read y=1: T1 comes before T4.
-  T4 read x=2, before T1 wrote x=1: T4 comes before T1.
+  T4 read x=2, and did not see that T1 wrote x=1: T4 comes before T1.
   So T1 before T4 before T1: a circle. No order has it.
 ";
     assert_eq!(told(&history, &finding), expected);

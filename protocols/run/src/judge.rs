@@ -173,6 +173,11 @@ fn judged(lab: &dyn Lab, parameters: &Parameters) -> (Vec<Guarantee>, bool, Sett
     (judged, promised, setting)
 }
 
+/// How old what is read may be under these parameters, and how long copies have to agree.
+pub fn setting(lab: &dyn Lab, parameters: &Parameters) -> Setting {
+    judged(lab, parameters).2
+}
+
 impl Live {
     /// Of a run of this lab, under these parameters, to which nothing has happened.
     pub fn new(lab: &'static dyn Lab, parameters: &Parameters) -> Self {
@@ -316,6 +321,11 @@ impl Live {
             None => Some(format!("no checker here knows the model “{}”", self.model)),
             Some(judges) => self.refused.clone().or_else(|| judges.doubt(self.main())),
         }
+    }
+
+    /// Why one guarantee cannot be decided, where a checker says why.
+    pub(crate) fn doubt(&self, guarantee: Guarantee) -> Option<String> {
+        self.refused.clone().or_else(|| self.judges.as_ref()?.doubt(guarantee))
     }
 
     /// How many steps of the history happened in the first events of a run.

@@ -237,7 +237,8 @@ impl Execution {
             },
         });
         let (guarantee, holds) = (promise.guarantee, promise.holds);
-        ClaimReport { guarantee, holds, promised, why_not, evidence, blame, counts }
+        let undecided = judged.filter(|_| holds.is_none()).and_then(|guarantee| self.live.doubt(guarantee));
+        ClaimReport { guarantee, holds, promised, why_not, undecided, evidence, blame, counts }
     }
 
     fn proof_of(&self, id: sim::OperationId) -> Option<Proof> {
@@ -458,6 +459,9 @@ pub struct ClaimReport {
     /// Where it is not promised, why.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub why_not: Option<String>,
+    /// Where it could not be decided, why.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub undecided: Option<String>,
     /// Where it is broken, the proof.
     pub evidence: Option<EvidenceReport>,
     /// Where it is broken, whose fault that is.

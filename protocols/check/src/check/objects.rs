@@ -32,7 +32,7 @@ pub(super) fn jobs(
     let (sequential, others): (Vec<_>, Vec<_>) = weaker.partition(|one| *one == Guarantee::Sequential);
     for asked in [others, sequential] {
         if !asked.is_empty() {
-            jobs.push(Box::new(Weaker { asked, memory: request.memory, examination: None, fed_as: None }));
+            jobs.push(Box::new(Weaker { asked, request: request.clone(), examination: None, fed_as: None }));
         }
     }
     Ok(jobs)
@@ -173,7 +173,7 @@ pub(super) fn show_places(history: &History, found: &mut Proof) -> bool {
 struct Weaker {
     asked: Vec<Guarantee>,
     /// How many bytes a search may keep.
-    memory: Option<u64>,
+    request: Request,
     examination: Option<Box<Examination>>,
     /// What is examined instead of the history, if drains are series there, and how many times as large its ids are.
     fed_as: Option<(History, u64)>,
@@ -223,7 +223,9 @@ impl Job for Weaker {
             let setting = Setting {
                 times: times(imported, history),
                 made_up: imported.made_up,
-                memory: self.memory,
+                memory: self.request.memory,
+                bound: self.request.bound,
+                settle: self.request.settle,
                 ..Setting::default()
             };
             Box::new(Examination::new(history, imported.model, &self.asked, &setting))

@@ -218,7 +218,7 @@ impl Teller<'_> {
                 self.wrote(*later)
             ),
             Because::Missed { seen, written } => format!(
-                "{from} {}, before {to} {}: {from} comes before {to}.",
+                "{from} {}, and did not see that {to} {}: {from} comes before {to}.",
                 self.read(link.from, *seen),
                 self.wrote(*written)
             ),

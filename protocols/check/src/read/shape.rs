@@ -104,7 +104,11 @@ pub(crate) fn guess(operations: &[Operation]) -> Result<ModelName, ReadError> {
         Some(ModelName::Set)
     } else if only(&["add", "remove", "read"]) && has("remove") {
         Some(ModelName::Set)
-    } else if only(&["append", "read"]) && has("append") && read.lists > 0 && read.keys == 0 {
+    } else if only(&["append", "read"])
+        && has("append")
+        && read.lists > 0
+        && (read.keys == 0 || appends_texts(operations))
+    {
         Some(ModelName::Log)
     } else if only(&["read", "write"])
         && read.lists > 0
@@ -127,6 +131,12 @@ pub(crate) fn guess(operations: &[Operation]) -> Result<ModelName, ReadError> {
         let functions = names.join(", ");
         ReadError::whole(Cause::NoModel { functions, known: ModelName::known() })
     })
+}
+
+/// A key-value store joins texts that are appended into one: where they are read as a list, each key is a log.
+fn appends_texts(operations: &[Operation]) -> bool {
+    let mut appends = operations.iter().filter(|operation| operation.function == "append");
+    appends.all(|append| matches!(append.input.first(), Some(Value::Text(_))))
 }
 
 /// Whether something is written, and never a list: then lists that are read were not written as such.
