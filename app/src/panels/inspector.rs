@@ -33,6 +33,7 @@ impl Inspector {
             Selection::None => {
                 verdict::show(ui, state, actions);
                 widgets::hairline_across(ui);
+                about_ui(ui, state);
                 cluster_ui(ui, state, actions);
                 return;
             }
@@ -484,6 +485,16 @@ fn violation_ui(ui: &mut Ui, state: &State, at: usize, actions: &mut Vec<Action>
         actions.push(Action::ShowEvent(violation.event));
     }
     super::futures::show(ui, state, actions);
+}
+
+/// What the lab is about, for whoever came by a link and not by a lesson. Beside a lesson it would give the answers away.
+fn about_ui(ui: &mut Ui, state: &State) {
+    let summary = state.lab().about().summary;
+    if state.lesson.is_none() && !summary.is_empty() {
+        ui.label(theme::heading("About this lab"));
+        ui.label(theme::secondary(ui, summary));
+        widgets::hairline_across(ui);
+    }
 }
 
 /// What the names take in the table of the cluster.

@@ -364,7 +364,7 @@ fn end_ui(ui: &mut Ui, state: &State, course: &Course, actions: &mut Vec<Action>
     if !doors.is_empty() {
         ui.label(theme::secondary(ui, "The same trap waits in"));
         for (name, action) in doors {
-            if widgets::text_link(ui, &name).clicked() {
+            if widgets::wrapped_link(ui, &name).clicked() {
                 actions.push(action);
             }
         }

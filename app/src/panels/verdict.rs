@@ -9,6 +9,7 @@ use run::judge::Proof;
 use run::promises::{Due, Promise};
 use run::{Blame, Evidence, LiveVerdict};
 use sim::lab::{Invariant, Mode, Standing};
+use sim::story::Outcome;
 use sim::view::Status;
 use sim::{EventId, Moment, OperationId};
 
@@ -171,8 +172,8 @@ fn keep_it(answered: u64) -> String {
 fn still_open(open: u64) -> String {
     match open {
         0 => String::new(),
-        1 => "One has no answer.".to_owned(),
-        n => format!("{n} have no answer."),
+        1 => "One request has no answer.".to_owned(),
+        n => format!("{n} requests have no answer."),
     }
 }
 
@@ -183,7 +184,7 @@ fn broken_ui(ui: &mut Ui, state: &State, headline: &Headline, at: Moment, action
         Some(evidence) => {
             ui.label(theme::text(evidence.headline.as_str()));
             ui.add_space(space::GAP);
-            proof_ui(ui, evidence, actions);
+            proof_ui(ui, state, evidence, actions);
             ui.add_space(space::GAP);
             moments_ui(ui, evidence, actions);
         }
@@ -227,7 +228,7 @@ fn blame_ui(ui: &mut Ui, state: &State) {
 
 /// The operations of the proof as boxes in the order they were asked for, joined where one was answered before the next
 /// began.
-fn proof_ui(ui: &mut Ui, evidence: &Evidence, actions: &mut Vec<Action>) {
+fn proof_ui(ui: &mut Ui, state: &State, evidence: &Evidence, actions: &mut Vec<Action>) {
     let proof = &evidence.proof;
     theme::verdict_frame(ui, Verdict::Broken).inner_margin(Margin::symmetric(8, 12)).show(ui, |ui| {
         ui.set_min_width(ui.available_width());
@@ -241,7 +242,7 @@ fn proof_ui(ui: &mut Ui, evidence: &Evidence, actions: &mut Vec<Action>) {
                     let line = Stroke::new(space::LINE, theme::palette(ui).broken);
                     ui.painter().hline(rect.x_range(), rect.center().y, line);
                 }
-                if box_ui(ui, operation).clicked() {
+                if box_ui(ui, operation, box_words(state, operation)).clicked() {
                     actions.push(Action::Select(Selection::Operation(operation.operation)));
                     actions
                         .push(Action::Seek(Moment::end_of(operation.answered.unwrap_or(operation.invoked))));
@@ -257,9 +258,20 @@ fn proof_ui(ui: &mut Ui, evidence: &Evidence, actions: &mut Vec<Action>) {
     });
 }
 
-fn box_ui(ui: &mut Ui, operation: &Proof) -> Response {
+/// A proof calls transactions T1 and T2 and spells out their steps; the time line knows them by client and request.
+fn box_words(state: &State, proof: &Proof) -> String {
+    match run::history::operation(state.playback.trace(), proof.operation) {
+        Some(operation) if operation.function == "txn" && proof.label.starts_with('T') => {
+            let refused = if operation.outcome == Outcome::Failed { ", refused" } else { "" };
+            format!("{} ({}: {}{refused})", proof.label, proof.client, operation.label)
+        }
+        _ => proof.label.clone(),
+    }
+}
+
+fn box_ui(ui: &mut Ui, operation: &Proof, label: String) -> Response {
     let palette = theme::palette(ui);
-    let (label, widest) = (operation.label.clone(), ui.max_rect().width() - 10.0);
+    let widest = ui.max_rect().width() - 10.0;
     let galley = ui.painter().layout(label, theme::values(Size::Small), palette.text, widest);
     let (rect, response) = ui.allocate_exact_size(galley.size() + vec2(10.0, 10.0), Sense::click());
     let spoken = format!("{} {}", operation.client, operation.label);
@@ -401,7 +413,7 @@ fn reached_ui(ui: &mut Ui, state: &State) {
     }
     ui.add_space(space::GAP);
     let reached = sometimes.iter().filter(|(_, standing)| standing.reached.is_some()).count();
-    let head = format!("Reached in this run: {reached} of {}", sometimes.len());
+    let head = format!("Situations met so far: {reached} of {}", sometimes.len());
     CollapsingHeader::new(theme::secondary(ui, head)).id_salt("reached").show(ui, |ui| {
         for (invariant, standing) in sometimes {
             let told = match standing.reached {

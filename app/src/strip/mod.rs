@@ -28,8 +28,8 @@ mod tests;
 mod words;
 
 use eframe::egui::{
-    Align2, CornerRadius, EventFilter, Key, Rect, Response, Role, Sense, Shape, Stroke, StrokeKind, Ui, Vec2,
-    WidgetInfo, pos2, vec2,
+    Align2, CornerRadius, EventFilter, Key, Pos2, Rect, Response, Role, Sense, Shape, Stroke, StrokeKind, Ui,
+    Vec2, WidgetInfo, pos2, vec2,
 };
 use sim::view::{Body, Strip};
 
@@ -100,6 +100,13 @@ trait Placed {
     fn paint(&self, paint: &mut Paint<'_>, selection: &Selection);
     /// What can be pointed at.
     fn hits(&self) -> Vec<Hit<'_>>;
+}
+
+/// An arrow that says that there is more that way.
+fn more_ui(paint: &mut Paint<'_>, tip: Pos2, way: Vec2) {
+    let (back, side) = (tip - way * 4.0, way.rot90() * 4.0);
+    let stroke = Stroke::new(space::LINE, paint.palette.link);
+    paint.shapes.push(Shape::line(vec![back - side, tip, back + side], stroke));
 }
 
 /// The head's height here: a tab is as tall as a finger needs.

@@ -155,6 +155,10 @@ impl super::Placed for Ruler<'_> {
         }
         paint.flush();
         paint.painter = outer;
+        if self.room.top() - self.top < self.most.y - 0.5 {
+            super::more_ui(paint, pos2(self.names + 6.0, self.room.bottom() + 2.0), Vec2::DOWN);
+            paint.flush();
+        }
     }
 
     fn hits(&self) -> Vec<Hit<'_>> {

@@ -4,6 +4,7 @@
 //! stands out is an outline or a mark, so that it is seen without colour.
 
 use std::fmt;
+use std::sync::Arc;
 
 use eframe::egui::{Align2, Rect, Stroke, Vec2, pos2, vec2};
 use sim::view::{Entry, Table, TableRow, Tone};
@@ -21,7 +22,7 @@ const LETTER: f32 = 0.6 * Size::Label.points();
 const ROW: [f32; 2] = [20.0, 30.0];
 /// The line of columns.
 const COLUMNS: f32 = 22.0;
-/// A column: least and most.
+/// A column: least, and most where there is no room to spare.
 const COLUMN: [f32; 2] = [52.0, 190.0];
 /// Between two columns.
 const GAP: f32 = 4.0;
@@ -89,14 +90,21 @@ impl<'a> Grid<'a> {
         if whole >= 1.0 && whole < rows {
             room.set_height(whole * row);
         }
-        let mut columns = Vec::with_capacity(table.columns.len());
+        let entries = |at: usize| table.rows.iter().filter_map(move |row| row.entries.get(at));
+        let wants = |(at, name): (usize, &Arc<str>)| {
+            let most = entries(at).map(letters).max().unwrap_or(0).max(name.chars().count());
+            (most as f32 * LETTER + 2.0 * PADDING).max(COLUMN[0])
+        };
+        let wanted: Vec<f32> = table.columns.iter().enumerate().map(wants).collect();
+        let taken: f32 = wanted.iter().map(|wanted| wanted.min(COLUMN[1]) + GAP).sum();
+        let mut spare = (room.width() - taken).max(0.0);
+        let mut columns = Vec::with_capacity(wanted.len());
         let mut left = 0.0;
-        for (at, name) in table.columns.iter().enumerate() {
-            let entries = || table.rows.iter().filter_map(move |row| row.entries.get(at));
-            let most = entries().map(letters).max().unwrap_or(0).max(name.chars().count());
-            let width = (most as f32 * LETTER + 2.0 * PADDING).within(COLUMN[0], COLUMN[1]);
+        for (at, wanted) in wanted.into_iter().enumerate() {
+            let width = wanted.min(COLUMN[1] + spare);
+            spare -= (width - COLUMN[1]).max(0.0);
             let numbers =
-                entries().all(|entry| is_number(&entry.text)) && entries().any(|e| !e.text.is_empty());
+                entries(at).all(|entry| is_number(&entry.text)) && entries(at).any(|e| !e.text.is_empty());
             columns.push(Column { left, width, numbers });
             left += width + GAP;
         }
@@ -210,23 +218,13 @@ impl super::Placed for Grid<'_> {
 }
 
 impl Grid<'_> {
-    /// A shade at an edge beyond which there is more.
+    /// An arrow at an edge beyond which there is more.
     fn more_ui(&self, paint: &mut Paint<'_>) {
-        let palette = paint.palette;
-        let stroke = Stroke::new(space::LINE, palette.link);
-        let right = self.room.left() - self.corner.x < self.most.x - 0.5;
-        let below = self.room.top() - self.corner.y < self.most.y - 0.5;
-        let arrow = |tip: eframe::egui::Pos2, way: Vec2| {
-            let side = vec2(-way.y, way.x);
-            vec![tip - way * 4.0 + side * 4.0, tip, tip - way * 4.0 - side * 4.0]
-        };
-        if right {
-            let tip = pos2(self.room.right() + 6.0, self.line);
-            paint.shapes.push(eframe::egui::Shape::line(arrow(tip, vec2(1.0, 0.0)), stroke));
+        if self.room.left() - self.corner.x < self.most.x - 0.5 {
+            super::more_ui(paint, pos2(self.room.right() + 6.0, self.line), Vec2::RIGHT);
         }
-        if below {
-            let tip = pos2(self.names - 6.0, self.room.bottom() + 2.0);
-            paint.shapes.push(eframe::egui::Shape::line(arrow(tip, vec2(0.0, 1.0)), stroke));
+        if self.room.top() - self.corner.y < self.most.y - 0.5 {
+            super::more_ui(paint, pos2(self.names - 6.0, self.room.bottom() + 2.0), Vec2::DOWN);
         }
         paint.flush();
     }
@@ -318,6 +316,22 @@ mod tests {
         let told = Grid::new(RECT, table(&strip), Vec2::ZERO, false).to_string();
         assert!(told.starts_with("column list at 64 wide 55\ncolumn eggs at 123 wide 52\n"), "{told}");
         assert!(told.contains("row n1 at 64\nrow n2 at 87\n") && told.ends_with("more 0 0\n"), "{told}");
+    }
+
+    #[test]
+    fn a_long_entry_is_cut_only_where_there_is_no_room() {
+        let entries = vec![Entry::new("x".repeat(60)), Entry::new("y".repeat(60)), Entry::new("z")];
+        let rows = vec![TableRow { actor: None, name: "row".into(), entries }];
+        let table = Table { columns: ["a", "b", "c"].map(Into::into).into(), rows };
+        let whole = 60.0 * LETTER + 2.0 * PADDING;
+        let widths = |width: f32| {
+            let grid = Grid::new(RECT.with_max_x(width), &table, Vec2::ZERO, false);
+            (grid.columns[0].width, grid.columns[1].width, grid.most.x > 0.0)
+        };
+        assert_eq!(widths(1_200.0), (whole, whole, false));
+        assert_eq!(widths(390.0), (COLUMN[1], COLUMN[1], true));
+        let (first, second, scrolls) = widths(800.0);
+        assert!(first == whole && COLUMN[1] < second && second < whole && !scrolls);
     }
 
     #[test]

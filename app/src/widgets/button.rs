@@ -1,7 +1,9 @@
 //! What can be pressed.
 
+use std::sync::Arc;
+
 use eframe::egui::{
-    Align2, Color32, CornerRadius, CursorIcon, Response, Role, Sense, Stroke, Ui, Vec2, vec2,
+    Align2, Color32, CornerRadius, CursorIcon, Galley, Response, Role, Sense, Stroke, Ui, Vec2, vec2,
 };
 
 use super::{key_font, label_font, line, named, named_choice, put_left, put_right, ring, tip, under_hand};
@@ -143,9 +145,19 @@ pub fn key_button(ui: &mut Ui, label: &str, key: &str, tip: &str) -> Response {
 
 /// Words in the accent colour that lead somewhere.
 pub fn text_link(ui: &mut Ui, label: &str) -> Response {
+    link(ui, label, line(ui, label, label_font(), theme::palette(ui).act, ui.available_width()))
+}
+
+/// The same in as many lines as it needs, where links differ in their last words.
+pub fn wrapped_link(ui: &mut Ui, label: &str) -> Response {
+    let (colour, width) = (theme::palette(ui).act, ui.available_width());
+    link(ui, label, ui.painter().layout(label.to_owned(), label_font(), colour, width))
+}
+
+fn link(ui: &mut Ui, label: &str, galley: Arc<Galley>) -> Response {
     let palette = theme::palette(ui);
-    let galley = line(ui, label, label_font(), palette.act, ui.available_width());
-    let height = if theme::is_touch(ui) { space::TOUCH } else { space::ROW };
+    let least = if theme::is_touch(ui) { space::TOUCH } else { space::ROW };
+    let height = least.max(galley.size().y + space::TIGHT);
     let (rect, response) = ui.allocate_exact_size(vec2(galley.size().x, height), Sense::click());
     named(ui, &response, Role::Link, label);
     if ui.is_rect_visible(rect) {

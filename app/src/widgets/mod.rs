@@ -16,7 +16,7 @@ mod row;
 
 pub use button::{
     Button, icon_button, key_button, picker, picker_width, primary_button, round_button, search_button,
-    secondary_button, text_link,
+    secondary_button, text_link, wrapped_link,
 };
 pub use chip::{ChipResponse, chip, lamp_width, verdict_icon, verdict_lamp, verdict_lamp_within, word_pill};
 pub use choice::{choice_row, segmented, step_dots, tabs, toggle_row};
