@@ -1,8 +1,9 @@
 //! Snapshots under every fault that they claim to stand.
 
-use sim::Time;
 use sim::chaos::Level;
-use sim::story::Outcome;
+use sim::command::parse_timed;
+use sim::story::{Operation, Outcome};
+use sim::{Lab, Parameters, Time};
 use tests::play::{chaotic, kept, play, setup, sound};
 use transactions::percolator::LAB;
 
@@ -45,6 +46,47 @@ fn a_refusal_has_its_place_in_the_order() {
     };
     assert!(broken_at("missed_reads=on").contains(&1_090));
     assert_eq!(broken_at("missed_reads=off"), [0; 0]);
+}
+
+/// Who loses an account to another leaves a record of its rollback there. That must not make the winner's lock look old.
+#[test]
+fn nobody_is_taken_for_dead_while_all_is_well() {
+    for seed in 0..40 {
+        let run = play(&LAB, setup(&LAB, seed, Level::None, Time::millis(10_000), &[], &[]));
+        assert!(!run.reached().contains("a live worker finds its lock gone"), "seed {seed}");
+    }
+}
+
+/// c1 misses that n2 is back, and hears so in the answer to its next order. Then it asks nothing for seconds.
+#[test]
+fn who_asks_nothing_is_not_kept_waiting() {
+    let mut run = chaotic(&LAB);
+    run.parameters.assign("load=off").unwrap();
+    (run.chaos, run.end) = (Level::None, Time::millis(20_000));
+    let restart = ["1s cut n2 | c1", "1.1s crash n2", "1.2s restart n2", "2s heal"];
+    let commands = restart.into_iter().chain(["10s take c1 ann 10", "14.7s take c1 ann 10"]);
+    run.commands = commands.map(|command| parse_timed(command).unwrap()).collect();
+    assert_eq!(kept(&run, 1, "progress"), Some(true));
+}
+
+#[test]
+fn accounts_stay_short_though_nobody_hears_an_answer() {
+    let run =
+        play(&LAB, setup(&LAB, 1, Level::None, Time::millis(60_000), &["give_up=20ms", "think=100ms"], &[]));
+    let of_ann = |it: &&Operation| it.label.contains("ann ") || it.label.contains("ann,");
+    let all = &run.trace.story.operations;
+    assert!(all.len() > 1_000 && all.iter().all(|it| it.outcome != Outcome::Ok));
+    assert!(all.iter().filter(of_ann).count() < 150);
+}
+
+#[test]
+fn only_workers_are_asked() {
+    let check =
+        |text| LAB.check(&sim::command::parse(text).unwrap(), &Parameters::defaults(LAB.parameters()));
+    assert!(check("read c1 ann").is_ok() && check("read c1 ann to n3").is_ok());
+    for text in ["read c1 ann to n4", "read c1 ann to n99", "take c1 ann 5 to @oracle"] {
+        assert!(check(text).unwrap_err().to_string().contains("ask one of n2 to n3"), "{text}");
+    }
 }
 
 /// Whoever has committed answers its client, though it goes over to another pace between the two.

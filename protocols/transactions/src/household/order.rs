@@ -57,7 +57,7 @@ impl Order {
         Some(Booking { what: Arc::clone(what), amount: *amount })
     }
 
-    /// What is left in the household from which most is taken beyond what there is, as it was seen.
+    /// What is left in the poorest household from which more is taken than there is, as it was seen.
     pub fn lacks(&self, seen: &SortedMap<Account, Cell>, opening: Coins) -> Option<Coins> {
         let holds = |account: &Account| total(seen.get(account).map_or(&[], |cell| &cell[..]), opening);
         let pairs = self.looks.chunks(2).map(|both| {
@@ -74,7 +74,11 @@ impl Order {
     /// # Errors
     /// Says what should stand there.
     pub fn read(verb: &str, words: &[Arc<str>]) -> Result<Self, String> {
-        let words = words.join(" ").replace('→', " ").replace("->", " ");
+        let written = words.join(" ");
+        let words = written.replace('→', " ").replace("->", " ");
+        if words != written && verb != "pay" {
+            return Err("an arrow moves money between two accounts: write pay c1 ann→bob 20".to_owned());
+        }
         let words: Vec<&str> = words.split_whitespace().collect();
         match (verb, &words[..]) {
             ("read", [account]) => Ok(Self::look(Account::read(account)?)),
@@ -151,13 +155,13 @@ impl Order {
     }
 }
 
-/// `ann -60`, `ann +20`, `ann→bob 20`, `ann and bob`
+/// `ann -60`, `ann +20`, `ann→bob 20`, `read ann and bob`
 impl fmt::Display for Order {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.books[..] {
             [] => {
                 let looks: Vec<String> = self.looks.iter().map(Account::to_string).collect();
-                f.write_str(&looks.join(" and "))
+                write!(f, "read {}", looks.join(" and "))
             }
             [(from, _), (to, amount)] if *amount > Coins(0) => write!(f, "{from}→{to} {amount}"),
             [(_, amount), ..] => {
@@ -207,6 +211,8 @@ mod tests {
             ("take", "ann"),
             ("take", "ann ann 60"),
             ("take", "ann much"),
+            ("take", "ann→bob 20"),
+            ("add", "ann->20"),
             ("pay", "ann 20"),
             ("pay", "ann→ann 20"),
             ("pay", "ann→bob -20"),

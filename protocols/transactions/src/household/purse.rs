@@ -13,6 +13,9 @@ use std::sync::Arc;
 /// A household with no more than this is left alone, and so is one with as many bookings.
 const SPENT: Coins = Coins(10);
 const MANY: usize = 12;
+/// A client that hears of neither goes on after so many requests: each version of an account has all its bookings, so they must
+/// stay few.
+const REQUESTS: u64 = 40;
 
 /// How clients spend, by the settings of a lab.
 #[derive(Clone, Copy, Debug)]
@@ -33,6 +36,8 @@ pub struct Purse {
     pub what: Arc<str>,
     /// The first household that is still used.
     household: u32,
+    /// How many requests were made before it came to that one.
+    before: u64,
 }
 
 impl Purse {
@@ -56,6 +61,9 @@ impl Purse {
         let place = u64::from(client.number()) - 1;
         self.what = unique(self.asked * u64::from(habits.clients.max(1)) + place);
         self.asked += 1;
+        if self.asked - self.before > REQUESTS {
+            (self.household, self.before) = (self.household + 1, self.asked);
+        }
     }
 
     /// It was done. Its steps for the history, with what it saw; and what the client was told.
@@ -91,7 +99,7 @@ impl Purse {
             && let Some(pair) =
                 order.looks.last().map(|account| account.pair()).filter(|pair| own.contains(pair))
         {
-            self.household = pair + 1;
+            (self.household, self.before) = (pair + 1, self.asked);
         }
     }
 }

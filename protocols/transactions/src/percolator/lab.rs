@@ -104,7 +104,8 @@ pub(super) const FAULTS: &[FaultClass] = &[
 ];
 
 /// What is promised. Whoever commits at a time reads all that was committed before it: so an order that explains all also keeps
-/// time, unless some look at what was.
+/// time, unless some look at what was. Progress is that each client is answered: “try later” is an answer, and where many want the
+/// same account one may hear nothing else for long.
 pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
     let always = |guarantee| Claim::always(guarantee, FAULTS);
     let mut claims = Vec::new();

@@ -18,7 +18,7 @@ pub enum Answer {
     #[detail("{}", too_little(*left))]
     NotEnough { left: Coins, seen: Arc<[(Account, Cell)]> },
     #[says("try later")]
-    #[detail("no, again and again others were in the way: {why}")]
+    #[detail("no, it was tried as often as it may be, and the last time {why}")]
     Beaten { why: Why },
     /// The request was meant for an earlier life of the worker, which may have carried it out.
     #[says("don't know")]
@@ -37,6 +37,8 @@ pub enum Why {
     RolledBack,
     /// With it the committed ones would have no order.
     NoOrder,
+    /// The oracle has restarted since it began, or more have committed than it remembers.
+    Forgotten,
 }
 
 impl fmt::Display for Why {
@@ -46,6 +48,7 @@ impl fmt::Display for Why {
             Why::Held => "somebody else is at it",
             Why::RolledBack => "it was taken for dead, and rolled back",
             Why::NoOrder => "it and others would each have missed what the next one wrote",
+            Why::Forgotten => "the oracle no longer knows what has committed since it began",
         })
     }
 }
@@ -97,9 +100,9 @@ pub enum Message {
     #[detail("when does “{what}” commit, which began at {start}?")]
     #[asks]
     End { ticket: u64, what: Arc<str>, start: Stamp, looks: Arc<[Account]>, wrote: Arc<[Account]> },
-    #[says("{}", at.map_or_else(|| "no".to_owned(), |at| at.to_string()))]
-    #[detail("{}", at.map_or_else(|| "it may not commit".to_owned(), |at| format!("commit at {at}")))]
-    Ended { ticket: u64, at: Option<Stamp> },
+    #[says("{}", at.map_or_else(|_| "no".to_owned(), |at| at.to_string()))]
+    #[detail("{}", at.map_or_else(|_| "it may not commit".to_owned(), |at| format!("commit at {at}")))]
+    Ended { ticket: u64, at: Result<Stamp, Why> },
 
     #[says("{account}?")]
     #[detail("{account} as it was at {start}?")]

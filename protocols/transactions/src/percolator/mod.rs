@@ -172,8 +172,8 @@ impl Protocol for Percolator {
         household::purse::by_hand(operation)
     }
 
-    fn check_verb(verb: &str, words: &[Arc<str>]) -> Result<(), String> {
-        Customer::read(verb, words).map(|_| ())
+    fn check_verb_under(settings: &Settings, verb: &str, words: &[Arc<str>]) -> Result<(), String> {
+        sim::client::can_be_asked(Customer::read(verb, words)?.node, 2..=1 + settings.workers)
     }
 
     fn arrangement(settings: &Settings) -> Arrangement {

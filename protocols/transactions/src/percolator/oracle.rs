@@ -6,7 +6,7 @@
 //! section 3). So the oracle lets none commit after which that would be true of anybody. What only reads counts as well.
 
 use super::fact::Fact;
-use super::message::Message;
+use super::message::{Message, Why};
 use super::settings::Isolation;
 use super::stamp::Stamp;
 use super::store::{Store, Write};
@@ -91,7 +91,7 @@ impl Oracle {
         self.last
     }
 
-    /// A time to commit at; none for a transaction that may not.
+    /// A time to commit at, or why it may not.
     fn end(
         &mut self,
         by: (ActorId, u64),
@@ -100,21 +100,22 @@ impl Oracle {
         looks: Arc<[Account]>,
         wrote: Arc<[Account]>,
         context: &mut Context<'_>,
-    ) -> Option<Stamp> {
+    ) -> Result<Stamp, Why> {
         if context.settings().isolation == Isolation::Snapshot {
-            return Some(self.tell(context));
+            return Ok(self.tell(context));
         }
         if let Some(past) = self.past.iter().rev().find(|past| past.by == by) {
-            return Some(past.at);
+            return Ok(past.at);
         }
         if start <= self.since {
             context.note(|| {
                 format!("“{what}” began at {start}, and what committed up to {} is forgotten", self.since)
             });
-            return None;
+            return Err(Why::Forgotten);
         }
         let meet = |one: &[Account], other: &[Account]| one.iter().any(|account| other.contains(account));
-        let beside = self.past.partition_point(|past| past.at < start);
+        // A look at what was may begin at the very time of a commit, and sees it.
+        let beside = self.past.partition_point(|past| past.at <= start);
         let (mut missed, mut was_missed) = (false, false);
         let mut seen = Vec::new();
         for past in self.past.range(beside..) {
@@ -124,13 +125,13 @@ impl Oracle {
             if then_missed && then_was_missed {
                 let (pivot, both) = (Arc::clone(&past.what), misses && is_missed);
                 context.fact(Fact::Refuses { what: Arc::clone(what), pivot, both });
-                return None;
+                return Err(Why::NoOrder);
             }
             seen.push((then_missed, then_was_missed));
         }
         if missed && was_missed {
             context.fact(Fact::Refuses { what: Arc::clone(what), pivot: Arc::clone(what), both: false });
-            return None;
+            return Err(Why::NoOrder);
         }
         for (past, seen) in self.past.range_mut(beside..).zip(seen) {
             (past.missed, past.was_missed) = seen;
@@ -142,6 +143,6 @@ impl Oracle {
         {
             self.since = oldest.at;
         }
-        Some(at)
+        Ok(at)
     }
 }

@@ -167,6 +167,9 @@ impl Shard {
         if is_held || remember && !row.is_some_and(is_over) {
             context.fact(Fact::RollsBack { account, what: Arc::clone(what), start });
             self.write(Write::RollBack { account, start, remember }, context);
+        }
+        // Another one's lock stays as old as it is.
+        if is_held {
             self.locked.remove(&account);
         }
     }

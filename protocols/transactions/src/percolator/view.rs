@@ -28,6 +28,7 @@ pub(super) fn fill(state: Option<&Actor>, durable: &Store, view: &mut ActorView)
         Some(Actor::Worker(worker)) => of_worker(worker, view),
         Some(Actor::Shard(shard)) => {
             view.role = Some(SHARD);
+            view.badge = SHARD.label.to_owned();
             view.headline = "Shard: keeps accounts".to_owned();
             of_store(shard.store(), Some(shard.opening), view);
         }
@@ -41,7 +42,7 @@ pub(super) fn fill(state: Option<&Actor>, durable: &Store, view: &mut ActorView)
 
 fn of_oracle(oracle: &Oracle, view: &mut ActorView) {
     view.role = Some(ORACLE);
-    view.badge = oracle.last().to_string();
+    view.badge = format!("time {}", oracle.last());
     view.headline = "Oracle: tells the time".to_owned();
     view.subline = format!("last told {}", oracle.last());
     view.field("last", "last time told", oracle.last(), "");
@@ -50,6 +51,7 @@ fn of_oracle(oracle: &Oracle, view: &mut ActorView) {
 
 fn of_worker(worker: &Worker, view: &mut ActorView) {
     view.role = Some(WORKER);
+    view.badge = WORKER.label.to_owned();
     view.headline = "Worker: runs transactions".to_owned();
     let told = worker.open().map(|open| {
         let phase = match open.phase {
@@ -140,7 +142,9 @@ fn transactions(cluster: &Cluster<'_, Percolator>) -> Strip {
         let others = || past.iter().map(|(_, other)| *other).filter(|other| other.what != one.what);
         let missed: Vec<&str> =
             others().filter(|other| misses(one, other)).map(|other| &*other.what).collect();
-        let crossed = others().any(|other| misses(one, other) && misses(other, one) || overlooks(one, other));
+        // Every circle has one that missed and was missed: the pivot of Cahill, Röhm and Fekete.
+        let is_pivot = !missed.is_empty() && others().any(|other| misses(other, one));
+        let crossed = is_pivot || others().any(|other| overlooks(one, other));
         let until = one.at.map_or_else(String::new, |at| at.to_string());
         let entries = vec![
             Entry::new(format!("{}{}", one.order, if one.refused { ": no" } else { "" })),
@@ -152,7 +156,7 @@ fn transactions(cluster: &Cluster<'_, Percolator>) -> Strip {
     };
     Strip {
         title: "Transactions",
-        legend: "from, to: its times; outlined: it should have seen that, or neither saw the other",
+        legend: "from, to: by the oracle's count; outlined: it should have seen that, or was not seen itself",
         body: Body::Table(Table {
             columns: ["did", "from", "to", "did not see"].map(Into::into).into(),
             rows: shown.iter().rev().map(row).collect(),

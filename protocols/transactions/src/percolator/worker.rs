@@ -204,9 +204,12 @@ impl Worker {
             Message::Ended { ticket, at } => {
                 let Some(open) = self.at(ticket, |phase| phase == Phase::Ends) else { return };
                 match (at, open.primary()) {
-                    (None, _) => self.anew(ticket, Why::NoOrder, context),
-                    (Some(at), None) => self.looked(ticket, Some(at), context),
-                    (Some(at), Some(primary)) => {
+                    (Err(why), _) => self.anew(ticket, why, context),
+                    (Ok(at), None) => {
+                        self.hear(at, context);
+                        self.looked(ticket, Some(at), context);
+                    }
+                    (Ok(at), Some(primary)) => {
                         (open.phase, open.left) = (Phase::Commits(at), vec![primary]);
                         self.hear(at, context);
                         self.ask(ticket, context);

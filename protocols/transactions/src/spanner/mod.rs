@@ -15,18 +15,20 @@
 //! later, and what was promised to readers holds.
 //!
 //! # Who changes something (§4.2.1; [`client`], [`manager`])
-//! Reads from leaders under locks, then commits in two phases over the groups. The coordinator gives the time, logs it, and waits.
+//! Reads from leaders under locks, then commits in two phases over the groups. The coordinator gives the time, logs it, and waits. The
+//! paper applies a commit after that wait; here it is applied with its record, and locks and safe time hide it until the wait is over.
 //!
 //! # Who only reads (§4.1.3, §4.2.2; [`base`])
 //! Asks for what was there at the latest time that it may be now. A replica answers once nothing can be booked up to then any more. That
-//! goes for any time: what was there a second ago every replica knows at once.
+//! goes for any time: what was there a second ago a replica knows at once, while it hears its leader and nothing has been prepared for
+//! that long.
 //!
 //! # The bank
 //! That of [`household`]: two accounts, on two groups, may not be overdrawn together.
 //!
 //! # Left out
 //! Directories and their moves, schema changes, `LastTS()` for reads at one group. Leases that are given back: a leader that is gone is
-//! waited for. Old versions are kept for ever, and so is the log.
+//! waited for. Old versions are kept for ever, and so is the log. Coordinators log no aborts: what is not in their log has not happened.
 
 pub mod base;
 mod client;
@@ -176,8 +178,8 @@ impl Protocol for Spanner {
         household::purse::by_hand(operation)
     }
 
-    fn check_verb(verb: &str, words: &[Arc<str>]) -> Result<(), String> {
-        Customer::read(verb, words).map(|_| ())
+    fn check_verb_under(settings: &Settings, verb: &str, words: &[Arc<str>]) -> Result<(), String> {
+        sim::client::can_be_asked(Customer::read(verb, words)?.node, 1..=settings.groups().count())
     }
 
     fn arrangement(settings: &Settings) -> Arrangement {

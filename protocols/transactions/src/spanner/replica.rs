@@ -55,6 +55,8 @@ impl Voted {
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Replica {
+    /// From 0.
+    pub group: u16,
     base: Base,
     role: Role,
     /// Until when it votes for nobody but its leader.
@@ -71,8 +73,9 @@ impl Replica {
         let again = recovery.starts > 0;
         // Whom it voted for is forgotten, and so are the times that it gave: so it waits until all that is surely over.
         let bound = again.then(|| now(context).latest + context.settings().lease);
-        context.fact(Fact::Keeps { group: groups.of(me) });
-        let replica = Self { base: Base::new(disk), role: Role::Follows, bound, round: 0 };
+        let group = groups.of(me);
+        context.fact(Fact::Keeps { group });
+        let replica = Self { group, base: Base::new(disk), role: Role::Follows, bound, round: 0 };
         if groups.place(me) == 0 && !again {
             context.set_timer(Timer::Stand, Span::ZERO);
         } else {

@@ -36,7 +36,8 @@ pub struct Settings {
     /// How wrong a clock may be, either way: the paper's ε. Each is wrong by some of that, and nobody knows by how much.
     #[span(50ms, 0s..=10s)]
     pub doubt: Span,
-    /// Who changes nothing reads what is there now; or what was there a while ago, which any replica can tell at once.
+    /// Who changes nothing reads what is there now; or what was there a while ago, which any replica can tell at once that
+    /// hears its leader.
     #[choice]
     #[live]
     pub looks: Looks,

@@ -34,10 +34,11 @@ pub(super) fn fill(state: Option<&Actor>, disk: &Disk, view: &mut ActorView) {
 
 fn of_replica(replica: &Replica, view: &mut ActorView) {
     let base = replica.base();
+    let group = format!("group {}", replica.group + 1);
     match replica.leads() {
         Some(leader) => {
             view.role = Some(LEADER);
-            view.headline = "Leads its group: locks, and gives times".to_owned();
+            view.headline = format!("Leads {group}: locks its accounts, and stamps each commit with a time");
             let open: Vec<String> =
                 leader.manager().open().map(|(txn, open)| told(txn, &open.phase)).collect();
             view.subline = if open.is_empty() { "nothing is open".to_owned() } else { open.join("; ") };
@@ -47,13 +48,14 @@ fn of_replica(replica: &Replica, view: &mut ActorView) {
         }
         None => {
             view.role = Some(REPLICA);
-            view.headline = "Keeps a copy".to_owned();
+            view.headline = format!("Keeps a copy of the accounts of {group}");
             view.subline = match base.disk.accepted.leader() {
                 Some(leader) => format!("follows {leader}"),
                 None => "has heard of no leader yet".to_owned(),
             };
         }
     }
+    view.badge = group;
     view.field("safe", "knows all up to", base.safe, "");
     if base.waiting() > 0 {
         view.field("readers", "readers that wait for later", base.waiting(), "later");
@@ -114,7 +116,7 @@ fn clocks(cluster: &Cluster<'_, Spanner>) -> Strip {
     };
     Strip {
         title: "Clocks around true time",
-        legend: "bar: what time it may be; coloured: a time given, told once the bar is past it",
+        legend: "bar: what time it may be; ok waits until the bar is past the commit's mark",
         body: Body::Scale(Scale { rows: replicas(cluster).filter_map(row).collect() }),
     }
 }
