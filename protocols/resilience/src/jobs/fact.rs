@@ -33,15 +33,15 @@ pub enum Fact {
     #[values(job, to, task, times)]
     Gives { job: JobId, to: ActorId, task: Pending, times: u32 },
     /// It does not know whether the worker is dead or slow.
-    #[says("{me} has heard nothing of {job} from {from}, and will give that out again")]
+    #[says("{me} has heard nothing of {job} from {from}, and waits no longer")]
     #[matters]
     Silent { job: JobId, from: ActorId },
     /// Another may reach the tool.
     #[says("{me} has {job} back from {from}, whom a tool does not answer, and will give that out again")]
     #[matters]
     GivenBack { job: JobId, from: ActorId },
-    /// Whoever answers first has done the step.
-    #[says("{me} knows that of {job} already: the first answer counts, and not that of {from}")]
+    /// Another has answered first, or the job is set aside.
+    #[says("{me} no longer waits for that of {job}: the answer of {from} does not count")]
     Late { job: JobId, from: ActorId },
     #[says("{me} records for {job}: {call}{}", if *answer == Answer::Done { String::new() } else { format!(": {answer}") })]
     #[values(job, call)]

@@ -33,7 +33,7 @@ const ABOUT: About = About {
     summary: "An agent buys something: it asks a model, pays, and tells everybody by mail. A service keeps on record what is done, \
               so that another worker can go on when one dies. \
               But nobody knows whether a step was done whose worker has said nothing: it is done again.",
-    revision: 1,
+    revision: 2,
     lesson: "agent-ran-twice",
     model: "log",
     version: "",
@@ -46,7 +46,11 @@ const VERBS: &[Verb] = &[
         "books c1 [page1]",
         "The client reads in the books what was paid for; without a page the one of its last order.",
     ),
-    Verb::order("blank", "blank n1", "An order comes in whose address is missing. Who runs it crashes."),
+    Verb::order(
+        "blank",
+        "blank n1",
+        "An order comes in whose address is missing. Who runs it crashes. At most 16 are open at once.",
+    ),
     Verb::order(
         "deploy",
         "deploy n1",

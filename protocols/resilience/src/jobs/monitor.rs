@@ -12,8 +12,10 @@ use sim::ordered::SortedMap;
 use sim::protocol::{Happening, Report};
 use sim::{ActorId, Parameters, Span, Time};
 
-/// So many jobs are remembered that were mailed about: nobody speaks of older ones.
-const MOST: usize = 512;
+/// Mails about a job are remembered until so many others have ended after it: by then its own end is durable.
+const MOST: u64 = 512;
+/// So often it looks for jobs that are overdue while nothing else is said.
+const GLANCE: Span = Span::millis(250);
 
 /// A job that is not over.
 #[derive(Clone, Copy, Debug)]
@@ -31,8 +33,11 @@ pub struct Monitor {
     deliveries: u32,
     mails: u8,
     open: SortedMap<JobId, Open>,
-    /// Who was mailed about a job: a bit each.
-    mailed: SortedMap<JobId, u8>,
+    /// Who was mailed about a job, a bit each; and how many jobs had ended when it was last heard of.
+    mailed: SortedMap<JobId, (u8, u64)>,
+    ended: u64,
+    /// When it last looked for jobs that are overdue.
+    looked: Time,
     /// Since when everything is mended.
     mended: Option<Time>,
     /// When the last order came in that kills workers, or the last of those was killed.
@@ -57,6 +62,8 @@ impl sim::Monitor<Jobs> for Monitor {
             mails: settings.mails,
             open: SortedMap::new(),
             mailed: SortedMap::new(),
+            ended: 0,
+            looked: Time::ZERO,
             mended: Some(Time::ZERO),
             deadly: Time::ZERO,
         }
@@ -90,6 +97,20 @@ impl sim::Monitor<Jobs> for Monitor {
 
     fn looks_around(&self) -> bool {
         self.mended.is_none()
+    }
+
+    /// What is on its way may have begun under the settings before.
+    fn set(&mut self, settings: &Settings) {
+        self.recovery = self.recovery.max(settings.recovery());
+        self.deliveries = self.deliveries.max(settings.deliveries);
+    }
+
+    fn due(&self) -> Option<Time> {
+        Some(self.looked + GLANCE)
+    }
+
+    fn on_due(&mut self, at: Time, report: &mut Report) {
+        self.look_for_forgotten(at, report);
     }
 }
 
@@ -126,7 +147,7 @@ impl Monitor {
                 report.broken(Invariant::PaidOnce, format!("{job} is paid for {often}"));
             }
             Fact::Mails { job, whom, times } => {
-                self.mails(*job, *whom);
+                *self.told(*job) |= bit(*whom);
                 if *times > 1 {
                     report.reached(Invariant::Twice);
                     self.repeats(at, *job, *whom, report);
@@ -158,23 +179,24 @@ impl Monitor {
 
     fn ends(&mut self, job: JobId, end: End, report: &mut Report) {
         self.open.remove(&job);
-        if end != End::Done {
-            return report.reached(Invariant::Aside);
+        let told = *self.told(job);
+        self.ended += 1;
+        if self.ended.is_multiple_of(MOST) {
+            let Self { mailed, open, ended, .. } = self;
+            mailed.retain(|job, (_, heard)| *heard + MOST >= *ended || open.contains_key(job));
         }
-        let told = self.mailed.get(&job).copied().unwrap_or(0);
-        if told != all(self.mails) {
+        if end != End::Done {
+            report.reached(Invariant::Aside);
+        } else if told != all(self.mails) {
             report.broken(Invariant::Mailed, format!("{job} is done, and somebody has had no mail about it"));
         }
     }
 
-    fn mails(&mut self, job: JobId, whom: Call) {
-        if self.mailed.len() > MOST {
-            let over = self.mailed.keys().find(|job| !self.open.contains_key(*job)).copied();
-            if let Some(over) = over {
-                self.mailed.remove(&over);
-            }
-        }
-        *self.mailed.entry(job).or_default() |= bit(whom);
+    /// Who was mailed about a job that has just been heard of.
+    fn told(&mut self, job: JobId) -> &mut u8 {
+        let (told, heard) = self.mailed.entry(job).or_default();
+        *heard = self.ended;
+        told
     }
 
     /// A mail that was sent before: why, where nothing has happened since that job began?
@@ -192,6 +214,7 @@ impl Monitor {
 
     /// Jobs that should be over.
     fn look_for_forgotten(&mut self, at: Time, report: &mut Report) {
+        self.looked = at;
         let Some(mended) = self.mended else { return };
         let is_due = |open: &Open, since: Time| open.since.max(mended).max(since) + self.recovery < at;
         // As long as such a job is given out, somebody has always died of it just now: that is no excuse.
@@ -200,7 +223,15 @@ impl Monitor {
             let since = if deadly.is_some() { Time::ZERO } else { self.deadly };
             !job.is_blank() && is_due(open, since)
         });
-        let Some((job, _)) = due else { return };
+        let Some((job, _)) = due else {
+            if let Some((job, open)) =
+                deadly.filter(|(_, open)| self.open.len() == 1 && is_due(open, Time::ZERO))
+            {
+                let sentence = format!("“{job}” was given out {} times, and is not set aside", open.given);
+                report.broken(Invariant::Ends, sentence);
+            }
+            return;
+        };
         let job = *job;
         match deadly {
             Some((deadly, open)) => {
@@ -228,7 +259,7 @@ impl Monitor {
                     .collect();
             }
             Some(Actor::Tool(tool)) if !tool.pays() => {
-                for (job, told) in self.mailed.iter_mut() {
+                for (job, (told, _)) in self.mailed.iter_mut() {
                     let lines = tool.store().page(job.page()).iter().filter(|line| line.key.job == *job);
                     *told = lines.fold(0, |told, line| told | bit(line.call));
                 }
@@ -327,6 +358,12 @@ mod tests {
             (59, Fact::Dies { job }),
         ];
         let all = [&[begun], &deadly[..], &[later]].concat();
-        assert_eq!(after(&all), [Invariant::OthersGoOn.name()]);
+        let mut broken = after(&all);
+        broken.dedup();
+        assert_eq!(
+            broken,
+            [Invariant::OthersGoOn.name(), Invariant::Ends.name()],
+            "nor is the blank one set aside"
+        );
     }
 }

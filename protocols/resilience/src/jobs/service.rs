@@ -17,6 +17,9 @@ use sim::{ActorId, Span, Time};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+/// So many blank orders may be open at once. Each kills workers several times: behind hundreds nobody would be served.
+const BLANKS: usize = 16;
+
 /// Where the pending task of a job is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum Place {
@@ -125,6 +128,9 @@ impl Service {
                 context.fact(Fact::Deploys { version: self.store.version() });
             }
             Event::Verb { verb, .. } if &*verb == "blank" => {
+                if self.places.keys().filter(|job| job.is_blank()).count() >= BLANKS {
+                    return context.note(|| format!("{BLANKS} blank orders are open: no more are taken"));
+                }
                 self.begin(self.store.next_blank(), None, context);
             }
             _ => {}

@@ -36,7 +36,8 @@ pub struct Settings {
     /// visibility timeout).
     #[span(400ms, 1ms..=600s)]
     pub hide: Span,
-    /// How long a task rests that was given back, or of which nobody has said anything; then twice as long each time (Temporal: 1 s).
+    /// How long a task rests before it is given out again (Temporal: 1 s). After each time that nobody has said anything of it, twice
+    /// as long.
     #[span(50ms, 0s..=60s)]
     pub rest: Span,
     /// The longest such rest (Temporal: 100 s).

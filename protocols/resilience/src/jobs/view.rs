@@ -3,8 +3,8 @@
 
 use super::client::Request;
 use super::fact::{CRASHED, MAIL, PAY, SERVICE, WORKER};
-use super::job::{Call, End, Job, JobId, Pending, listed};
-use super::message::{brief, names};
+use super::job::{Call, End, Job, JobId, Pending, Recorded, listed};
+use super::message::{brief, names, short};
 use super::service::{Place, Service};
 use super::store::Store;
 use super::worker::Worker;
@@ -29,7 +29,7 @@ pub(super) fn fill(state: Option<&Actor>, durable: &Store, view: &mut ActorView)
         Some(Actor::Tool(tool)) => {
             let (role, headline) = match tool.pays() {
                 true => (PAY, "Takes money, and knows repeats by their keys"),
-                false => (MAIL, "Sends mails, and knows no repeats"),
+                false => (MAIL, "Sends mails, and cannot tell a repeat from a new one"),
             };
             (view.role, view.headline) = (Some(role), headline.to_owned());
             view.badge = role.label.to_owned();
@@ -108,7 +108,12 @@ fn jobs(cluster: &Cluster<'_, Jobs>) -> Strip {
     let all = service.iter().flat_map(|(store, _)| store.jobs()).collect::<Vec<_>>();
     let of_job = |(id, job): &(JobId, &Job)| {
         let steps: Vec<_> = job.steps().collect();
-        let told: Vec<&str> = steps.iter().map(|(call, _)| super::message::short(*call)).collect();
+        // Two mails to different people must not look like one that was sent twice.
+        let named = |(call, _): &Recorded| match call {
+            Call::Mail(_) if cluster.settings.mails > 1 => call.to_string(),
+            _ => short(*call).to_owned(),
+        };
+        let told: Vec<String> = steps.iter().map(named).collect();
         let recorded = Entry::new(told.join(", ")).detail(format!(
             "{}; {} events in all",
             listed(&Arc::from(steps)),
