@@ -2,9 +2,10 @@
 
 use replication::regions::LAB;
 use sim::chaos::Level;
-use sim::{Lab, Parameters, Time};
+use sim::story::{Operation, Outcome};
+use sim::{Lab, Parameters, Span, Time};
 use tests::conformance::scan_finds;
-use tests::play::{play, setup, sound};
+use tests::play::{chaotic, kept, play, setup, sound};
 
 tests::conformance!(LAB);
 
@@ -55,4 +56,54 @@ fn a_client_who_cannot_reach_one_cloud_asks_the_other() {
     let told = run.trace.story.operations.iter().map(|it| it.output.first().map(ToString::to_string));
     assert_eq!(told.collect::<Vec<_>>(), [None, Some("milk".to_owned())]);
     assert!(run.trace.facts.iter().any(|fact| fact.sentence.to_string() == "c3 asks n4 instead: write milk"));
+}
+
+/// n4, n5 and n6 are three of five voters, and can talk.
+#[test]
+fn a_majority_that_can_talk_goes_on_writing() {
+    let heard_but_deaf = ["5s cut west->east", "5s cut europe->east"];
+    let home_reaches_too_few = ["2s crash n2", "2s cut n1 | n4 n5 n6", "8s mend", "8s cut n1 | n4 n6"];
+    for commands in [&heard_but_deaf[..], &home_reaches_too_few] {
+        for seed in 1..=5 {
+            let set = ["clients=2", "reads_share=0"];
+            let run = play(&LAB, setup(&LAB, seed, Level::None, Time::millis(40_000), &set, commands));
+            let of_west = run.trace.story.operations.iter().filter(|it| it.client.number() == 2);
+            let late: Vec<_> = of_west.filter(|it| it.invoked > Time::millis(16_000)).collect();
+            let is_quick =
+                |it: &&Operation| it.completed.is_none_or(|at| at.since(it.invoked) < Span::secs(2));
+            assert!(late.len() > 20 && late.iter().all(is_quick), "{commands:?}, seed {seed}");
+        }
+    }
+}
+
+#[test]
+fn a_client_in_europe_sends_no_bound_row_abroad() {
+    let commands = ["1s crash n5", "4s put c3 eu/anna=milk"];
+    let run = play(&LAB, setup(&LAB, 1, Level::None, Time::millis(8_000), &["load=off"], &commands));
+    let asked = run.trace.facts.iter().filter(|fact| matches!(fact.name, "asked" | "retried"));
+    assert_eq!(asked.map(|fact| fact.values[1].to_string()).collect::<Vec<_>>(), ["n5", "n6"]);
+    assert_eq!(run.trace.story.operations[0].outcome, Outcome::Ok);
+}
+
+/// Reads next door may be old, so the history alone cannot show it.
+#[test]
+fn a_lost_write_is_seen_wherever_reads_are_answered() {
+    let commands = ["1s cut n1 | n2 n4 n5 n6", "1.1s put c1 list=milk", "1.2s crash n1"];
+    let broken = |mistake| {
+        let run = setup(&LAB, 1, Level::None, Time::millis(6_000), &["load=off", mistake], &commands);
+        play(&LAB, run).broken().into_iter().map(|(name, _)| name).collect::<Vec<_>>()
+    };
+    assert_eq!(broken("promote_unfenced=on"), ["an acknowledged write survives"]);
+    assert_eq!(broken("promote_unfenced=off"), [""; 0]);
+}
+
+#[test]
+fn who_was_refused_twice_and_asks_no_more_does_not_wait() {
+    let mut run = chaotic(&LAB);
+    run.chaos = Level::None;
+    run.parameters.assign("load=off").unwrap();
+    let commands =
+        ["456ms link all delay 3s", "1649ms get c1 list", "1721ms get c1 eu/a", "3001ms link all ok"];
+    run.commands = commands.map(|command| sim::command::parse_timed(command).unwrap()).into();
+    assert_eq!(kept(&run, 1, "progress"), Some(true));
 }

@@ -22,6 +22,8 @@ pub const PERSON: &str = "eu/anna";
 const OF_PERSON: u64 = 30;
 /// So many requests later a client that had to ask elsewhere tries next door again.
 const DETOUR: u8 = 8;
+/// After so many it is at its first door again, be there seven or three.
+const TURNS: u8 = 21;
 
 /// What a client remembers.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -35,8 +37,11 @@ pub struct Customer {
 }
 
 impl Customer {
-    fn door(&self, me: ActorId) -> ActorId {
-        let doors = Region::of(me).doors();
+    /// What is at home is not sent abroad, where the law binds it.
+    fn door(&self, me: ActorId, ask: &Ask) -> ActorId {
+        let (region, rows) = (Region::of(me), Rows::of(ask.key()));
+        let is_lawful = |door: &ActorId| region != rows.home() || rows.may_be_at(*door);
+        let doors: Vec<ActorId> = region.doors().into_iter().filter(is_lawful).collect();
         doors[usize::from(self.door) % doors.len()]
     }
 }
@@ -81,7 +86,7 @@ impl Requests for Customer {
             self.door = 0;
         }
         let id = context.invoke(function, request.ask.key(), input, request.ask.label());
-        (id, request.only.unwrap_or_else(|| self.door(context.me())))
+        (id, request.only.unwrap_or_else(|| self.door(context.me(), &request.ask)))
     }
 
     /// Without an answer in time the next door is tried; whoever insists on one node asks it again.
@@ -89,8 +94,8 @@ impl Requests for Customer {
         let text = open.request.ask.label().into();
         if again {
             if open.request.only.is_none() {
-                (self.door, self.detour) = ((self.door + 1) % 7, DETOUR);
-                open.node = self.door(context.me());
+                (self.door, self.detour) = ((self.door + 1) % TURNS, DETOUR);
+                open.node = self.door(context.me(), &open.request.ask);
             }
             context.fact(Fact::Retried { text, node: open.node });
         } else {

@@ -71,9 +71,9 @@ pub enum Fact {
     #[matters]
     NoLease { rows: Rows },
     /// It answers a read with what it has.
-    #[says("{me} answers {client} from its copy, which is complete up to {} ago", age(*age_ms))]
+    #[says("{me} answers {client} from its copy, {}", complete(*age_ms))]
     #[values(client, age_ms)]
-    Near { client: ActorId, age_ms: u64 },
+    Near { client: ActorId, age_ms: Option<u64> },
     #[says("{me} refuses {client} a read: its copy is older than allowed, and it hears no leader")]
     #[matters]
     TooOld { client: ActorId },
@@ -112,6 +112,13 @@ fn told(post: Post) -> &'static str {
 
 pub(super) fn age(ms: u64) -> Span {
     Span::millis(ms)
+}
+
+fn complete(ms: Option<u64>) -> String {
+    match ms {
+        Some(ms) => format!("which is complete up to {} ago", age(ms)),
+        None => "and does not know how old that is".to_owned(),
+    }
 }
 
 fn thrown(dropped: u64) -> String {

@@ -5,6 +5,10 @@ pub enum Invariant {
     /// Once a new leader has told a client ok, the old one tells nobody ok any more.
     #[always("one leader says ok")]
     OneLeader,
+    /// Whoever leads the open rows next has every write for which a client heard ok. Not promised with a standby, for which no
+    /// ok waits.
+    #[always("an acknowledged write survives", only_claimed)]
+    Survives,
     /// Of a row that is bound to Europe nothing is kept elsewhere: no copy, no key, no backup.
     #[always("bound rows stay at home")]
     AtHome,

@@ -13,6 +13,7 @@ pub(super) const INFO: LabInfo = LabInfo {
     parameters: Settings::PARAMETERS,
     potholes: Potholes::ALL,
     invariants: Invariant::ALL,
+    only_claimed: Invariant::ONLY_CLAIMED,
     verbs: VERBS,
     measures: measure::Measures::ALL,
     plots: measure::PLOTS,
@@ -33,7 +34,7 @@ const ABOUT: About = About {
              Tradeoffs in Modern Distributed Database System Design”, IEEE Computer, February 2012",
     summary: "Where copies lie decides what each write costs, what a cut cable costs, and whose law applies. \
               Near copies answer at once, and are a little old; rows that are bound to Europe have none elsewhere.",
-    revision: 1,
+    revision: 2,
     lesson: "may-not-leave",
     model: "kv",
     version: "epoch",
@@ -114,6 +115,7 @@ pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
         } else {
             claims.extend(["linearizable", "no-lost-write"].map(always));
         }
+        claims.push(always(Invariant::Survives.name()));
     }
     claims.extend([Invariant::OneLeader, Invariant::AtHome].map(|invariant| always(invariant.name())));
     if settings.is_timely() {
@@ -154,7 +156,11 @@ mod tests {
         };
         let always = [Invariant::OneLeader.name(), Invariant::AtHome.name(), "progress"];
         assert_eq!(claimed("copies=standby"), always);
-        assert_eq!(claimed(""), [&["bounded-staleness"][..], &always].concat());
-        assert_eq!(claimed("reads=home"), [&["linearizable", "no-lost-write"][..], &always].concat());
+        let survives = Invariant::Survives.name();
+        assert_eq!(claimed(""), [&["bounded-staleness", survives][..], &always].concat());
+        assert_eq!(
+            claimed("reads=home"),
+            [&["linearizable", "no-lost-write", survives][..], &always].concat()
+        );
     }
 }

@@ -29,6 +29,8 @@ struct Follower {
     sent: u64,
     /// It has all that this leader had, up to there.
     fits: bool,
+    /// Most voters answer it: it could lead.
+    able: bool,
     /// When the newest message left that it has answered, by the leader's clock.
     answered: Option<Time>,
     /// When it answered last, by its own clock.
@@ -105,7 +107,18 @@ impl Replica {
             && !context.settings().potholes.promote_unfenced
     }
 
+    /// Whether most voters have not answered it for a whole patience beyond its lease. They may still hear it, and would follow
+    /// nobody else for as long as it speaks.
+    fn is_unanswered(&self, context: &Context<'_>) -> bool {
+        let (settings, Some(leading)) = (context.settings(), &self.leading) else { return false };
+        let over = self.lease(context).unwrap_or(leading.since + settings.lease());
+        context.monotonic() >= over + settings.patience && !settings.potholes.promote_unfenced
+    }
+
     pub(super) fn lead_on(&mut self, context: &mut Context<'_>) {
+        if self.is_unanswered(context) {
+            return self.resign(context);
+        }
         self.sample(context);
         self.repair(context);
         self.send_to_all(true, context);
@@ -258,6 +271,7 @@ impl Replica {
         last: Id,
         fits: bool,
         wants: bool,
+        able: bool,
         answers: Time,
         spoke: Time,
         context: &mut Context<'_>,
@@ -269,7 +283,9 @@ impl Replica {
         let Some(leading) = &mut self.leading else { return };
         let known = leading.followers.entry(from).or_default();
         known.answered = known.answered.max(Some(answers));
-        known.spoke = known.spoke.max(spoke);
+        if known.spoke <= spoke {
+            (known.spoke, known.able) = (spoke, able);
+        }
         if is_mine {
             // Who wants what follows has no more than that, whatever it said before: its disk may be another one.
             known.has = if wants { last.place } else { known.has.max(last.place) };
@@ -300,7 +316,7 @@ impl Replica {
         }
     }
 
-    /// A leader away from home hands over to a voter at home that has all committed writes. Under load, others are always on
+    /// A leader away from home hands over to a voter at home that has all committed writes and could win. Under load, others are always on
     /// their way.
     fn hand_over(&mut self, context: &mut Context<'_>) {
         let (now, settings) = (context.monotonic(), context.settings());
@@ -314,7 +330,9 @@ impl Replica {
             let recent = |at: Time| now.since(at) < Span(patience.0 / 2);
             let known = leading.followers.get(node);
             self.is_home(**node)
-                && known.is_some_and(|it| it.fits && it.has >= needed && it.answered.is_some_and(recent))
+                && known.is_some_and(|it| {
+                    it.able && it.fits && it.has >= needed && it.answered.is_some_and(recent)
+                })
         };
         if let Some(node) = voters.iter().copied().find(|node| is_ready(&node)) {
             context.fact(Fact::HandsOver { rows: self.rows, node });

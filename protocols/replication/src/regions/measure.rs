@@ -45,7 +45,8 @@ pub(super) fn measure(trace: &Trace, end: Time) -> Measures {
         })
     };
     let writes = |region| of("write", Some(region)).latency(50);
-    let near = trace.facts.iter().filter(|fact| fact.name == "near");
+    let near =
+        trace.facts.iter().filter(|fact| fact.name == "near" && fact.values.get(1) != Some(&Value::Nil));
     let (ages, count) =
         near.fold((0.0, 0.0), |(sum, count), fact| (sum + number(&fact, 1) as f64, count + 1.0));
     Measures {

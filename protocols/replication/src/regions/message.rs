@@ -68,13 +68,33 @@ pub enum Message {
     #[asks]
     #[bytes(2_000)]
     Copy { rows: Rows, epoch: u64, history: Arc<History>, committed: u64, sent: Time },
-    /// From a copy: its last write. `fits`: it has all that the leader had up to there; `wants`: send what comes after. It answers what
-    /// the leader sent at that time, and left at `spoke`, by its own clock.
+    /// From a copy: its last write. `fits`: it has all that the leader had up to there; `wants`: send what comes after; `able`: most
+    /// voters answer it. It answers what the leader sent at that time, and left at `spoke`, by its own clock.
     #[says("has {}", last.place)]
     #[detail("{rows} rows: has all up to {}{}", last.place, if *wants { "; wants what follows" } else { "" })]
     #[routine(!*took)]
-    Has { rows: Rows, epoch: u64, last: Id, fits: bool, wants: bool, took: bool, answers: Time, spoke: Time },
+    Has {
+        rows: Rows,
+        epoch: u64,
+        last: Id,
+        fits: bool,
+        wants: bool,
+        took: bool,
+        able: bool,
+        answers: Time,
+        spoke: Time,
+    },
 
+    /// Would you follow me? `asked` is its own time, and comes back with the answer.
+    #[says("would you?")]
+    #[detail("{rows} rows: would you follow me, if I wanted to lead?")]
+    #[asks]
+    #[routine]
+    Poll { rows: Rows, asked: Time },
+    #[says("{}", if *free { "I would" } else { "not now" })]
+    #[detail("{rows} rows: {}", if *free { "I would follow you" } else { "a leader still counts on me" })]
+    #[routine]
+    Polled { rows: Rows, epoch: u64, asked: Time, free: bool },
     /// May I lead? The leader of epoch `released` has said that it stops.
     #[says("lead in epoch {epoch}?")]
     #[detail("{rows} rows: may I lead in epoch {epoch}?")]
@@ -106,6 +126,8 @@ impl Message {
             Message::Updates { rows, .. }
             | Message::Copy { rows, .. }
             | Message::Has { rows, .. }
+            | Message::Poll { rows, .. }
+            | Message::Polled { rows, .. }
             | Message::Bid { rows, .. }
             | Message::Promise { rows, .. }
             | Message::Outdated { rows, .. }

@@ -12,8 +12,9 @@
 //!
 //! # Writes, leases and who is next ([`leader`], [`replica`])
 //! A leader answers as long as most voters have heard it lately; they follow nobody else for a little longer. So it has stopped before
-//! another one begins: that is the fence. Who leads away from home hands over to a voter at home that has all committed
-//! writes.
+//! another one begins: that is the fence. A leader whose lease has long run out resigns, and a voter bids only if it
+//! could win (`prevote`): so a majority that can talk gets a leader. Who leads away from home hands over to a voter at home that has
+//! all committed writes.
 //!
 //! # Reads next door ([`replica::Replica::near`])
 //! The leader tells copies up to where they are complete as of some seconds ago. A copy answers if that is no older than allowed; else
@@ -27,7 +28,7 @@
 //!
 //! # Rows that may not leave
 //! What is kept of them abroad counts: a copy, a key, a backup. Each of the three mistakes is a default or a known limit of CockroachDB,
-//! as its page on domiciling has them.
+//! as its page on domiciling has them. A client in Europe asks only nodes in Europe for such a row.
 //!
 //! # Left out
 //! Transactions, and so what a closed time does to long ones. Changes of who votes: voters stay, whoever is lost. A request for a bound row
@@ -45,6 +46,7 @@ mod measure;
 pub mod message;
 pub mod monitor;
 pub mod node;
+mod prevote;
 pub mod region;
 pub mod replica;
 mod scan;
@@ -172,8 +174,8 @@ impl Protocol for Regions {
         crate::chain::client::by_hand(operation)
     }
 
-    fn check_verb(verb: &str, words: &[Arc<str>]) -> Result<(), String> {
-        Customer::read(verb, words).map(|_| ())
+    fn check_verb_under(_: &Settings, verb: &str, words: &[Arc<str>]) -> Result<(), String> {
+        sim::client::can_be_asked(Customer::read(verb, words)?.only, 1..=region::NODES)
     }
 
     fn view(me: ActorId, state: Option<&Actor>, durable: &Durable, view: &mut ActorView) {

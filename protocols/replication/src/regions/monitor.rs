@@ -5,19 +5,24 @@ use super::invariants::Invariant;
 use super::region::{Region, Rows};
 use super::settings::Settings;
 use super::{Actor, Regions};
+use crate::chain::fact::writes;
+use crate::chain::lost::Lost;
 use sim::ordered::SortedMap;
 use sim::protocol::{Happening, Report};
 use sim::{ActorId, Parameters, Time};
+use std::sync::Arc;
 
 #[derive(Clone, Debug)]
 pub struct Monitor {
     /// The newest epoch in which a client was told ok, and by whom.
     newest: SortedMap<Rows, (u64, ActorId)>,
+    /// Of the open rows.
+    lost: Arc<Lost>,
 }
 
 impl sim::Monitor<Regions> for Monitor {
     fn new(_: &Settings, _: &Parameters) -> Self {
-        Self { newest: SortedMap::new() }
+        Self { newest: SortedMap::new(), lost: Arc::default() }
     }
 
     fn observe(
@@ -29,6 +34,7 @@ impl sim::Monitor<Regions> for Monitor {
         report: &mut Report,
     ) {
         let Happening::Fact(fact) = happening else { return };
+        self.look_for_lost(actor, fact, report);
         let abroad = |rows: Rows| !rows.may_be_at(actor);
         let place = Region::of(actor).name();
         match fact {
@@ -67,12 +73,49 @@ impl sim::Monitor<Regions> for Monitor {
             Fact::Stands { rows, post: Post::Leader, .. } if Region::of(actor) != rows.home() => {
                 report.reached(Invariant::TakenOver);
             }
-            Fact::HandsOver { .. } => report.reached(Invariant::BackHome),
+            Fact::Stands { rows, post: Post::Leader, .. }
+                if self.newest.get(rows).is_some_and(|(_, by)| Region::of(*by) != rows.home()) =>
+            {
+                report.reached(Invariant::BackHome);
+            }
             Fact::NoLease { .. } => report.reached(Invariant::Stops),
             Fact::TooOld { .. } => report.reached(Invariant::Refused),
             Fact::Recognised { .. } => report.reached(Invariant::Recognised),
             Fact::GaveUp { .. } => report.reached(Invariant::GaveUp),
             _ => {}
+        }
+    }
+}
+
+impl Monitor {
+    fn look_for_lost(&mut self, actor: ActorId, fact: &Fact, report: &mut Report) {
+        let sentence = match fact {
+            Fact::Stands { rows: Rows::Open, post, epoch, last } => {
+                let lost = Arc::make_mut(&mut self.lost).stands(actor, *post == Post::Leader, *epoch, *last);
+                (lost > 0).then(|| {
+                    format!(
+                        "{actor} leads in epoch {epoch}, and lacks {} for which clients had heard ok",
+                        writes(lost)
+                    )
+                })
+            }
+            Fact::Takes { id, key, from: None, .. } if Rows::of(key) == Rows::Open => {
+                (Arc::make_mut(&mut self.lost).ordered(actor, *id) > 0).then(|| {
+                    format!(
+                        "{actor} puts another write in place {}, for which a client had heard ok",
+                        id.place
+                    )
+                })
+            }
+            Fact::Answered { text, node, wrote, .. } if wrote.place > 0 => {
+                Arc::make_mut(&mut self.lost).answered(*wrote).then(|| {
+                    format!("{node} told {actor} ok for “{text}”, and others had gone on without that write")
+                })
+            }
+            _ => None,
+        };
+        if let Some(sentence) = sentence {
+            report.broken(Invariant::Survives, sentence);
         }
     }
 }

@@ -80,8 +80,12 @@ impl Node {
             Message::Copy { epoch, history, committed, sent, .. } => {
                 replica.on_copy(from, epoch, history, committed, sent, context);
             }
-            Message::Has { epoch, last, fits, wants, answers, spoke, .. } => {
-                replica.on_has(from, epoch, last, fits, wants, answers, spoke, context);
+            Message::Has { epoch, last, fits, wants, able, answers, spoke, .. } => {
+                replica.on_has(from, epoch, last, fits, wants, able, answers, spoke, context);
+            }
+            Message::Poll { asked, .. } => replica.on_poll(from, asked, context),
+            Message::Polled { epoch, asked, free, .. } => {
+                replica.on_polled(from, epoch, asked, free, context)
             }
             Message::Bid { epoch, released, .. } => replica.on_bid(from, epoch, released, context),
             Message::Promise { epoch, fits, history, .. } => {

@@ -12,6 +12,7 @@ use super::durable::{Change, Log, Write};
 use super::fact::{Fact, Post};
 use super::leader::Leading;
 use super::message::{Answer, Closed, Message};
+use super::prevote::Polled;
 use super::region::{Region, Rows};
 use crate::chain::history::{History, Id, Update};
 use serde::Serialize;
@@ -47,10 +48,11 @@ pub struct Replica {
     /// When it heard that one last, by its own clock.
     pub(super) heard: Time,
     /// When it will want to lead itself.
-    bids_at: Time,
+    pub(super) bids_at: Time,
+    pub(super) polled: SortedMap<ActorId, Polled>,
     bid: Option<Bid>,
     /// The newest epoch that it was told of.
-    seen: u64,
+    pub(super) seen: u64,
     pub(super) leading: Option<Leading>,
     pub(super) closed: Option<Closed>,
 }
@@ -70,6 +72,7 @@ impl Replica {
             leader: None,
             heard: now,
             bids_at: now,
+            polled: SortedMap::new(),
             bid: None,
             seen: 0,
             leading: None,
@@ -176,10 +179,18 @@ impl Replica {
     pub fn on_beat(&mut self, context: &mut Context<'_>) {
         if self.leads() {
             self.lead_on(context);
-        } else if self.votes && context.monotonic() >= self.bids_at {
-            let epoch = self.make_bid(0, context);
-            context.fact(Fact::Bids { rows: self.rows, epoch });
+        } else if self.votes {
+            let is_abroad = self.leader.is_some_and(|leader| !self.is_home(leader));
+            if context.monotonic() >= self.bids_at || is_abroad && self.is_home(context.me()) {
+                self.poll(context);
+            }
         }
+    }
+
+    /// Its patience is over, and so is that of most others.
+    pub(super) fn bid_to_lead(&mut self, context: &mut Context<'_>) {
+        let epoch = self.make_bid(0, context);
+        context.fact(Fact::Bids { rows: self.rows, epoch });
     }
 
     /// Asks all voters to follow it, in the next epoch that is its own.
@@ -200,7 +211,7 @@ impl Replica {
     }
 
     /// Whether the leader that it last heard may still count on it.
-    fn is_bound(&self, context: &Context<'_>) -> bool {
+    pub(super) fn is_bound(&self, context: &Context<'_>) -> bool {
         let now = context.monotonic();
         now < self.heard + context.settings().patience || self.lease(context).is_some_and(|until| now < until)
     }
@@ -367,8 +378,9 @@ impl Replica {
 
     fn tell(&self, leader: ActorId, answers: Time, wants: bool, took: bool, context: &mut Context<'_>) {
         let (rows, epoch, last, fits) = (self.rows, self.epoch(), self.history().last(), self.fits());
-        let spoke = context.monotonic();
-        self.send(leader, Message::Has { rows, epoch, last, fits, wants, took, answers, spoke }, context);
+        let (spoke, able) = (context.monotonic(), self.reaches_most(context));
+        let has = Message::Has { rows, epoch, last, fits, wants, took, able, answers, spoke };
+        self.send(leader, has, context);
     }
 
     /// What this copy has under a key, if it is young enough: complete up to a time that is no longer ago than allowed.
@@ -379,7 +391,7 @@ impl Replica {
             return None;
         }
         let place = if any { self.committed } else { self.closed?.place };
-        context.fact(Fact::Near { client, age_ms: age.unwrap_or_default().0 / 1_000_000 });
+        context.fact(Fact::Near { client, age_ms: age.map(|age| age.0 / 1_000_000) });
         Some(Answer::Found(self.history().value(key, place).cloned()))
     }
 

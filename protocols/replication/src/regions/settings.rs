@@ -92,7 +92,12 @@ pub struct Settings {
 pub struct Potholes {
     /// A leader says ok by itself, and goes on when others can no longer hear it: nobody sees to it that it stops before another
     /// one is promoted.
-    #[breaks("promoted, and the old one not stopped", Invariant::OneLeader, "bounded-staleness")]
+    #[breaks(
+        "promoted, and the old one not stopped",
+        Invariant::OneLeader,
+        Invariant::Survives,
+        "bounded-staleness"
+    )]
     pub promote_unfenced: bool,
     /// A copy answers with what it has, however old that is.
     #[breaks("a copy of any age answers", "bounded-staleness")]

@@ -59,7 +59,8 @@ fn of_node(me: ActorId, node: &Node, view: &mut ActorView) {
         Some((_, Post::Leader)) => all.into_iter().rev().collect(),
         _ => all,
     };
-    view.headline = all.first().cloned().unwrap_or_else(|| "Keeps no rows".to_owned());
+    view.headline =
+        all.first().cloned().unwrap_or_else(|| "Keeps no rows, and passes requests on".to_owned());
     view.subline = match all.get(1) {
         Some(second) => second.clone(),
         None => format!("lets clients in the {} in", Region::of(me).name()),
@@ -197,11 +198,11 @@ fn places(cluster: &Cluster<'_, Regions>) -> Strip {
         }
         TableRow { actor: Some(id), name: format!("{id} {}", Region::of(id).name()).into(), entries }
     };
-    let mut columns = vec!["open rows", "complete", "bound to Europe"];
+    let mut columns = vec!["open to all regions", "surely complete", "bound to Europe (eu/)"];
     columns.extend(any_listed.then_some("knows the keys"));
     Strip {
         title: "Where copies lie",
-        legend: "the newest writes; when each copy was surely complete; outlined: against the law",
+        legend: "the newest writes in each copy; outlined: the law allows no copy there",
         body: Body::Table(Table {
             columns: columns.into_iter().map(Into::into).collect(),
             rows: (1..=NODES).map(ActorId::node).map(row).collect(),
