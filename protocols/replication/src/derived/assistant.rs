@@ -18,13 +18,13 @@ pub struct Vectors {
 }
 
 /// An answer that was given: to which customer's question, where that points by which model, and what it was read from.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Given {
     pub customer: u8,
     pub model: u64,
     points: u8,
     pub source: Document,
-    pub version: u64,
+    pub said: Row,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -97,11 +97,11 @@ impl Assistant {
             given.points == points
                 && given.model == model
                 && (given.customer == about.customer || potholes.no_customer)
-                && self.index.row(given.source).version == given.version
+                && self.index.row(given.source).version == given.said.version
         };
-        if let Some(Given { source, .. }) = self.given.iter().find(fits).copied() {
+        if let Some(Given { source, said, .. }) = self.given.iter().find(fits).cloned() {
             context.fact(Fact::Reuses { client, document: source });
-            return (source, self.index.row(source));
+            return (source, said);
         }
         context.work(context.settings().compose);
         let mut own = self.vectors.of.iter().filter(|(document, _)| document.customer == about.customer);
@@ -110,7 +110,7 @@ impl Assistant {
         };
         let (source, row) = (*source, self.index.row(*source));
         self.given.retain(|given| (given.customer, given.points) != (about.customer, points));
-        self.given.push(Given { customer: about.customer, model, points, source, version: row.version });
+        self.given.push(Given { customer: about.customer, model, points, source, said: row.clone() });
         (source, row)
     }
 }

@@ -76,6 +76,11 @@ pub struct Visitor {
 }
 
 impl Visitor {
+    fn know(&mut self, document: Document, version: u64) {
+        let known = self.known.entry(document).or_default();
+        *known = version.max(*known);
+    }
+
     /// A number that no other request of anybody has.
     fn number(&self, context: &Context<'_>) -> u64 {
         self.asked * u64::from(context.settings().clients.max(1)) + u64::from(context.me().number()) - 1
@@ -101,9 +106,14 @@ impl Requests for Visitor {
         let ask = match (verb, words) {
             ("put", [pair]) => {
                 let (name, text) = pair.split_once('=').ok_or("write put c1 menu=milk")?;
-                if text.is_empty() || text.len() > LONGEST || text.starts_with(DELETED) {
+                if text.starts_with(DELETED) {
                     return Err(format!(
-                        "a document cannot say “{}”: write put c1 menu=milk, with at most {LONGEST} letters",
+                        "a text cannot begin with “{DELETED}”, which stands for a deletion: choose another"
+                    ));
+                }
+                if text.is_empty() || text.len() > LONGEST {
+                    return Err(format!(
+                        "a document cannot say “{}”: write one word, as in put c1 menu=milk",
                         piece(text)
                     ));
                 }
@@ -192,8 +202,10 @@ impl Requests for Visitor {
         let document = document_of(&open.request, context);
         let waits_for_copy = client.memory.stage == Stage::Copy;
         match message {
-            Message::Done { version: None, .. } => {
+            Message::Done { version: None, known, .. } => {
                 let Some(open) = client.take(number, context) else { return };
+                // It has heard of another's deletion: no copy may show it the document again.
+                client.memory.know(document, known);
                 let (text, answer) = (open.request.label().into(), "there is nothing to delete".into());
                 context.fact(Fact::Answered { text, answer, node: from, document, source: document });
                 // An answer it is, and nothing was written.
@@ -286,8 +298,7 @@ fn finish(
     let Some(open) = client.take(open.number, context) else { return };
     let reads = matches!(open.request.ask, Ask::Read(_));
     if source == document {
-        let known = client.memory.known.entry(document).or_default();
-        *known = row.version.max(*known);
+        client.memory.know(document, row.version);
     }
     client.memory.told = Some((document, source));
     let answer = if reads { row.to_string() } else { "ok".to_owned() }.into();

@@ -32,7 +32,7 @@ const ABOUT: About = About {
     summary: "A cache, a search index and an assistant are made from one store, and each shows what the store once said. \
               They come right again if every change reaches them with its version. \
               But a copy that hears nothing cannot tell whether there is nothing new.",
-    revision: 1,
+    revision: 2,
     lesson: "index-that-lagged",
     model: "kv",
     version: "",

@@ -19,7 +19,7 @@ pub enum Message {
         Some(version) => format!("done, change {version}"),
         None => "there is nothing to delete".to_owned(),
     })]
-    Done { number: u64, version: Option<u64> },
+    Done { number: u64, version: Option<u64>, known: u64 },
     #[says("{}?", document.subject())]
     #[detail("request {number}: {document}, as the store has it?")]
     #[asks]

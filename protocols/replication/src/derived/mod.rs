@@ -15,7 +15,8 @@
 //!
 //! # Cache ([`cache`]; § 3.2.1)
 //! A change removes a document. Who then looks for it gets a lease and fetches it from the store; others wait. A change that comes
-//! meanwhile ends the lease, so that a late answer is not kept.
+//! meanwhile ends the lease, so that a late answer is not kept. The next lease can be had at once; Facebook's gives one for a key every
+//! 10 s.
 //!
 //! # Index ([`index`]) and assistant ([`assistant`])
 //! Both take a change only if its version is higher than what they have, and remember what is deleted. The assistant finds
@@ -27,7 +28,8 @@
 //! so it sees what it has written, and never goes back.
 //!
 //! # Left out
-//! A relay or broker between store and copies: a copy that it feeds can be as far behind as both together. Copies keep nothing on disk.
+//! A relay or broker between store and copies: a copy that it feeds can be as far behind as both together. Copies keep no documents on
+//! disk. Where they answer whatever they have (`fresh=any`) nothing is promised of their age, nor is it judged when they catch up.
 //! Rights within a customer. A vector here is a direction out of a table, one for each subject, and nobody writes sentences: the
 //! assistant quotes.
 

@@ -111,7 +111,7 @@ impl Store {
                     let row = Row { version: self.stored.head + 1, text, gone };
                     Some(self.change(from, number, document, row, context))
                 };
-                Message::Done { number, version }
+                Message::Done { number, version, known: self.stored.row(document).version }
             }
             Message::Read { number, document } => {
                 Message::Found { number, source: document, row: self.stored.row(document) }

@@ -152,7 +152,7 @@ fn answers(assistant: Option<&Assistant>) -> Strip {
     let given = assistant.map_or(&[][..], |assistant| &assistant.given);
     let row = |given: &super::assistant::Given| {
         let says = assistant.map(|assistant| assistant.index.row(given.source)).unwrap_or_default();
-        let is_over = says.version != given.version;
+        let is_over = says.version != given.said.version;
         let tone = if is_over { Tone::Faint } else { Tone::Plain };
         let customer = Document { customer: given.customer, subject: 0 }.customer();
         let entries = vec![
