@@ -8,6 +8,7 @@
   const TICK_MS = 300;
   const ADDRESS_MS = 500;
   const PROGRESS_MS = 150;
+  const PIECE_BYTES = 512 * 1024;
   // A busy processor may take seconds for a frame.
   const LOOKS = 20;
   const THEME_KEY = 'potholes.theme';
@@ -88,7 +89,7 @@
     // The first bytes may be here before the body is.
     if (!bar) return;
     if (share === null) { bar.removeAttribute('value'); at('progress-text').textContent = 'Starting'; return; }
-    // Each change is a frame of the page's own thread, and the file comes in hundreds of pieces: shown one by one they delay
+    // Each change is a frame of the page's own thread, and the file may come in hundreds of pieces: shown one by one they delay
     // the first screen by a tenth of a second.
     if (performance.now() - progressShown < PROGRESS_MS) return;
     progressShown = performance.now();
@@ -96,20 +97,42 @@
     at('progress-text').textContent = `Loading, ${Math.floor(share * 100)} %`;
   }
 
+  // Reads a body in large pieces, where the browser can. As they come there are more than a thousand, and to hand each on takes
+  // the page's own thread a sixth of a second in all.
+  function pieces(body) {
+    let reader;
+    try {
+      reader = body.getReader({ mode: 'byob' });
+    } catch {
+      reader = body.getReader();
+      return () => reader.read();
+    }
+    let buffer = new ArrayBuffer(PIECE_BYTES);
+    return async () => {
+      const { value, done } = await reader.read(new Uint8Array(buffer), { min: PIECE_BYTES });
+      buffer = value.buffer;
+      return { value: value.slice(), done };
+    };
+  }
+
   // The program's bytes, counted as they come. The length is known from the build, because
   // the header's is that of the compressed file.
   async function fetchProgram() {
     const response = await fetch(`potholes_bg.wasm?v=${VERSION}`);
     if (!response.ok) throw new Error(`The server answered ${response.status} for the program's file.`);
+    const next = pieces(response.body);
     let got = 0;
-    const counted = response.body.pipeThrough(new TransformStream({
-      transform(chunk, out) {
-        got += chunk.byteLength;
-        progress(Math.min(1, got / WASM_BYTES));
-        out.enqueue(chunk);
+    const counted = new ReadableStream({
+      async pull(out) {
+        const { value, done } = await next();
+        if (value?.byteLength) {
+          got += value.byteLength;
+          out.enqueue(value);
+        }
+        progress(done ? null : Math.min(1, got / WASM_BYTES));
+        if (done) out.close();
       },
-      flush() { progress(null); },
-    }));
+    });
     return new Response(counted, { headers: { 'Content-Type': 'application/wasm' } });
   }
 
