@@ -81,11 +81,12 @@ fn in_time(stage: &Stage<'_>) -> Result<()> {
     page.slow_down(BYTES_A_SECOND, LATENCY)?;
     page.count_work()?;
     page.open(stage.url())?;
-    // The page's progress goes as the program starts, and one frame later there is something to see.
+    // The page's progress goes as the program starts, and one frame later there is something to see. To look in every frame until
+    // then would make the page draw a hundred that no visitor's does, and count them as its work.
     let by_the_clock = page.eval(
         "new Promise((done) => { const look = () => document.querySelector('section.over:not([hidden])') \
-         ? requestAnimationFrame(look) \
-         : requestAnimationFrame(() => requestAnimationFrame(() => done(performance.now() / 1000))); look(); })",
+         || requestAnimationFrame(() => requestAnimationFrame(() => done(performance.now() / 1000))); \
+         new MutationObserver(look).observe(document.body, { subtree: true, attributeFilter: ['hidden'] }); look(); })",
     )?;
     let work = page.work()?;
     page.started()?;
