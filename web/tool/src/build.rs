@@ -129,8 +129,10 @@ fn optimise(workspace: &Workspace, wasm: Vec<u8>) -> Result<Vec<u8>> {
         }
     };
     println!("{}", optimiser.sentence());
+    let wasm = crate::order::named_by_length(&wasm).map_err(|error| Error::Bind(error.to_string()))?;
     let result = kept(workspace, "wasm", &optimiser.key(), &wasm, || {
-        let input = workspace.target.join("bound").join(dist::WASM);
+        let input = workspace.target.join("bound").join("named.wasm");
+        fs::write(&input, &wasm).map_err(Error::file("writing", &input))?;
         let output = workspace.target.join("bound").join("optimised.wasm");
         optimiser.run(&input, &output)?;
         fs::read(&output).map_err(Error::file("reading", &output))

@@ -12,6 +12,7 @@ mod build;
 mod dist;
 mod error;
 mod optimise;
+mod order;
 mod package;
 mod scenarios;
 mod shot;
