@@ -54,7 +54,10 @@
   // Asked of the program's own canvas: the program then gets the context that is there, and the browser makes no second one.
   function hasWebgl() {
     const canvas = at('app');
-    try { return Boolean(canvas.getContext('webgl2') || canvas.getContext('webgl')); } catch { return false; }
+    // egui smooths its own edges and paints back to front. The browser's default, four samples a pixel and a depth buffer,
+    // adds nothing to the picture and nearly doubles the cost of a frame without a graphics card.
+    const plain = { antialias: false, depth: false };
+    try { return Boolean(canvas.getContext('webgl2', plain) || canvas.getContext('webgl', plain)); } catch { return false; }
   }
 
   // The program uses WebAssembly's SIMD: whether the browser takes a module of one function that does.

@@ -66,6 +66,10 @@ fn loads(stage: &Stage<'_>) -> Result<()> {
     ensure(picture.len() > 4000, || {
         format!("the picture has only {} bytes: is anything drawn?", picture.len())
     })?;
+    // Whoever asks for the canvas' context first decides this, and eframe would take the browser's default.
+    let multisampled =
+        page.eval("document.getElementById('app').getContext('webgl2').getContextAttributes().antialias")?;
+    ensure(multisampled == json!(false), || "the canvas takes several samples a pixel".to_owned())?;
     let elsewhere = page.eval(&format!(
         "performance.getEntriesByType('resource').map((e) => e.name).filter((n) => !n.startsWith({}))",
         json!(stage.url())
