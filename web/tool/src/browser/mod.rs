@@ -26,12 +26,14 @@ use wire::Wire;
 const START: Duration = Duration::from_secs(30);
 
 /// Drawing by the processor, because a machine that tests has no GPU; and nothing that asks the network on its own.
-const FLAGS: [&str; 19] = [
+const FLAGS: [&str; 20] = [
     "--headless=new",
     "--no-sandbox",
     "--use-angle=swiftshader",
     "--enable-unsafe-swiftshader",
     "--ignore-gpu-blocklist",
+    // Only the canvas needs the emulated GPU: to put the page together on it too makes a frame a third dearer.
+    "--disable-gpu-compositing",
     "--disable-background-networking",
     "--disable-component-update",
     "--disable-default-apps",
