@@ -5,10 +5,7 @@
 
 use super::data;
 use super::turn::{self, Done, Turn};
-use rhai::{
-    AST, CallFnOptions, Dynamic, Engine, EvalAltResult, Module, OptimizationLevel, ParseError, Position,
-    Scope,
-};
+use rhai::{AST, CallFnOptions, Dynamic, Engine, EvalAltResult, Module, ParseError, Position, Scope};
 use sim::code::BadCode;
 use sim::ordered::SortedSet;
 use std::collections::BTreeSet;
@@ -130,8 +127,6 @@ fn engine(steps: &Arc<AtomicU64>) -> Engine {
     engine.set_max_map_size(ITEMS);
     engine.set_max_variables(200);
     engine.set_max_functions(200);
-    // Steps are counted, so nothing may be left out on the way.
-    engine.set_optimization_level(OptimizationLevel::None);
     engine.disable_symbol("eval");
     let steps = Arc::clone(steps);
     engine.on_progress(move |count| {
