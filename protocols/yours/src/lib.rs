@@ -27,6 +27,7 @@
 //! Steps for one event, depth, sizes, timers, keys: whoever passes one stops, with a sentence that says where. A program is
 //! somebody else's where a link brought it.
 
+mod captured;
 pub mod client;
 mod data;
 mod fact;

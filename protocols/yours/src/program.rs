@@ -3,6 +3,7 @@
 //! Its language is Rhai. It can do what [`super::turn`] offers and nothing else, and everything it does has a limit: steps,
 //! depth, sizes. A program is read under the same limits.
 
+use super::captured::Captured;
 use super::data;
 use super::turn::{self, Done, Turn};
 use rhai::{AST, CallFnOptions, Dynamic, Engine, EvalAltResult, Module, ParseError, Position, Scope};
@@ -31,6 +32,7 @@ const HANDLERS: [(&str, usize, usize); 4] =
 pub struct Program {
     engine: Engine,
     ast: AST,
+    captured: Captured,
     /// Where its handlers begin, in the order of [`HANDLERS`].
     lines: [u32; 4],
     /// Words that stand in the text: kinds of messages, and what a node calls its state.
@@ -57,10 +59,11 @@ impl Program {
         let ast = engine.compile(text).map_err(|wrong| unread(&wrong))?;
         check_functions(&ast, text)?;
         let constants = constants(&engine, &ast, text)?;
+        let captured = Captured::by(constants.iter_var().map(|(_, value)| value));
         engine.register_global_module(constants.into());
         let words = sim::code::names(text).map(lasting).collect();
         let lines = HANDLERS.map(|(name, ..)| line_of(text, &format!("fn {name}")));
-        Ok(Self { engine, ast, lines, words, steps })
+        Ok(Self { engine, ast, captured, lines, words, steps })
     }
 
     /// Whether it handles this.
@@ -81,6 +84,7 @@ impl Program {
     ) -> (Vec<Done>, Result<(), BadCode>) {
         let Some(takes) = self.has(handler) else { return (Vec::new(), Ok(())) };
         let turn = Arc::new(Mutex::new(turn));
+        let _alone = self.captured.reset();
         let options =
             CallFnOptions::new().eval_ast(false).bind_this_ptr(state).with_tag(turn::Tag(Arc::clone(&turn)));
         let given: Vec<Dynamic> = (takes > 0).then_some(given).into_iter().collect();

@@ -82,3 +82,60 @@ fn constants_are_known_in_every_function() {
     let said = mistake("const N = 3;\nfn request(r) { this.tell(r); }\nfn tell(r) { throw `N is ${N}`; }");
     assert!(said.contains("N is 3"), "{said}");
 }
+
+/// What each node stops with, in a program whose constant `F` is this and whose start throws what `F` gives.
+fn thrown_by(constant: &str) -> Vec<String> {
+    let code = format!(
+        "const F = {{ {constant} }};\n\
+         fn start(disk) {{ me(); let f = F; throw `got ${{f.call()}}`; }}\n\
+         fn request(r) {{}}\n\
+         fn bump() {{ this += 1; }}"
+    );
+    stops(&code, &[])
+}
+
+/// Why nodes stopped in a run of this program, in order.
+fn stops(code: &str, commands: &[&str]) -> Vec<String> {
+    let mut setup = setup(&LAB, 1, Level::None, Time::millis(3_000), &[], commands);
+    setup.parameters.set_code(Some(Code::new(code)));
+    let played = play(&LAB, setup);
+    let aborts = played.trace.facts.iter().filter(|fact| fact.name == "aborted");
+    aborts.map(|fact| fact.sentence.to_string()).collect()
+}
+
+#[test]
+fn nodes_tell_each_other_nothing_through_a_constant() {
+    for constant in [
+        "let x = 0; || { x += 1; x }",
+        "let x = 0; || { x = x + 1; x }",
+        "let x = 0; || { x.bump(); x }",
+        "let x = []; || { x.push(0); x.len() }",
+        "let x = [0]; || { x[0] += 1; x[0] }",
+        "let x = [0]; || { x.for_each(|| this += 1); x[0] }",
+        "let x = #{}; || { x[me()] = 1; x.len() }",
+        "let x = 0; || { x[0] = !x[0]; x }",
+        "let x = #{ n: 0 }; || { x.n += 1; x.n }",
+        "let x = \"\"; || { x += \"a\"; x }",
+        "let x = 0; const G = #{ all: [|| { x += 1; x }] }; || G.all[0].call()",
+        "let x = 0; let f; f = || { let again = f; x += 1; x }; f",
+    ] {
+        let said = thrown_by(constant);
+        let reasons: Vec<_> = said.iter().map(|said| said.split_once(' ').unwrap().1).collect();
+        assert_eq!(reasons, [reasons[0]; 3], "{constant}");
+    }
+    assert!(thrown_by("let x = 0; || { x += 1; x }")[0].ends_with("got 1"));
+}
+
+#[test]
+fn a_closure_in_a_constant_reads_what_it_captured() {
+    for constant in [
+        "let x = 7; || x",
+        "let x = [7, 8]; || x.get(0)",
+        "const X = [3, 4]; || X[0] + X[1]",
+        "let x = [3]; || { let y = x; y.push(4); y[0] + y[1] }",
+        "let x = 3; let one = || x; let other = || x + 1; || one.call() + other.call()",
+    ] {
+        let said = thrown_by(constant);
+        assert!(said.len() == 3 && said.iter().all(|said| said.ends_with("got 7")), "{constant}: {said:?}");
+    }
+}
