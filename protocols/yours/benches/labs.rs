@@ -3,6 +3,7 @@
 use divan::counter::ItemsCount;
 use divan::{Bencher, black_box};
 use sim::chaos::Level;
+use sim::code::Code;
 use sim::{Lab, Time};
 use tests::play::{play, setup, sound};
 
@@ -21,6 +22,15 @@ fn five_nodes_gossip(bencher: Bencher<'_, '_>, chaos: Level) {
     let set = &["nodes=5", "clients=10", "think=20ms"];
     let events = run(&yours::LAB, set, chaos);
     bencher.counter(ItemsCount::new(events)).bench(|| run(&yours::LAB, set, chaos));
+}
+
+/// A start that copies an ever deeper list until that is too large: of one node, and of five, which should cost the same.
+#[divan::bench(args = ["nodes=1", "nodes=5"], sample_count = 5)]
+fn a_start_that_runs_into_a_limit(nodes: &str) {
+    let mut setup = setup(&yours::LAB, 1, Level::None, Time::millis(1_000), &[nodes], &[]);
+    let code = "fn start(disk) { let a = []; loop { a = [a]; } }\nfn request(r) {}";
+    setup.parameters.set_code(Some(Code::new(code)));
+    black_box(play(&yours::LAB, setup).trace);
 }
 
 /// As a challenge does it: five hundred seeds, half a minute each.

@@ -87,6 +87,7 @@ impl Node {
             now: i64::try_from(context.monotonic().0 / 1_000_000).unwrap_or(i64::MAX),
             draw: context.draw(),
             done: Vec::new(),
+            was_used: false,
         };
         let (done, outcome) = program.run(handler, given, &mut self.state.0, turn);
         context.took(program.steps() / STEPS_AN_EVENT);

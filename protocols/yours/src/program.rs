@@ -12,7 +12,7 @@ use sim::ordered::SortedSet;
 use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// Steps for one event.
 pub const STEPS: u64 = 20_000;
@@ -40,6 +40,15 @@ pub struct Program {
     /// Steps that the last event took. Several runs may share a program, and only how long a slice of theirs gets depends on
     /// this.
     steps: Arc<AtomicU64>,
+    false_start: OnceLock<FalseStart>,
+}
+
+/// A start from an empty disk that went wrong before it asked or did anything. It cannot go otherwise on another node or in a
+/// replay, and one that runs into a limit is the dearest event there is, so it is computed once.
+struct FalseStart {
+    state: Dynamic,
+    mistake: BadCode,
+    steps: u64,
 }
 
 impl fmt::Debug for Program {
@@ -63,7 +72,7 @@ impl Program {
         engine.register_global_module(constants.into());
         let words = sim::code::names(text).map(lasting).collect();
         let lines = HANDLERS.map(|(name, ..)| line_of(text, &format!("fn {name}")));
-        Ok(Self { engine, ast, captured, lines, words, steps })
+        Ok(Self { engine, ast, captured, lines, words, steps, false_start: OnceLock::new() })
     }
 
     /// Whether it handles this.
@@ -83,6 +92,12 @@ impl Program {
         turn: Turn,
     ) -> (Vec<Done>, Result<(), BadCode>) {
         let Some(takes) = self.has(handler) else { return (Vec::new(), Ok(())) };
+        let is_first_start = handler == "start" && given.as_map_ref().is_ok_and(|disk| disk.is_empty());
+        if is_first_start && let Some(known) = self.false_start.get() {
+            *state = known.state.clone();
+            self.steps.store(known.steps, Ordering::Relaxed);
+            return (Vec::new(), Err(known.mistake.clone()));
+        }
         let turn = Arc::new(Mutex::new(turn));
         let _alone = self.captured.reset();
         let options =
@@ -90,13 +105,24 @@ impl Program {
         let given: Vec<Dynamic> = (takes > 0).then_some(given).into_iter().collect();
         let called: Result<Dynamic, _> =
             self.engine.call_fn_with_options(options, &mut Scope::new(), &self.ast, handler, given);
-        let done = std::mem::take(&mut turn.lock().unwrap_or_else(PoisonError::into_inner).done);
+        let mut turn = turn.lock().unwrap_or_else(PoisonError::into_inner);
         let outcome = called.map_err(|wrong| failed(&wrong)).and_then(|_| data::check(state));
         // Of some mistakes nobody knows more than in which handler they were made.
         let begins = HANDLERS.iter().position(|(name, ..)| *name == handler).map_or(1, |at| self.lines[at]);
         let placed =
             |wrong: BadCode| BadCode { line: if wrong.line == 0 { begins } else { wrong.line }, ..wrong };
-        (done, outcome.map_err(placed))
+        let outcome = outcome.map_err(placed);
+        if is_first_start
+            && !turn.was_used
+            && let Err(mistake) = &outcome
+        {
+            self.false_start.get_or_init(|| FalseStart {
+                state: state.clone(),
+                mistake: mistake.clone(),
+                steps: self.steps(),
+            });
+        }
+        (std::mem::take(&mut turn.done), outcome)
     }
 
     /// Steps that the last event took.

@@ -42,6 +42,8 @@ pub struct Turn {
     pub now: i64,
     pub draw: Draw,
     pub done: Vec<Done>,
+    /// Whether the program has asked or done anything here. Until it has, it cannot tell one node or moment from another.
+    pub was_used: bool,
 }
 
 /// How the functions below find the turn they belong to.
@@ -117,6 +119,7 @@ fn with<T>(context: &NativeCallContext<'_>, read: impl FnOnce(&mut Turn) -> T) -
         return Err(wrong("outside of functions there is no node that could do this", context));
     };
     let mut turn: MutexGuard<'_, Turn> = turn.lock().unwrap_or_else(PoisonError::into_inner);
+    turn.was_used = true;
     Ok(read(&mut turn))
 }
 

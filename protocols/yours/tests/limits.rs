@@ -139,3 +139,25 @@ fn a_closure_in_a_constant_reads_what_it_captured() {
         assert!(said.len() == 3 && said.iter().all(|said| said.ends_with("got 7")), "{constant}: {said:?}");
     }
 }
+
+#[test]
+fn a_start_that_goes_wrong_everywhere_stops_every_node() {
+    let said = stops(&on_start("loop {}"), &[]);
+    assert!(said.len() == 3 && said.iter().all(|said| said.contains("20000 steps")), "{said:?}");
+}
+
+#[test]
+fn a_start_that_goes_wrong_on_one_node_stops_no_other() {
+    let said = stops(&on_start("if me() == \"n1\" { throw \"only here\"; }"), &[]);
+    assert!(said.len() == 1 && said[0].starts_with("n1"), "{said:?}");
+}
+
+#[test]
+fn a_start_that_goes_wrong_from_one_disk_is_no_reason_to_stop_with_another() {
+    let code = on_start("if \"kept\" in disk { throw \"it is back\"; } write(\"kept\", 1); flush();");
+    let said = stops(
+        &code,
+        &["1s crash n1", "1.5s restart n1", "2s crash n2", "2.2s disk n2 wipe", "2.5s restart n2"],
+    );
+    assert!(said.len() == 1 && said[0].starts_with("n1"), "{said:?}");
+}
