@@ -19,6 +19,18 @@ fn it_runs_and_tells_by_its_exit_code() {
 }
 
 #[test]
+fn what_a_learners_program_prints_stays_out_of_the_json() {
+    let folder = crate::support::Folder::new();
+    let code = folder.file("talks.rhai");
+    std::fs::write(&code, "fn start(disk) { print(\"hello\"); debug(42); }\nfn request(r) {}").unwrap();
+    let done = potholes().args(["run", "yours", "--for", "1s", "--json", "--code", &code]).output().unwrap();
+    let run: serde_json::Value = serde_json::from_slice(&done.stdout).unwrap();
+    assert_eq!(run["lab"], "yours");
+    let told = String::from_utf8(done.stderr).unwrap();
+    assert!(told.contains("hello\n42\n"), "{told}");
+}
+
+#[test]
 fn a_reader_that_leaves_early_is_no_panic() {
     let mut child =
         potholes().args(["lab", "raft"]).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();

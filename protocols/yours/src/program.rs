@@ -11,6 +11,7 @@ use sim::code::BadCode;
 use sim::ordered::SortedSet;
 use std::collections::BTreeSet;
 use std::fmt;
+use std::io::{self, Write};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
@@ -158,6 +159,9 @@ fn engine(steps: &Arc<AtomicU64>) -> Engine {
     engine.set_max_variables(200);
     engine.set_max_functions(200);
     engine.disable_symbol("eval");
+    // Standard output is for results, which may be JSON.
+    engine.on_print(aside);
+    engine.on_debug(|text, _, _| aside(text));
     let steps = Arc::clone(steps);
     engine.on_progress(move |count| {
         steps.store(count, Ordering::Relaxed);
@@ -165,6 +169,10 @@ fn engine(steps: &Arc<AtomicU64>) -> Engine {
     });
     turn::register(&mut engine);
     engine
+}
+
+fn aside(text: &str) {
+    let _ = writeln!(io::stderr(), "{text}");
 }
 
 /// A handler with the wrong number of values would never be called.

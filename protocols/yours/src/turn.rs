@@ -210,6 +210,10 @@ pub fn register(engine: &mut Engine) {
     engine.register_fn("log", |context: NativeCallContext<'_>, value: Dynamic| {
         act(&context, Deed::Say { text: data::told(&value) })
     });
+    // In the place of Rhai's own, which would stop the whole workbench for real seconds.
+    engine.register_fn("sleep", |context: NativeCallContext<'_>, _: i64| -> Result<(), Wrong> {
+        Err(wrong("a node does not sleep: set_timer(\"again\", 100), and go on in fn timer(name)", &context))
+    });
     engine.register_fn("me", |context: NativeCallContext<'_>| with(&context, |turn| turn.me.to_string()));
     engine.register_fn("now", |context: NativeCallContext<'_>| with(&context, |turn| turn.now));
     engine.register_fn("nodes", |context: NativeCallContext<'_>| with(&context, |turn| named(turn, None)));

@@ -44,6 +44,7 @@ fn hostile_programs_end_in_a_sentence() {
         ("let x = 9223372036854775807 + 1;", "overflow"),
         ("throw \"enough\";", "enough"),
         ("eval(\"1\");", "eval"),
+        ("sleep(1);", "does not sleep"),
         ("random(0);", "at least 1"),
         ("set_timer(\"x\", -1);", "0 to 3600000"),
     ] {
