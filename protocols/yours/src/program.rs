@@ -49,7 +49,6 @@ pub struct Program {
 struct FalseStart {
     state: Dynamic,
     mistake: BadCode,
-    steps: u64,
 }
 
 impl fmt::Debug for Program {
@@ -96,7 +95,7 @@ impl Program {
         let is_first_start = handler == "start" && given.as_map_ref().is_ok_and(|disk| disk.is_empty());
         if is_first_start && let Some(known) = self.false_start.get() {
             *state = known.state.clone();
-            self.steps.store(known.steps, Ordering::Relaxed);
+            self.steps.store(0, Ordering::Relaxed);
             return (Vec::new(), Err(known.mistake.clone()));
         }
         let turn = Arc::new(Mutex::new(turn));
@@ -117,11 +116,7 @@ impl Program {
             && !turn.was_used
             && let Err(mistake) = &outcome
         {
-            self.false_start.get_or_init(|| FalseStart {
-                state: state.clone(),
-                mistake: mistake.clone(),
-                steps: self.steps(),
-            });
+            self.false_start.get_or_init(|| FalseStart { state: state.clone(), mistake: mistake.clone() });
         }
         (std::mem::take(&mut turn.done), outcome)
     }

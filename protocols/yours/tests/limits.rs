@@ -3,14 +3,18 @@
 use sim::chaos::Level;
 use sim::code::Code;
 use sim::{Lab as _, Time};
-use tests::play::{play, setup};
+use tests::play::{Played, play, setup};
 use yours::LAB;
+
+fn run(code: &str, commands: &[&str]) -> Played {
+    let mut setup = setup(&LAB, 1, Level::None, Time::millis(3_000), &[], commands);
+    setup.parameters.set_code(Some(Code::new(code)));
+    play(&LAB, setup)
+}
 
 /// The first mistake of a run of this program: what is said of it.
 fn mistake(code: &str) -> String {
-    let mut setup = setup(&LAB, 1, Level::None, Time::millis(3_000), &[], &[]);
-    setup.parameters.set_code(Some(Code::new(code)));
-    let played = play(&LAB, setup);
+    let played = run(code, &[]);
     played.trace.violations.first().map(|violation| violation.sentence.to_string()).unwrap_or_default()
 }
 
@@ -97,9 +101,7 @@ fn thrown_by(constant: &str) -> Vec<String> {
 
 /// Why nodes stopped in a run of this program, in order.
 fn stops(code: &str, commands: &[&str]) -> Vec<String> {
-    let mut setup = setup(&LAB, 1, Level::None, Time::millis(3_000), &[], commands);
-    setup.parameters.set_code(Some(Code::new(code)));
-    let played = play(&LAB, setup);
+    let played = run(code, commands);
     let aborts = played.trace.facts.iter().filter(|fact| fact.name == "aborted");
     aborts.map(|fact| fact.sentence.to_string()).collect()
 }
