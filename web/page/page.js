@@ -54,8 +54,8 @@
   // Asked of the program's own canvas: the program then gets the context that is there, and the browser makes no second one.
   function hasWebgl() {
     const canvas = at('app');
-    // egui smooths its own edges and paints back to front. The browser's default, four samples a pixel and a depth buffer,
-    // adds nothing to the picture and nearly doubles the cost of a frame without a graphics card.
+    // egui smooths the edges of its shapes (not of bare meshes) and paints back to front. The browser's default, four samples
+    // a pixel and a depth buffer, makes a frame two thirds dearer without a graphics card.
     const plain = { antialias: false, depth: false };
     try { return Boolean(canvas.getContext('webgl2', plain) || canvas.getContext('webgl', plain)); } catch { return false; }
   }
