@@ -6,7 +6,11 @@
 use sim::{Lab, Labs};
 
 /// Every lab, in the order a menu shows them.
-pub const LABS: &Labs = &[
+pub const LABS: &Labs = &ALL;
+
+/// This must be a `static`. A constant is copied into every crate that names it, and each of those crates would compile the
+/// kernel's generic code for every lab again.
+static ALL: [&dyn Lab; 26] = [
     &consensus::raft::LAB,
     &replication::dynamo::LAB,
     &replication::chain::LAB,

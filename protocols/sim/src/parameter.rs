@@ -337,7 +337,7 @@ impl Parameters {
 
     /// A value by name.
     pub fn get(&self, id: &str) -> Option<Value> {
-        self.find(id).ok().and_then(|(at, _)| self.value(at))
+        self.value(self.specs.iter().position(|spec| spec.id == id)?)
     }
 
     /// A switch by name; off where there is none of that name.

@@ -204,7 +204,7 @@ impl Here<'_> {
         self.kind(verb, who, found.client)?;
         let refused = |reason| BadCommand::Verb { verb: verb.to_owned(), reason };
         // A role among the words is resolved when the command runs: any node stands for it here.
-        let resolved = super::with_roles(words, |who| match who {
+        let resolved = super::with_roles(words, &|who| match who {
             Who::Role(role) | Who::RoleAt(role, _) => {
                 self.roles.contains(&&**role).then_some(ActorId::node(1))
             }

@@ -360,7 +360,7 @@ impl Command {
 }
 
 /// The words of a verb with whoever has a role in its place, where `who` knows: `put c1 x=1 to @leader in east`.
-pub(crate) fn with_roles(words: &[Arc<str>], who: impl Fn(&Who) -> Option<ActorId>) -> Vec<Arc<str>> {
+pub(crate) fn with_roles(words: &[Arc<str>], who: &dyn Fn(&Who) -> Option<ActorId>) -> Vec<Arc<str>> {
     let mut found = Vec::with_capacity(words.len());
     let mut rest = words;
     while let [word, after @ ..] = rest {

@@ -165,7 +165,7 @@ impl<P: Protocol> World<P> {
         let target = P::addressee(verb, id, &self.cluster());
         let target: Option<Slot> = target.and_then(|id| self.kernel.slot(id));
         let Some(slot) = target.filter(|slot| self.kernel.runs(*slot)) else { return false };
-        let words = crate::command::with_roles(words, |who| self.who_is(who));
+        let words = crate::command::with_roles(words, &|who| self.who_is(who));
         if P::switches_on(verb) && self.kernel.actor(named).status == Status::Off {
             self.boot(named, recorder);
         }

@@ -7,7 +7,9 @@ use crate::ids::ActorId;
 use crate::kernel::flights::Stage;
 use crate::kernel::links::{Cut, DropNext};
 use crate::kernel::{Kernel, Slot};
+use crate::lab::Pothole;
 use crate::ordered::SortedMap;
+use crate::parameter::Parameters;
 use crate::protocol::Protocol;
 use crate::story::Rank;
 use crate::time::Span;
@@ -28,18 +30,29 @@ pub(super) fn view<P: Protocol>(world: &World<P>) -> View {
         moment: kernel.moment(),
         events: kernel.events(),
         actors,
-        flights: flights(world),
-        broken: broken(world),
+        flights: flights(kernel, &|at| world.stores.get(at).map(super::told)),
+        broken: broken(kernel, &world.parameters, P::potholes()),
         strips: P::strips(&world.cluster()),
         links: links(kernel),
     }
 }
 
 fn actor<P: Protocol>(world: &World<P>, slot: Slot) -> ActorView {
-    let kernel = &world.kernel;
-    let state = kernel.actor(slot);
     let at = usize::from(slot);
     let disk = &world.stores.disks[at];
+    let mut view = kernel_view(&world.kernel, slot);
+    view.unsynced = disk.unsynced();
+    view.written = disk.written();
+    P::view(view.id, world.actors[at].as_ref(), disk.durable(), &mut view);
+    if view.headline.is_empty() {
+        view.headline = headline(&view);
+    }
+    view
+}
+
+/// The part of an actor's view that the kernel knows. It is not generic, so it is compiled once for all labs.
+fn kernel_view(kernel: &Kernel, slot: Slot) -> ActorView {
+    let state = kernel.actor(slot);
     let mut view = ActorView::new(state.id);
     view.status = state.status;
     view.role = if kernel.runs(slot) { state.role } else { None };
@@ -47,8 +60,6 @@ fn actor<P: Protocol>(world: &World<P>, slot: Slot) -> ActorView {
     view.slow = state.slow;
     view.clock_offset = state.clock.error(kernel.now());
     view.clock_drift = state.clock.drift();
-    view.unsynced = disk.unsynced();
-    view.written = disk.written();
     view.aborted = state.aborted.clone();
     view.disk = disk_words(kernel, slot);
     view.site = site(kernel, slot);
@@ -59,10 +70,6 @@ fn actor<P: Protocol>(world: &World<P>, slot: Slot) -> ActorView {
         .count() as u16;
     let shown = state.timers.first_by(|timer| timer.shown, |timer| timer.deadline);
     view.timer = shown.map(|timer| (timer.span, timer.deadline.since(kernel.monotonic(slot))));
-    P::view(state.id, world.actors[at].as_ref(), disk.durable(), &mut view);
-    if view.headline.is_empty() {
-        view.headline = headline(&view);
-    }
     view
 }
 
@@ -107,14 +114,13 @@ fn disk_words(kernel: &Kernel, slot: Slot) -> String {
     words.join(", ")
 }
 
-fn flights<P: Protocol>(world: &World<P>) -> Vec<Flight> {
-    let kernel = &world.kernel;
+/// The messages in flight. `describe` returns the label and the details of the message with a handle.
+fn flights(kernel: &Kernel, describe: &dyn Fn(u32) -> Option<(String, String)>) -> Vec<Flight> {
     let mut counts: BTreeMap<(Slot, Slot, &'static str), u32> = BTreeMap::new();
     let mut all = Vec::new();
     for at in kernel.flights.live() {
         let flight = kernel.flights.get(at);
-        let Some(message) = world.stores.get(at) else { continue };
-        let (label, mut detail) = super::told(message);
+        let Some((label, mut detail)) = describe(at) else { continue };
         // Where it matters how long a message is.
         if kernel.bandwidth(flight.from, flight.to).is_some() {
             let _ = write!(detail, ", {} bytes", flight.bytes);
@@ -166,18 +172,17 @@ fn links(kernel: &Kernel) -> Vec<(ActorId, ActorId)> {
 
 // --- chips ---
 
-fn broken<P: Protocol>(world: &World<P>) -> Vec<Broken> {
-    let kernel = &world.kernel;
+fn broken(kernel: &Kernel, parameters: &Parameters, potholes: &[Pothole]) -> Vec<Broken> {
     let mut chips: Vec<Broken> = kernel.links.cuts.iter().map(|cut| cut_chip(kernel, cut)).collect();
     for slot in kernel.slots() {
         actor_chips(kernel, slot, &mut chips);
     }
     link_chips(kernel, &mut chips);
     chips.extend(kernel.links.drops.iter().map(|drop| drop_chip(kernel, drop)));
-    for spec in world.parameters.specs().iter().filter(|spec| spec.pothole) {
-        if world.parameters.switch(spec.id) {
+    for spec in parameters.specs().iter().filter(|spec| spec.pothole) {
+        if parameters.switch(spec.id) {
             chips.push(Broken {
-                text: format!("pothole: {}", title::<P>(spec.id)),
+                text: format!("pothole: {}", title(potholes, spec.id)),
                 verb: "turn off",
                 mend: Command::Set { parameter: spec.id.into(), value: "off".into() },
                 pothole: true,
@@ -189,8 +194,8 @@ fn broken<P: Protocol>(world: &World<P>) -> Vec<Broken> {
     chips
 }
 
-fn title<P: Protocol>(id: &str) -> String {
-    let pothole = P::potholes().iter().find(|pothole| pothole.id == id);
+fn title(potholes: &[Pothole], id: &str) -> String {
+    let pothole = potholes.iter().find(|pothole| pothole.id == id);
     pothole.map_or_else(|| id.replace('_', " "), |pothole| pothole.title.to_owned())
 }
 
@@ -405,7 +410,7 @@ pub(super) fn preview<P: Protocol>(world: &World<P>, command: &Command) -> Strin
         Command::Heal(_) => vec!["everything is mended; what is down restarts".to_owned()],
         _ => {
             let unsynced = |slot: Slot| world.stores.disks[usize::from(slot)].unsynced();
-            orders.iter().map(|order| effect(&world.kernel, order, unsynced)).collect()
+            orders.iter().map(|order| effect(&world.kernel, order, &unsynced)).collect()
         }
     };
     told.dedup();
@@ -435,7 +440,7 @@ fn reach_after(kernel: &Kernel, orders: &[Command]) -> String {
     if told.is_empty() { "nothing changes".to_owned() } else { told.join("; ") }
 }
 
-fn effect(kernel: &Kernel, order: &Command, unsynced: impl Fn(Slot) -> u32) -> String {
+fn effect(kernel: &Kernel, order: &Command, unsynced: &dyn Fn(Slot) -> u32) -> String {
     let told = match order {
         Command::Crash { who, .. } => kernel.find(who).filter(|slot| kernel.runs(*slot)).map(|slot| {
             let lost = match unsynced(slot) {
