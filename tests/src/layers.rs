@@ -16,7 +16,7 @@ fn manifest(path: &Path) -> toml::Table {
 }
 
 /// What the workspace knows of its own crates.
-struct Workspace {
+pub(crate) struct Workspace {
     /// Each member's folder, and its manifest.
     members: Vec<(String, toml::Table)>,
     /// From a crate's name in a manifest to its folder: `sim` is `protocols/sim`.
@@ -24,7 +24,7 @@ struct Workspace {
 }
 
 impl Workspace {
-    fn read() -> Self {
+    pub(crate) fn read() -> Self {
         let workspace = manifest(&root().join("Cargo.toml"))["workspace"].as_table().unwrap().clone();
         let members: Vec<String> =
             workspace["members"].as_array().unwrap().iter().map(|m| m.as_str().unwrap().to_owned()).collect();
@@ -37,6 +37,16 @@ impl Workspace {
         let members =
             members.into_iter().map(|m| (m.clone(), manifest(&root().join(&m).join("Cargo.toml")))).collect();
         Self { members, folders }
+    }
+
+    /// The names of the packages whose tests depend on this crate.
+    #[cfg(target_os = "linux")]
+    pub(crate) fn packages_that_use(&self, name: &str) -> Vec<String> {
+        let uses = |manifest: &&toml::Table| {
+            manifest.get("dev-dependencies").is_some_and(|all| all.get(name).is_some())
+        };
+        let manifests = self.members.iter().map(|(_, manifest)| manifest).filter(uses);
+        manifests.map(|manifest| manifest["package"]["name"].as_str().unwrap().to_owned()).collect()
     }
 
     /// What ARCHITECTURE.md calls the crate in this folder: how others write it in their manifests, or its package's

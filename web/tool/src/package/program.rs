@@ -30,7 +30,7 @@ pub struct Program {
 }
 
 impl Program {
-    /// Builds it as `cargo run --release` does, so that what was compiled for that is used.
+    /// Builds it with the release profile, as `cargo install` does.
     pub fn build(workspace: &Workspace, metadata: &Value, commit: Option<&Commit>) -> Result<Self> {
         let mut cargo = workspace::cargo();
         cargo.current_dir(&workspace.root).args([
