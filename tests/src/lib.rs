@@ -8,6 +8,8 @@
 //! | [`script`] | commands and what came of them, as text |
 //! | [`hashes`] | fifty runs and their trace hashes, the same in every build |
 //! | `layers` | who may depend on whom |
+//! | `features` | every selection of packages builds dependencies with the same features |
+//! | `outside_lab` | a lab written against an earlier release still compiles and runs |
 //! | `labs` | what every lab says about itself, and that it is true of the rest of the workspace |
 //! | `liars` | what one liar does to Raft, and does not to PBFT |
 //! | `small` | "break it for me" finds what was planted, and makes it about as small as a person does |
@@ -20,11 +22,15 @@ pub mod play;
 pub mod script;
 pub mod spread;
 
+#[cfg(all(test, target_os = "linux"))]
+mod features;
 #[cfg(test)]
 mod labs;
 #[cfg(test)]
 mod layers;
 #[cfg(test)]
 mod liars;
+#[cfg(test)]
+mod outside_lab;
 #[cfg(test)]
 mod small;

@@ -1,0 +1,198 @@
+//! Files, links, JSON keys, names and options from earlier releases still work.
+//!
+//! Each folder in `tests/released` was written by the release that it is named after. Never edit those files: if a test here
+//! fails, fix the program.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use potholes::state::State;
+use potholes::state::store::Saved;
+use serde_json::Value;
+
+use crate::support::{Said, say_if};
+
+const RELEASES: [&str; 2] = ["b088c50", "81bbf7f"];
+
+fn path(release: &str, name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/released").join(release).join(name)
+}
+
+/// The files with this prefix and suffix in one folder of a release, sorted by name. Fails if there are none.
+fn files(release: &str, folder: &str, prefix: &str, suffix: &str) -> Vec<PathBuf> {
+    let entries = std::fs::read_dir(path(release, folder)).unwrap().map(Result::unwrap);
+    let matches = |name: &str| name.starts_with(prefix) && name.ends_with(suffix);
+    let matching = entries.filter(|entry| matches(&entry.file_name().to_string_lossy()));
+    let mut files: Vec<PathBuf> = matching.map(|entry| entry.path()).collect();
+    files.sort();
+    assert!(!files.is_empty(), "{release} has no {prefix}*{suffix}");
+    files
+}
+
+fn read(file: &Path) -> String {
+    std::fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
+}
+
+fn read_json(file: &Path) -> Value {
+    serde_json::from_str(&read(file)).unwrap()
+}
+
+fn potholes(args: &[&str]) -> Said {
+    say_if(args, false)
+}
+
+fn potholes_json(args: &[&str]) -> Value {
+    let said = potholes(&[args, &["--json"]].concat());
+    serde_json::from_str(&said.out).unwrap_or_else(|_| panic!("{args:?}: {}{}", said.out, said.err))
+}
+
+fn assert_succeeds(args: &[&str]) {
+    let said = potholes(args);
+    assert_eq!(said.code, 0, "{args:?}: {}{}", said.out, said.err);
+}
+
+/// Whether the lab still has the revision that it had in the release. Only then must its runs be identical.
+fn is_unchanged(release: &str, lab: &str) -> bool {
+    let released = read_json(&path(release, &format!("cli-lab-{lab}.json")));
+    released["revision"] == catalog::lab(lab).unwrap().about().revision
+}
+
+/// The paths of the keys that `old` has and `new` lacks. Arrays are compared by their first element.
+fn missing_keys(old: &Value, new: &Value, at: &str) -> Vec<String> {
+    match (old, new) {
+        (Value::Object(old), Value::Object(new)) => old
+            .iter()
+            .flat_map(|(key, old)| match new.get(key) {
+                Some(new) => missing_keys(old, new, &format!("{at}.{key}")),
+                None => vec![format!("{at}.{key}")],
+            })
+            .collect(),
+        (Value::Array(old), Value::Array(new)) => {
+            old.iter().zip(new).take(1).flat_map(|(old, new)| missing_keys(old, new, at)).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+#[test]
+fn a_missing_key_is_found_at_any_depth() {
+    let old = serde_json::json!({ "a": 1, "b": [{ "c": 1, "d": 2 }] });
+    let new = serde_json::json!({ "b": [{ "c": 3, "e": 4 }] });
+    assert_eq!(missing_keys(&old, &new, ""), [".a", ".b.d"]);
+}
+
+#[test]
+fn run_files_and_links_replay_to_the_same_trace_with_the_same_keys() {
+    for release in RELEASES {
+        for file in files(release, "", "", ".run") {
+            let old = read_json(&file.with_extension("json"));
+            let link = format!("#{}", old["link"].as_str().unwrap().trim_start_matches('#'));
+            for source in [file.to_str().unwrap(), &link] {
+                let new = potholes_json(&["replay", source]);
+                assert_eq!((&new["lab"], &new["seed"]), (&old["lab"], &old["seed"]), "{source}");
+                if is_unchanged(release, old["lab"].as_str().unwrap()) {
+                    assert_eq!(new["trace_hash"], old["trace_hash"], "{source}");
+                }
+                assert_eq!(missing_keys(&old, &new, ""), [""; 0], "{source}");
+            }
+        }
+    }
+}
+
+#[test]
+fn labs_keep_every_name() {
+    let names = |list: &Value| -> BTreeSet<String> {
+        let name = |item: &Value| item.get("id").or(item.get("name")).unwrap_or(item).to_string();
+        list.as_array().into_iter().flatten().map(name).collect()
+    };
+    for release in RELEASES {
+        for file in files(release, "", "cli-lab-", ".json") {
+            let old = read_json(&file);
+            let id = old["id"].as_str().unwrap();
+            let new = potholes_json(&["lab", id]);
+            assert_eq!(missing_keys(&old, &new, ""), [""; 0], "{release}: {id}");
+            let mut lists = vec!["parameters", "potholes", "guarantees", "measures"];
+            // The names that goals use were first published together with the list of facts.
+            if old.get("facts").is_some() {
+                lists.extend(["verbs", "invariants", "facts", "fields", "messages"]);
+            }
+            for list in lists {
+                let (old, new) = (names(&old[list]), names(&new[list]));
+                let lost: Vec<_> = old.difference(&new).collect();
+                assert!(lost.is_empty(), "{release}: {id} lost {list} {lost:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn commands_keep_every_option() {
+    fn options(help: &str) -> BTreeSet<&str> {
+        let words = help.split(|c: char| !c.is_ascii_lowercase() && c != '-');
+        words.filter(|word| word.len() > 2 && word.starts_with("--")).collect()
+    }
+    for release in RELEASES {
+        let help = format!("\n{}", read(&path(release, "cli-help.txt")));
+        let pages: Vec<&str> = help.split("\nUsage: ").skip(1).collect();
+        assert!(pages.len() >= 5, "{release}: only {} commands", pages.len());
+        for old in pages {
+            let command = old.split_whitespace().nth(1).unwrap();
+            let new = potholes(&["help", command]).out;
+            let lost: Vec<_> = options(old).difference(&options(&new)).copied().collect();
+            assert!(lost.is_empty(), "{release}: {command} lost {lost:?}");
+        }
+    }
+}
+
+#[test]
+fn histories_keep_their_verdict() {
+    for (release, name, exit_code) in [
+        ("b088c50", "hist.edn", 0),
+        ("b088c50", "hist.jsonl", 1),
+        ("81bbf7f", "hist.edn", 0),
+        ("81bbf7f", "hist.json", 0),
+    ] {
+        let said = potholes(&["check", path(release, name).to_str().unwrap(), "--guarantee", "linearizable"]);
+        assert_eq!(said.code, exit_code, "{release}/{name}: {}{}", said.out, said.err);
+    }
+}
+
+#[test]
+fn hand_ins_keep_their_mark() {
+    assert_succeeds(&["grade", path("b088c50", "assignment-handed-in.txt").to_str().unwrap()]);
+    let [assignment, hand_in] = ["homework.md", "homework-handed-in.txt"].map(|name| path("81bbf7f", name));
+    assert_succeeds(&["grade", "--assignment", assignment.to_str().unwrap(), hand_in.to_str().unwrap()]);
+}
+
+/// Every lesson must still parse. It must also still hold, unless its lab has a new revision.
+#[test]
+fn lesson_files_still_hold() {
+    let parse = |file: PathBuf| (lessons::Lesson::parse("released", &read(&file)).unwrap().lab, file);
+    let parsed: Vec<_> = files("81bbf7f", "lessons", "", ".md").into_iter().map(parse).collect();
+    let is_checked = |lab: &str| testkit::is_deep() || ["snapshot", "lock"].contains(&lab);
+    for (lab, file) in parsed.into_iter().filter(|(lab, _)| is_checked(lab)) {
+        let said = potholes(&["lesson", "check", file.to_str().unwrap()]);
+        let allowed: &[u8] = if is_unchanged("81bbf7f", &lab) { &[0] } else { &[0, 1] };
+        assert!(allowed.contains(&said.code), "{}: {}{}", file.display(), said.out, said.err);
+    }
+}
+
+#[test]
+fn saved_progress_is_restored() {
+    for release in RELEASES {
+        let storage = read_json(&path(release, "browser-storage.json"));
+        let text = storage["potholes"].as_str().unwrap();
+        let old: Value = serde_json::from_str(text).unwrap();
+        let state = State::restore(Saved::read(text).unwrap());
+        let progress = old["progress"].as_object().unwrap();
+        assert!(!progress.is_empty(), "{release}");
+        for (lesson, old) in progress {
+            let new = state.saved.progress.get(lesson).unwrap();
+            for step in old["done"].as_array().unwrap() {
+                assert!(new.done.contains(step.as_str().unwrap()), "{release}: {lesson} lost {step}");
+            }
+        }
+        let step = state.lesson.as_ref().map(|course| course.step() as u64);
+        assert_eq!(step, old["lesson"][1].as_u64(), "{release}: the open step");
+    }
+}
