@@ -5,6 +5,7 @@
 //! any one action of the solution makes it fail; exactly one choice is right; every value in the prose is the run's. And
 //! every name in its conditions means something in its lab.
 
+use crate::condition::names::Names;
 use crate::condition::{Condition, Scope};
 use crate::file::{Action, Lesson, Step};
 use crate::held::Held;
@@ -48,9 +49,24 @@ impl Checked {
     }
 }
 
-/// Replays a lesson.
+/// Replays a lesson and makes every check.
 pub fn check(lesson: impl Into<Held>) -> Checked {
-    let lesson = lesson.into();
+    check_steps(lesson.into(), LeaveOneOut::Yes)
+}
+
+/// Replays a lesson once. This makes every check except the slow one, which repeats each step without each of its actions.
+pub fn replay(lesson: impl Into<Held>) -> Checked {
+    check_steps(lesson.into(), LeaveOneOut::No)
+}
+
+/// Whether to check that a step's solution needs every one of its actions.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum LeaveOneOut {
+    Yes,
+    No,
+}
+
+fn check_steps(lesson: Held, leave_one_out: LeaveOneOut) -> Checked {
     let mut checked = Checked { lesson: lesson.id.clone(), wrong: names(&lesson), steps: 0, events: 0 };
     let begun = if checked.holds() { Session::begin(lesson.clone()) } else { return checked };
     let (mut session, mut playback) = match begun {
@@ -63,7 +79,7 @@ pub fn check(lesson: impl Into<Held>) -> Checked {
     while let Some(step) = lesson.steps.get(session.step_index()) {
         checked.steps += 1;
         let stuck = |stuck: Stuck| Wrong { line: line_of(&lesson, &stuck), reason: stuck.to_string() };
-        if let Err(wrong) = one_step(&mut session, &mut playback, step, &mut checked.wrong) {
+        if let Err(wrong) = one_step(&mut session, &mut playback, step, leave_one_out, &mut checked.wrong) {
             checked.wrong.push(stuck(wrong));
             break;
         }
@@ -112,6 +128,7 @@ fn line_of(lesson: &Lesson, stuck: &Stuck) -> usize {
 /// Every word of its conditions that means nothing in its lab.
 pub fn names(lesson: &Lesson) -> Vec<Wrong> {
     let Ok(run) = run_of(lesson) else { return Vec::new() };
+    let names = Names::new(Some(&run));
     let mut wrong = Vec::new();
     for place in &lesson.next {
         if let Err(reason) = leads_on(place) {
@@ -124,8 +141,8 @@ pub fn names(lesson: &Lesson) -> Vec<Wrong> {
                 wrong.push(Wrong { line, reason: format!("step “{}”: {reason}", step.id) });
             }
         };
-        let truth = |condition: &Condition| condition.check(Some(&run));
-        let value = |expression: &Condition| expression.check_value(Some(&run));
+        let truth = |condition: &Condition| names.check(condition);
+        let value = |expression: &Condition| names.check_value(expression);
         step.play.iter().for_each(|play| look(step.lines.play, truth(play)));
         step.until.iter().for_each(|until| look(step.lines.until, truth(until)));
         for action in &step.solution {
@@ -165,6 +182,7 @@ fn one_step(
     session: &mut Session,
     playback: &mut Playback,
     step: &Step,
+    leave_one_out: LeaveOneOut,
     wrong: &mut Vec<Wrong>,
 ) -> Result<(), Stuck> {
     let told =
@@ -177,7 +195,9 @@ fn one_step(
         if !step.solution.is_empty() && until.holds(playback, session.scope_now()) {
             wrong.push(told(step.lines.until, "its “until” holds before anything was done"));
         }
-        needs_every_action(session, playback, step, wrong);
+        if leave_one_out == LeaveOneOut::Yes {
+            needs_every_action(session, playback, step, wrong);
+        }
     } else if !step.solution.is_empty() {
         // Then no action of it could be missed.
         wrong.push(told(step.lines.solution, "it has a solution, and waits for nothing"));
@@ -247,11 +267,10 @@ fn values(paragraphs: &[Paragraph], playback: &Playback, step: &Step, wrong: &mu
 mod tests {
     use super::*;
 
-    /// Told sooner than by replaying them all.
+    /// Fails sooner than replaying every lesson, which makes the same check.
     #[test]
     fn every_word_of_every_lesson_means_something() {
-        let wrong: Vec<String> = crate::all()
-            .iter()
+        let wrong: Vec<String> = testkit::sample(crate::all(), 20)
             .flat_map(|lesson| {
                 let wrong = names(lesson);
                 wrong.into_iter().map(|wrong| format!("{}.md:{}: {wrong}", lesson.id, wrong.line))

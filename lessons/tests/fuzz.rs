@@ -9,7 +9,7 @@ use lessons::condition::{Condition, Scope};
 use lessons::prose::Paragraph;
 use lessons::{Lesson, Session};
 use run::{Playback, Run};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 const CONDITIONS: &[&str] = &[
     "not a(x) and b() or 1s + 2s > c(n1 n2, 3)",
@@ -52,7 +52,7 @@ fn fuzz_conditions() {
         }
         Err(wrong) => assert!((1..=text.chars().count() + 1).contains(&wrong.at), "{wrong}"),
     });
-    assert!(accepted > 1_000, "{accepted} accepted: the texts are too wild to say anything");
+    assert!(accepted > fuzz::scaled(1_000), "{accepted} accepted: the texts are too wild to say anything");
 }
 
 #[test]
@@ -94,37 +94,63 @@ fn fuzz_lessons() {
     assert!(begun > 0, "no text was a lesson: they are too wild to say anything");
 }
 
-/// Answers within a moment, however it is built.
-fn soon<T>(what: &str, does: impl FnOnce() -> T) -> T {
-    let start = Instant::now();
-    let done = does();
-    assert!(start.elapsed() < Duration::from_secs(5), "{what} took {:?}", start.elapsed());
-    done
+/// Fails if the work allocates more than in proportion to the length of the text.
+fn assert_linear_allocations(text: &str, work: impl FnOnce()) {
+    let allocated = allocation_counter::measure(work).bytes_total;
+    let start: String = text.chars().take(20).collect();
+    assert!(allocated <= 200 * text.len() as u64, "“{start}…” of {} bytes allocates {allocated}", text.len());
 }
 
 #[test]
 fn calls_in_calls_are_worked_out_once_each() {
     let playback = playback();
     for call in ["fact(leader, ", "field(n1, ", "entry(n1, ", "did("] {
-        let text = format!("{}n1{}", call.repeat(38), ")".repeat(38));
-        let condition = Condition::parse(&text).unwrap();
-        soon(call, || condition.holds(&playback, Scope::default()));
+        for depth in [16, 38] {
+            let text = format!("{}n1{}", call.repeat(depth), ")".repeat(depth));
+            let condition = Condition::parse(&text).unwrap();
+            assert_linear_allocations(&text, || _ = condition.holds(&playback, Scope::default()));
+        }
     }
 }
 
+/// Openings of markup that is never closed, repeated to make hostile prose.
+const UNCLOSED: [&str; 9] = ["[", "**", "*", "`", "[a](", "](=", "[a](= 1)", "(", "[]"];
+
 #[test]
-fn long_conditions_and_long_prose_are_read_in_one_pass() {
+fn long_conditions_and_long_prose_need_memory_in_proportion() {
     let playback = playback();
     for joint in ["+", " or ", " and ", "-", " "] {
         let text = vec!["1"; 1_990 / (1 + joint.len())].join(joint);
         if let Ok(condition) = Condition::parse(&text) {
-            soon(joint, || condition.holds(&playback, Scope::default()));
+            assert_linear_allocations(&text, || _ = condition.holds(&playback, Scope::default()));
         }
     }
     assert!(Condition::parse(&"a".repeat(3_000)).is_err());
-    for piece in ["[", "**", "*", "`", "[a](", "](=", "[a](= 1)", "(", "[]"] {
+    for piece in UNCLOSED {
         let text = piece.repeat(190_000 / piece.len());
-        soon(piece, || drop(Paragraph::parse(&text)));
+        assert_linear_allocations(&text, || drop(Paragraph::parse(&text)));
+    }
+}
+
+/// Scanning allocates nothing, so this test compares two sizes side by side. It reads a clock and therefore runs only at full
+/// depth. One long text should cost as much as 64 short ones; a parser that rescans would take 64 times as long.
+#[test]
+fn long_prose_is_read_in_one_pass() {
+    if !testkit::is_deep() {
+        return;
+    }
+    let best_time = |text: &str, repeats: u32| {
+        let once = |_| {
+            let start = Instant::now();
+            (0..repeats).for_each(|_| drop(Paragraph::parse(text)));
+            start.elapsed()
+        };
+        (0..5).map(once).min().unwrap()
+    };
+    for piece in UNCLOSED {
+        let short = piece.repeat(6_000 / piece.len());
+        let ratio = best_time(&short.repeat(64), 1).div_duration_f64(best_time(&short, 64));
+        assert!(ratio < 8.0, "{piece}: the long text takes {ratio:.1} times as long");
     }
 }
 

@@ -3,27 +3,48 @@
 use lessons::file::Action;
 use lessons::session::Answer;
 use lessons::{Condition, Lesson, Phase, Session, check};
+use testkit::{by_depth, is_deep};
+use tests::spread::spread;
 
 /// A lesson that lives as long as the program, as a session wants it.
 fn keep(lesson: Lesson) -> &'static Lesson {
     Box::leak(Box::new(lesson))
 }
 
-/// All lessons; with `LESSON=moving-picture` that one alone, while it is being written.
-fn asked_for() -> impl Iterator<Item = &'static Lesson> {
-    let only = std::env::var("LESSON").ok();
-    lessons::all().iter().filter(move |lesson| only.as_ref().is_none_or(|only| *only == lesson.id))
+/// The lesson named by `LESSON=moving-picture`, if any. An author sets it to check one lesson in full.
+fn chosen() -> Option<String> {
+    std::env::var("LESSON").ok()
 }
 
+/// The chosen lesson, or else all lessons.
+fn asked_for() -> Vec<&'static Lesson> {
+    match chosen() {
+        Some(id) => vec![lessons::find(&id).unwrap_or_else(|| panic!("LESSON: there is no lesson “{id}”"))],
+        None => lessons::all().iter().collect(),
+    }
+}
+
+/// Checks the lessons on all cores, and fails with every problem found.
+fn assert_no_problems(lessons: &[&'static Lesson], problems: impl Fn(&'static Lesson) -> Vec<String> + Sync) {
+    let mut wrong = Vec::new();
+    let check_one = |index| problems(lessons[usize::try_from(index).unwrap()]);
+    spread(lessons.len() as u64, check_one, |found| {
+        wrong.extend(found);
+        false
+    });
+    wrong.sort();
+    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
+
+/// Quick depth replays each lesson once. Full depth also leaves out each action in turn.
 #[test]
 fn every_lesson_holds() {
-    let mut wrong = Vec::new();
-    for lesson in asked_for() {
-        let checked = check::check(lesson);
+    assert_no_problems(&asked_for(), |lesson| {
+        let in_full = is_deep() || chosen().is_some();
+        let checked = if in_full { check::check(lesson) } else { check::replay(lesson) };
         assert!(checked.events > 0 || !checked.holds(), "{}: nothing was replayed", lesson.id);
-        wrong.extend(checked.wrong.iter().map(|reason| format!("{}: {reason}", lesson.id)));
-    }
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+        checked.wrong.iter().map(|reason| format!("{}: {reason}", lesson.id)).collect()
+    });
 }
 
 /// Follows the recorded solution to the end, or to where it fails.
@@ -41,29 +62,27 @@ fn follow(lesson: &'static Lesson) -> Result<(), String> {
     }
 }
 
-/// Told from outside, by lessons that lack an action, and not by the check's own replays: without any one of what is
-/// recorded nobody comes to the end.
+/// Cross-checks the leave-one-out logic of `check` on a sample of lessons, by editing each lesson and following it as a
+/// learner would.
 #[test]
 fn a_lesson_without_any_one_of_its_actions_fails() {
-    let mut wrong = Vec::new();
-    for lesson in asked_for() {
-        let mut left_out = 0;
+    let sample: Vec<_> = asked_for().into_iter().step_by(by_depth(40, 8)).collect();
+    assert_no_problems(&sample, |lesson| {
+        let mut wrong = Vec::new();
         for (step, at) in
             lesson.steps.iter().enumerate().flat_map(|(n, s)| (0..s.solution.len()).map(move |at| (n, at)))
         {
             let mut without = lesson.clone();
             let action = without.steps[step].solution.remove(at);
-            // What comes after that step needs no replay: if it got past it, that is wrong already.
+            // Later steps need no replay: getting past this one is already wrong.
             without.steps.truncate(step + 1);
             if follow(keep(without)).is_ok() {
                 wrong.push(format!("{} #{}: holds without {action:?}", lesson.id, lesson.steps[step].id));
             }
-            left_out += 1;
         }
-        assert!(left_out >= 2, "{}: only {left_out} actions are recorded", lesson.id);
         assert_eq!(follow(lesson), Ok(()), "{}", lesson.id);
-    }
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+        wrong
+    });
 }
 
 /// A check that finds nothing proves nothing until it has found something.

@@ -96,7 +96,7 @@ impl Condition {
     /// # Errors
     /// Names the word, and what was probably meant.
     pub fn check(&self, run: Option<&Run>) -> Result<(), String> {
-        names::check(&self.root, false, run)
+        names::Names::new(run).check(self)
     }
 
     /// The same of an expression that need not be true or false: `answered(c1, tea) - asked(c1, tea)`.
@@ -104,7 +104,7 @@ impl Condition {
     /// # Errors
     /// As [`Condition::check`].
     pub fn check_value(&self, run: Option<&Run>) -> Result<(), String> {
-        names::check(&self.root, true, run)
+        names::Names::new(run).check_value(self)
     }
 
     /// The functions it names that do not exist, for the check of a lesson.

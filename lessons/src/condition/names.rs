@@ -5,7 +5,7 @@
 //! nodes and clients, promises, settings, commands. Which facts, messages and fields there are only runs can tell; of those
 //! a word is refused that is almost one of them.
 
-use super::{Comparison, Node, eval};
+use super::{Comparison, Condition, Node, eval};
 use crate::meant::{meant, unknown};
 use run::report::Execution;
 use run::{Playback, Run};
@@ -69,12 +69,6 @@ fn signature(name: &str) -> (&'static [Place], usize, Kind) {
 /// Said of the present moment, where it should be true or false.
 const ALWAYS: &str = "“now” is always there: compare it, as in now > 5s";
 
-/// Looks at every word of a condition; where no run is known, at its form alone.
-pub(super) fn check(root: &Node, is_value: bool, run: Option<&Run>) -> Result<(), String> {
-    let names = Names { run, promises: OnceCell::new(), seen: OnceCell::new() };
-    if is_value { names.value(root) } else { names.truth(root) }
-}
-
 /// What runs of the lab have shown, and conditions may ask for.
 #[derive(Clone, Debug, Default)]
 pub struct Seen {
@@ -86,13 +80,30 @@ pub struct Seen {
     pub fields: SortedSet<&'static str>,
 }
 
-struct Names<'a> {
+/// Checks the names in conditions against a run's lab, or only the conditions' form if there is no run.
+///
+/// Finding the lab's facts, messages and fields takes two sample runs, so use one `Names` for all conditions of a lesson.
+pub(crate) struct Names<'a> {
     run: Option<&'a Run>,
     promises: OnceCell<Vec<&'static str>>,
     seen: OnceCell<Seen>,
 }
 
-impl Names<'_> {
+impl<'a> Names<'a> {
+    pub(crate) fn new(run: Option<&'a Run>) -> Self {
+        Self { run, promises: OnceCell::new(), seen: OnceCell::new() }
+    }
+
+    /// See [`Condition::check`].
+    pub(crate) fn check(&self, condition: &Condition) -> Result<(), String> {
+        self.truth(&condition.root)
+    }
+
+    /// See [`Condition::check_value`].
+    pub(crate) fn check_value(&self, expression: &Condition) -> Result<(), String> {
+        self.value(&expression.root)
+    }
+
     /// Something that is true or false.
     fn truth(&self, node: &Node) -> Result<(), String> {
         match node {
