@@ -18,6 +18,8 @@ mod headline;
 mod icon;
 mod instruments;
 mod pages;
+mod released;
 mod saved;
 mod sizes;
+mod startup;
 mod window;

@@ -8,7 +8,6 @@ use std::cell::RefCell;
 use std::io::{self, Write};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use std::time::{Duration, Instant};
 
 use potholes::cli::{BAD, HELD, OPEN, Opens, Surroundings, VIOLATION, main_with};
 use potholes::state::assignment::words as words_of;
@@ -439,10 +438,10 @@ fn a_check_keeps_to_its_memory_and_to_its_time() {
     assert_eq!(said.code, OPEN);
     assert!(said.out.contains("would keep more than 1 MB"), "{}", said.out);
     written(&lists, &|n| format!(":f :txn, :value [[:append 1 {n}]]"), "");
-    let begun = Instant::now();
-    say(&["check", &lists, "--budget", "1s"]);
-    // A busy machine may be some seconds late; it once took 18.
-    assert!(begun.elapsed() < Duration::from_secs(8), "{:?}", begun.elapsed());
+    // The clock and Ctrl-C are looked at between slices of work, so a slice must be small even when its steps are large.
+    let first_slice = allocation_counter::measure(|| assert_eq!(say_if(&["check", &lists], true).code, OPEN));
+    assert!(first_slice.bytes_total < 25_000_000, "{first_slice:?}");
+    assert_eq!(say(&["check", &lists, "--budget", "1ms"]).code, OPEN);
 }
 
 #[test]
@@ -713,7 +712,7 @@ fn a_reader_that_goes_away_is_no_error_and_a_full_disk_is_one() {
         &["labs"],
         &["lab", "raft"],
         &["run", "raft", "--for", "1s"],
-        &["lesson", "check", "lost-write"],
+        &["lesson", "check", testkit::by_depth("moving-picture", "lost-write")],
         &["--help"],
     ];
     for words in all {
@@ -741,7 +740,11 @@ fn a_reader_that_goes_away_is_no_error_and_a_full_disk_is_one() {
 #[test]
 fn a_promise_is_broken_made_small_and_the_replay_shows_it() {
     let folder = Folder::new();
-    let words = ["break", "raft", "--guarantee", "linearizable", "--set", "read_without_asking=on"];
+    let (pothole, length) =
+        testkit::by_depth(("ack_before_majority=on", "4s"), ("read_without_asking=on", "30s"));
+    // The budget is long enough that a busy machine cannot cut the search short.
+    let words =
+        ["break", "raft", "--guarantee", "linearizable", "--set", pothole, "--for", length, "--budget", "1h"];
     let save = folder.file("small.potholes");
     let (code, found) = json(&[&words[..], &["--json", "--save", &save]].concat());
     assert_eq!((code, &found["schema"], &found["guarantee"]), (VIOLATION, &1.into(), &"linearizable".into()));
@@ -763,7 +766,7 @@ fn a_promise_is_broken_made_small_and_the_replay_shows_it() {
 fn what_was_searched_for_is_told_though_it_cannot_be_saved() {
     let folder = Folder::new();
     let save = folder.file("no such folder/small.potholes");
-    let said = say(&["break", "raft", "--set", "ack_before_majority=on", "--save", &save]);
+    let said = say(&["break", "raft", "--set", "ack_before_majority=on", "--for", "4s", "--save", &save]);
     assert_eq!(said.code, BAD);
     assert!(said.out.contains("see it:  potholes run raft"), "{}", said.out);
     assert!(said.err.contains("no such folder"), "{}", said.err);
@@ -773,7 +776,7 @@ fn what_was_searched_for_is_told_though_it_cannot_be_saved() {
 fn what_a_search_saves_tells_when_it_was_changed() {
     let folder = Folder::new();
     let save = folder.file("small.run");
-    let said = say(&["break", "raft", "--set", "ack_before_majority=on", "--save", &save]);
+    let said = say(&["break", "raft", "--set", "ack_before_majority=on", "--for", "4s", "--save", &save]);
     assert_eq!(said.code, VIOLATION, "{}{}", said.out, said.err);
     assert_eq!(say(&["replay", &save]).err, "");
     let text = std::fs::read_to_string(&save).unwrap();

@@ -56,7 +56,13 @@ fn type_in(line: &str, folder: &Path) {
         return serve(line, folder);
     }
     // These are seconds by the clock.
-    let done = shell(&line.replace("--time-limit 20", "--time-limit 1 --rest 0"), folder).output().unwrap();
+    let mut line = line.replace("--time-limit 20", "--time-limit 1 --rest 0");
+    if !testkit::is_deep() {
+        line = line
+            .replace("--seeds 0..50", "--seeds 0..2")
+            .replace("potholes break ", "potholes break --budget 200ms ");
+    }
+    let done = shell(&line, folder).output().unwrap();
     let (out, err) = (String::from_utf8_lossy(&done.stdout), String::from_utf8_lossy(&done.stderr));
     let is_understood = matches!(done.status.code(), Some(0 | 1 | 3));
     assert!(is_understood || err.contains("there is no display here"), "{line}\n{out}{err}");

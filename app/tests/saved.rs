@@ -44,8 +44,8 @@ fn fuzz_saved_state() {
     let texts = [plain.write(), Saved::default().write()];
     let texts: Vec<&str> = texts.iter().map(String::as_str).collect();
     let mut begun = 0;
-    fuzz::texts(1_500, &texts, |text| begun += u32::from(begin(text)));
-    assert!(begun > 10, "{begun} were read: the texts are too wild to say anything");
+    fuzz::texts(1_500, &texts, |text| begun += u64::from(begin(text)));
+    assert!(begun > fuzz::scaled(10), "{begun} were read: the texts are too wild to say anything");
 }
 
 #[test]
@@ -88,7 +88,7 @@ fn what_cannot_be_opened_leaves_the_run_as_it_was() {
         let told = state.open_text(text).unwrap_err();
         assert!(!told.is_empty() && told.len() < 1_500, "{told}");
     });
-    assert!(refused > 1_000);
+    assert!(refused > fuzz::scaled(1_000));
     assert_eq!((state.playback.run(), state.playback.shown()), (&run, shown));
     assert_eq!(state.playback.state_digest(), digest);
     assert!(state.open_text(&format!("\u{feff}{}", run.write(None, None))).is_ok());

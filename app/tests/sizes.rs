@@ -1,6 +1,8 @@
 //! The window at every size: all labs, early and late in a long run, and all steps of all lessons are laid out and cut into
 //! triangles, from the smallest phone to a wall, with usual text and with text three times as large. Nothing may panic, and
 //! each time there is something to see. A window keeps its parts while its size changes, as by a hand that drags its corner.
+//!
+//! Quick depth takes a sample of the labs, lessons, moments and sizes.
 
 use eframe::egui::epaint::Primitive;
 use eframe::egui::{Context, Pos2, RawInput, Rect, Vec2, ViewportId, pos2, vec2};
@@ -13,6 +15,7 @@ use potholes::state::State;
 use potholes::state::store::Saved;
 use run::{Playback, Run};
 use sim::{ActorId, Moment, Time};
+use testkit::{by_depth, sample};
 
 /// In pixels: the smallest phone, a usual one, a laptop, a wall.
 const SIZES: [Vec2; 4] = [vec2(320.0, 480.0), vec2(390.0, 844.0), vec2(1280.0, 800.0), vec2(3840.0, 2160.0)];
@@ -74,8 +77,8 @@ fn lab(lab: &'static dyn sim::Lab, end: Time) -> State {
 
 #[test]
 fn every_lab_at_every_size() {
-    let end = Time::millis(70_000);
-    for about in catalog::LABS {
+    let end = Time::millis(by_depth(3_000, 70_000));
+    for about in sample(catalog::LABS, 9) {
         let mut window = Window::new(lab(*about, end));
         // Late, something is selected; and a phone, which shows one part at a time, shows another one.
         let looks = [
@@ -100,7 +103,7 @@ fn every_lab_at_every_size() {
 #[test]
 fn every_step_of_every_lesson_at_every_size() {
     let (mut steps, mut done) = (0, 0);
-    for lesson in lessons::all() {
+    for lesson in sample(lessons::all(), 27) {
         let mut state = State::new(Playback::new(Run::new(catalog::LABS[0])), Saved::default());
         state.apply(Action::Lesson(Lesson::Begin(lesson.id.clone())));
         let mut window = Window::new(state);
@@ -124,7 +127,7 @@ fn every_step_of_every_lesson_at_every_size() {
             window.app.state_mut().apply(Action::Lesson(Lesson::Next));
         }
     }
-    assert!(steps > 60 && done == steps, "{done} of {steps} steps were done");
+    assert!(steps > by_depth(10, 60) && done == steps, "{done} of {steps} steps were done");
 }
 
 #[test]
@@ -144,7 +147,7 @@ fn every_page_and_panel_at_the_smallest_and_the_largest() {
     for page in pages {
         window.app.state_mut().apply(Action::Open(Some(page)));
         for text in TEXT {
-            for size in [SIZES[0], OTHERS[0], SIZES[3]] {
+            for size in sample([SIZES[0], OTHERS[0], SIZES[3]], 2) {
                 window.frame(size, text);
             }
         }
@@ -154,7 +157,7 @@ fn every_page_and_panel_at_the_smallest_and_the_largest() {
         let layout = &mut window.app.state_mut().saved.layout;
         (layout.sheet, layout.tab) = (tab, tab);
         for text in TEXT {
-            for size in [SIZES[0], OTHERS[0], SIZES[3]] {
+            for size in sample([SIZES[0], OTHERS[0], SIZES[3]], 2) {
                 window.frame(size, text);
             }
         }
@@ -211,18 +214,18 @@ fn told(pairs: &[(Thing, Thing)]) -> String {
 fn nothing_on_the_canvas_lies_on_another() {
     let mut wrong = Vec::new();
     let mut looks = 0;
-    for (name, mut run) in clusters() {
+    for (name, mut run) in sample(clusters(), 2) {
         run.end = Time::millis(3_000);
         run.commands = BUSY.iter().map(|text| run::text::timed(text).unwrap()).collect();
         let mut saved = Saved::default();
         saved.layout.reveal_all();
         let mut window = Window::new(State::new(Playback::new(run), saved));
-        for ms in [300, 750, 1_250, 1_700, 2_400, 2_950] {
+        for &ms in by_depth(&[1_700][..], &[300, 750, 1_250, 1_700, 2_400, 2_950]) {
             window.app.state_mut().playback.show(Moment::end_of(Time::millis(ms)));
             window.app.state_mut().selection =
                 if ms == 1_700 { Selection::Actor(ActorId::node(1)) } else { Selection::None };
-            for text in [1.0, 2.0] {
-                for size in LOOKED_AT {
+            for text in sample([1.0, 2.0], 2) {
+                for size in sample(LOOKED_AT, 3) {
                     window.app.state_mut().saved.layout.sheet = Tab::Cluster;
                     window.frame(size, text);
                     looks += 1;
@@ -250,14 +253,14 @@ fn nothing_on_the_canvas_lies_on_another() {
 #[test]
 fn nothing_written_on_the_time_line_lies_on_another() {
     let mut wrong = Vec::new();
-    for (name, mut run) in clusters() {
+    for (name, mut run) in sample(clusters(), 9) {
         run.end = Time::millis(12_000);
         run.commands = BUSY.iter().map(|text| run::text::timed(text).unwrap()).collect();
         run.commands.push(run::text::timed("2.35s mend").unwrap());
         let mut saved = Saved::default();
         saved.layout.reveal_all();
         let mut window = Window::new(State::new(Playback::new(run), saved));
-        for ms in [900, 2_350, 12_000, 2_300] {
+        for &ms in by_depth(&[2_350][..], &[900, 2_350, 12_000, 2_300]) {
             window.app.state_mut().playback.show(Moment::end_of(Time::millis(ms)));
             for text in [1.0, 2.0] {
                 for size in LOOKED_AT {

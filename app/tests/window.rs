@@ -455,7 +455,7 @@ fn a_published_figure_is_made_on_its_page() {
         if done {
             break;
         }
-        std::thread::yield_now();
+        testkit::pause();
     }
     window.run(); // fails while anything still asks to be repainted
     let state = window.state().state();

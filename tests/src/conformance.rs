@@ -1,7 +1,7 @@
-//! What every lab owes, tested in its own crate: `tests::conformance!(LAB)`.
+//! The tests that every lab must pass, run in the lab's own crate: `tests::conformance!(LAB)`.
 //!
-//! `SEEDS=2000 cargo test --release -p potholes-clocks nothing_breaks` is the sweep that a lab owes before it changes. Every
-//! other time fewer seeds are enough, as long as they reach every `sometimes`.
+//! Quick depth runs each of them on a few seeds; full depth runs hundreds (see [`testkit`]). `SEEDS=2000` sets the number of
+//! seeds in the sweeps at either depth.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
@@ -14,14 +14,17 @@ use sim::lab::{Lab, Pothole};
 use sim::parameter::{Kind, Value};
 use sim::trace::Recorder;
 use sim::{Moment, Parameter, Span, Time, Trace};
+use testkit::{by_depth, is_deep};
 
 use crate::play::{chaotic, setup};
 use crate::spread::spread;
 
 /// Seeds within which every `sometimes` must be reached, and every pothole found.
 const MOST: u64 = 2_000;
-/// Seeds that are swept where nobody asks for more.
-const LEAST: u64 = 300;
+/// The number of seeds in a sweep at full depth.
+const DEEP_SEEDS: u64 = 300;
+/// The number of seeds in a sweep at quick depth.
+const QUICK_SEEDS: u64 = 3;
 /// How long a run of a sweep is.
 const END: Time = Time::millis(30_000);
 
@@ -40,8 +43,8 @@ macro_rules! conformance {
         }
 
         #[test]
-        fn nothing_breaks_in_an_hour() {
-            $crate::conformance::nothing_breaks_in_an_hour(&$lab);
+        fn nothing_breaks_in_a_long_run() {
+            $crate::conformance::nothing_breaks_in_a_long_run(&$lab);
         }
 
         #[test]
@@ -67,10 +70,10 @@ macro_rules! conformance {
     };
 }
 
-/// How many seeds somebody asks for.
-fn least() -> u64 {
-    let asked = std::env::var("SEEDS").ok();
-    asked.map_or(LEAST, |asked| asked.parse().unwrap_or_else(|_| panic!("SEEDS is a number, not “{asked}”")))
+/// The number of seeds to sweep: `SEEDS` if it is set, or else the default for the depth.
+fn sweep_seeds() -> u64 {
+    let Ok(seeds) = std::env::var("SEEDS") else { return by_depth(QUICK_SEEDS, DEEP_SEEDS) };
+    seeds.parse().unwrap_or_else(|_| panic!("SEEDS must be a number, not “{seeds}”"))
 }
 
 /// Sweeps the runs of so many seeds and demands that nothing broke or was left open.
@@ -97,23 +100,32 @@ fn sweep(
     summary
 }
 
-/// Whatever the seed, and every `sometimes` is reached.
+/// No seed breaks a guarantee. At full depth the sweep continues until it has reached every `sometimes` invariant; at quick
+/// depth it must reach at least one.
 pub fn nothing_breaks(lab: &'static dyn Lab) {
-    let reached = |summary: &Summary| summary.unreached().is_empty();
-    let summary = sweep(&chaotic(lab), least(), MOST, Run::with_seed, reached);
-    assert_eq!(summary.unreached(), Vec::<&str>::new(), "never reached");
+    let enough = |summary: &Summary| {
+        if is_deep() {
+            summary.unreached().is_empty()
+        } else {
+            summary.sometimes().iter().any(|(_, seeds)| *seeds > 0)
+        }
+    };
+    let seeds = sweep_seeds();
+    let summary = sweep(&chaotic(lab), seeds, by_depth(seeds, MOST), Run::with_seed, enough);
+    assert!(enough(&summary), "never reached: {:?}", summary.unreached());
 }
 
 /// Faults and parameters are drawn with the seed.
 pub fn nothing_breaks_whatever_the_settings(lab: &'static dyn Lab) {
-    sweep(&chaotic(lab), least(), least(), varied, |_| true);
+    sweep(&chaotic(lab), sweep_seeds(), sweep_seeds(), varied, |_| true);
 }
 
-/// What grows, expires or drifts shows only in a long run. `SEEDS=200` tries so many.
-pub fn nothing_breaks_in_an_hour(lab: &'static dyn Lab) {
+/// Growth, expiry and drift show only in a long run: an hour at full depth, and a minute at quick depth. With `SEEDS` above
+/// 300, this test runs 200 seeds.
+pub fn nothing_breaks_in_a_long_run(lab: &'static dyn Lab) {
     let mut run = chaotic(lab);
-    run.end = Time::millis(3_600_000);
-    let seeds = if least() > LEAST { 200 } else { 1 };
+    run.end = Time::millis(by_depth(60_000, 3_600_000));
+    let seeds = if sweep_seeds() > DEEP_SEEDS { 200 } else { 1 };
     sweep(&run, seeds, seeds, Run::with_seed, |_| true);
 }
 
@@ -139,34 +151,39 @@ fn broken(lab: &'static dyn Lab, pothole: &Pothole, seed: u64) -> (SeedResult, V
     (result, names)
 }
 
-/// Within [`MOST`] seeds each pothole breaks one of the things that it is said to break, and in the first hundred nothing
-/// else: this proves that the checks can fail.
+/// Each pothole breaks one of the guarantees that it lists, which proves that the checks can fail, and breaks no others.
+///
+/// The remembered seed is tried first. If it no longer works, up to [`MOST`] seeds are searched. At full depth, the first
+/// hundred seeds are also checked for unlisted violations.
 pub fn potholes(lab: &'static dyn Lab) {
     let id = lab.about().id;
     let text = std::fs::read_to_string(remembered()).unwrap_or_default();
     let update = std::env::var_os("UPDATE").is_some();
     let mut found = String::new();
     for pothole in lab.potholes() {
-        let breaks = |names: &[&str]| names.iter().any(|name| pothole.breaks.contains(name));
-        let known = seed_of(&text, id, pothole.set).filter(|_| !update);
-        let known = known.filter(|seed| breaks(&broken(lab, pothole, *seed).1));
-        let mut first: Option<u64> = known;
+        let mut first: Option<u64> = None;
         let mut surprises = Vec::new();
-        spread(
-            MOST,
-            |seed| (seed, broken(lab, pothole, seed)),
-            |(seed, (result, names))| {
-                let other = names.iter().filter(|name| !pothole.breaks.contains(name));
-                surprises.extend(other.map(|name| format!("{name}: {}", result.violations[0].replay)));
-                if breaks(&names) {
-                    let blame = &result.violations[0];
-                    assert!(blame.blame.contains(pothole.title), "{}", blame.blame);
-                    assert!(blame.replay.contains(&format!("--set {}", pothole.set)), "{}", blame.replay);
-                    first = Some(first.map_or(seed, |first| first.min(seed)));
-                }
-                seed >= 100 && first.is_some()
-            },
-        );
+        // Records one seed's result, and returns whether any seed has shown the pothole yet.
+        let mut record = |seed: u64, (result, names): (SeedResult, Vec<&str>)| {
+            let other = names.iter().filter(|name| !pothole.breaks.contains(name));
+            surprises.extend(other.map(|name| format!("{name}: {}", result.violations[0].replay)));
+            if names.iter().any(|name| pothole.breaks.contains(name)) {
+                let blame = &result.violations[0];
+                assert!(blame.blame.contains(pothole.title), "{}", blame.blame);
+                assert!(blame.replay.contains(&format!("--set {}", pothole.set)), "{}", blame.replay);
+                first = Some(first.map_or(seed, |first| first.min(seed)));
+            }
+            first.is_some()
+        };
+        let known = seed_of(&text, id, pothole.set).filter(|_| !update);
+        let shown = known.is_some_and(|seed| record(seed, broken(lab, pothole, seed)));
+        if is_deep() || !shown {
+            spread(
+                MOST,
+                |seed| (seed, broken(lab, pothole, seed)),
+                |(seed, outcome)| record(seed, outcome) && seed >= by_depth(0, 100),
+            );
+        }
         assert!(surprises.is_empty(), "{} is not said to break\n{}", pothole.set, surprises.join("\n"));
         let first = first.unwrap_or_else(|| panic!("{id}: {} broke nothing in {MOST} seeds", pothole.set));
         found.push_str(&format!("{id} {} {first}\n", pothole.set));
@@ -192,15 +209,16 @@ fn write_remembered(lab: &str, found: &str) {
 /// With each pothole in, and without any: looked at all along, a full scan sees nothing broken that the monitor has not
 /// reported.
 pub fn monitor_and_scan(lab: &'static dyn Lab) {
-    let looks = END.0 / Span::millis(25).0;
+    let (end, interval) = by_depth((Time::millis(8_000), Span::millis(100)), (END, Span::millis(25)));
+    let looks = end.0 / interval.0;
     let potholes = lab.potholes().iter().map(|pothole| pothole.set);
     for set in potholes.map(|set| [lab.quick(), &[set]].concat()).chain([lab.quick().to_vec()]) {
         let mut differ = Vec::new();
         let look = |seed| {
-            let mut running = lab.start(setup(lab, seed, Level::High, END, &set, &[]));
+            let mut running = lab.start(setup(lab, seed, Level::High, end, &set, &[]));
             let mut trace = Trace::default();
             (1..=looks).find_map(|look| {
-                let until = Moment::end_of(Time::ZERO + Span::millis(25) * look);
+                let until = Moment::end_of(Time::ZERO + interval * look);
                 running.advance(until, u64::MAX, &mut Recorder::into(&mut trace));
                 let known =
                     |name| trace.violations.iter().any(|v| lab.invariants()[v.invariant].name == name);
@@ -208,7 +226,7 @@ pub fn monitor_and_scan(lab: &'static dyn Lab) {
                 Some(format!("{until}, seed {seed}, {set:?}: only the scan saw {name}: {sentence}"))
             })
         };
-        spread(3, look, |found| {
+        spread(by_depth(1, 3), look, |found| {
             differ.extend(found);
             !differ.is_empty()
         });
@@ -244,7 +262,7 @@ pub fn same_twice(lab: &'static dyn Lab) {
     let run = chaotic(lab);
     let mut different = Vec::new();
     spread(
-        6,
+        by_depth(1, 6),
         |seed| sweep::twice(&run, seed * 7_919),
         |result| {
             different.extend(result.err().map(|difference| difference.to_string()));
@@ -252,11 +270,11 @@ pub fn same_twice(lab: &'static dyn Lab) {
         },
     );
     assert!(different.is_empty(), "{}", different.join("\n"));
-    for seed in 0..3 {
+    for seed in 0..by_depth(1, 3) {
         let make = || lab.start(run.with_seed(seed).setup());
         let (mut one, mut two) = (make(), make());
         let mut trace = Trace::default();
-        for slice in 1..=30 {
+        for slice in 1..=by_depth(10, 30) {
             let until = Moment::end_of(Time::ZERO + Span::secs(slice));
             one.advance(until, u64::MAX, &mut Recorder::into(&mut trace));
             two = two.fork();
@@ -294,17 +312,17 @@ pub fn ends_of_ranges(lab: &'static dyn Lab) {
     };
     let specs = || lab.parameters().iter().filter(|parameter| !parameter.pothole);
     for end in specs().flat_map(ends) {
-        holds(&[&end], 4_000);
+        holds(&[&end], by_depth(1_000, 4_000));
     }
     let all: Vec<Vec<String>> = specs().map(ends).collect();
     for pick in [0, 1] {
         let set: Vec<&str> = all.iter().map(|ends| ends[pick].as_str()).collect();
-        holds(&set, 400);
+        holds(&set, by_depth(100, 400));
     }
     let still = ["latency_min=0s", "latency_max=0s", "sync_min=0s", "sync_max=0s", "work=0s", "think=1ms"];
     let known = |set: &&str| lab.parameters().iter().any(|it| set.split('=').next() == Some(it.id));
     let still: Vec<&str> = still.into_iter().filter(known).collect();
-    holds(&still, 1_000);
+    holds(&still, by_depth(100, 1_000));
 }
 
 #[cfg(test)]

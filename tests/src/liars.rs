@@ -3,6 +3,7 @@
 use run::Run;
 use run::sweep::{self, SeedResult};
 use sim::time::Time;
+use testkit::by_depth;
 
 /// n1 leads and lies about what clients wrote; then it is gone, and somebody reads.
 const COMMANDS: &[&str] = &[
@@ -27,7 +28,7 @@ fn run(lab: &str, seed: u64, set: &[&str]) -> SeedResult {
 #[test]
 fn raft_breaks_under_one_liar_and_says_that_it_promised_nothing_against_it() {
     let mut broken = 0;
-    for seed in 0..30 {
+    for seed in 0..by_depth(5, 30) {
         for violation in run("raft", seed, &["nodes=5"]).violations {
             assert!(
                 violation.blame.contains("outside what Raft promises: lie n1 equivocate"),
@@ -42,7 +43,7 @@ fn raft_breaks_under_one_liar_and_says_that_it_promised_nothing_against_it() {
 
 #[test]
 fn pbft_keeps_its_promises_under_the_same_liar() {
-    for seed in 0..10 {
+    for seed in 0..by_depth(1, 10) {
         let result = run("pbft", seed, &[]);
         assert_eq!(result.violations, Vec::new(), "seed {seed}");
         assert_eq!(result.undecided, Vec::<&str>::new(), "seed {seed}");
@@ -60,7 +61,7 @@ fn two_liars_among_four_are_outside_of_what_pbft_promises() {
         .map(|text| sim::command::parse_timed(text).unwrap())
         .collect();
     let mut broken = 0;
-    for seed in 0..40 {
+    for seed in 0..by_depth(6, 40) {
         for violation in sweep::one(&run, seed).violations {
             assert!(violation.blame.contains("outside what PBFT promises: lie n2"), "{}", violation.blame);
             broken += 1;

@@ -7,6 +7,7 @@ use sim::lab::{Mode, Setup, Stop};
 use sim::trace::Recorder;
 use sim::{EventId, Lab, Moment, Parameters, Running, Time, TimedCommand, Trace};
 use std::collections::BTreeSet;
+use testkit::by_depth;
 
 use crate::spread::spread;
 
@@ -101,14 +102,15 @@ pub fn kept(run: &Run, seed: u64, guarantee: &str) -> Option<bool> {
     claims.iter().find(|claim| claim.guarantee == guarantee).and_then(|claim| claim.holds)
 }
 
-/// Under so many seeds of high chaos nothing breaks that is promised, with these settings; the `sometimes` that were reached.
+/// Asserts that no guarantee breaks under high chaos with these settings, and returns the `sometimes` invariants that were
+/// reached. Runs `seeds` seeds at full depth, and one at quick depth.
 pub fn sound(lab: &'static dyn Lab, seeds: u64, set: &[&str]) -> BTreeSet<&'static str> {
     let mut run = chaotic(lab);
     set.iter().for_each(|set| run.parameters.assign(set).unwrap());
     let mut summary = sweep::Summary::new(&run);
     let mut wrong = Vec::new();
     spread(
-        seeds,
+        by_depth(1, seeds),
         |seed| sweep::one(&run, seed),
         |result| {
             summary.add(&result);

@@ -183,5 +183,6 @@ fn what_is_found_is_at_most_twice_as_large_as_what_was_made_by_hand() {
             assert_eq!(quiet, small.parameters, "{name}: {set}");
         }
     };
-    spread(PLANTED.len() as u64, look_for, |()| false);
+    // Quick depth shrinks only the failure that is cheapest to find.
+    if testkit::is_deep() { spread(PLANTED.len() as u64, look_for, |()| false) } else { look_for(1) }
 }

@@ -1,9 +1,9 @@
 //! Programs that do something they must not: what it is gets told, with the node and the line.
 
 use std::sync::atomic::AtomicBool;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use node::{BadPlan, Plan, Ran, Standing, run};
+use node::{BadPlan, Overhears, Plan, Ran, Sign, Standing, run};
 use workload::Workload;
 
 use super::{ran, told};
@@ -168,22 +168,20 @@ fn what_cannot_be_run_is_refused() {
 }
 
 #[test]
-fn who_wants_the_end_gets_it_with_what_there_is() {
-    let plan = |path| {
-        let mut plan = Plan::new(Workload::Echo, path).on(1);
-        plan.rate = 100.0;
-        plan
-    };
+fn an_interrupted_run_stops_and_reports_what_it_has() {
     let Some((path, _)) = super::program("echo.sh") else { return };
-    let (interrupted, began) = (AtomicBool::new(false), Instant::now());
-    let ran = std::thread::scope(|all| {
-        all.spawn(|| {
-            std::thread::sleep(Duration::from_millis(500));
-            interrupted.store(true, std::sync::atomic::Ordering::Relaxed);
-        });
-        run(&plan(path), &interrupted, &mut |_| {}).unwrap()
-    });
-    assert!(began.elapsed() < Duration::from_secs(5));
+    let mut plan = Plan::new(Workload::Echo, path).on(1);
+    (plan.rate, plan.time) = (100.0, Duration::from_secs(60));
+    plan.overhears = Overhears { sent: false, received: true };
+    let interrupted = AtomicBool::new(false);
+    let mut replies = 0;
+    let mut interrupt_after_ten_replies = |sign: Sign<'_>| {
+        replies += u32::from(matches!(sign, Sign::Message { line, .. } if line.contains("echo_ok")));
+        interrupted.store(replies >= 10, std::sync::atomic::Ordering::Relaxed);
+    };
+    let ran = run(&plan, &interrupted, &mut interrupt_after_ten_replies).unwrap();
+    // The whole run would have made 6,000 requests.
+    assert!(ran.report.operations.ok < 500, "{}", told(&ran));
     assert_eq!(ran.report.standing(), Standing::Open);
     assert!(ran.report.operations.ok > 5 && ran.report.open[0].contains("interrupted"), "{}", told(&ran));
 }

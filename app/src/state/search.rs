@@ -287,16 +287,21 @@ mod tests {
         state
     }
 
+    /// The pothole to search for. The first takes dozens of attempts to find, and the second thousands.
+    fn pothole() -> &'static str {
+        testkit::by_depth("ack_before_majority=on", "ack_before_fsync=on")
+    }
+
     fn until_ended(state: &mut State) {
         while state.search.is_on() {
             state.tick(0.1);
-            std::thread::yield_now();
+            testkit::pause();
         }
     }
 
     #[test]
     fn a_planted_mistake_is_found_made_small_and_shown_where_it_broke() {
-        let mut state = state("ack_before_fsync=on");
+        let mut state = state(pothole());
         let had = state.playback.run().clone();
         state.apply(Action::ShowTab(Tab::Break));
         state.apply(Action::Search(action::Search::Choose(Goal::Guarantee("linearizable"))));
@@ -329,7 +334,7 @@ mod tests {
         state.apply(Action::Search(action::Search::Begin));
         while state.search.latest().is_some_and(|search| search.status.tried.0 < 3) {
             state.tick(0.1);
-            std::thread::yield_now();
+            testkit::pause();
         }
         state.apply(Action::Search(action::Search::Stop));
         until_ended(&mut state);
@@ -341,15 +346,15 @@ mod tests {
 
     #[test]
     fn what_is_changed_meanwhile_is_searched_with() {
-        let mut state = state("nodes=3");
+        let mut state = state(testkit::by_depth("nodes=5", "nodes=3"));
         state.apply(Action::Search(action::Search::Begin));
         state.tick(0.1);
         assert!(state.search.is_on());
-        state.apply(Action::Edit(action::Edit::Parameter("ack_before_fsync=on".to_owned())));
+        state.apply(Action::Edit(action::Edit::Parameter(pothole().to_owned())));
         state.apply(Action::Search(action::Search::Choose(Goal::Guarantee("linearizable"))));
         until_ended(&mut state);
         let (found, broken, _) = state.search.latest().and_then(Search::found).expect("it is found");
-        assert!(found.parameters.changed().contains(&"ack_before_fsync=on".to_owned()));
+        assert!(found.parameters.changed().contains(&pothole().to_owned()));
         assert_eq!(broken.goal, Goal::Guarantee("linearizable"));
     }
 

@@ -532,7 +532,7 @@ mod tests {
 
     #[test]
     fn every_failure_of_the_gallery_has_its_tale_and_something_to_try_that_helps() {
-        for failure in super::super::gallery::all() {
+        for failure in testkit::sample(super::super::gallery::all(), 12) {
             let mut state = State::of_link(&failure.link().unwrap(), MOST_EVENTS).unwrap();
             state.work_out();
             let tale = state.tale().unwrap();
@@ -584,7 +584,7 @@ mod tests {
         state.apply(Action::Search(action::Search::Begin));
         while state.search.is_on() {
             state.tick(0.1);
-            std::thread::yield_now();
+            testkit::pause();
         }
         state.apply(Action::Search(action::Search::Show));
         assert!(state.tale().is_none(), "the run that was found is another one");

@@ -10,7 +10,8 @@ use sim::Moment;
 
 #[test]
 fn a_key_opens_it_and_what_is_found_is_shown_where_it_broke() {
-    let mut window = harness(DESK, lab("raft", 8, &["ack_before_fsync=on"]));
+    let pothole = testkit::by_depth("ack_before_majority=on", "ack_before_fsync=on");
+    let mut window = harness(DESK, lab("raft", 8, &[pothole]));
     window.run();
     window.key_press(Key::B);
     window.run();

@@ -47,7 +47,8 @@ fn who_returns_is_one_press_from_where_they_were() {
 
 #[test]
 fn everything_there_is_has_a_name_and_opens() {
-    for size in [DESK, vec2(1024.0, 768.0), vec2(844.0, 390.0), PHONE, vec2(390.0, 664.0), PHONE / 2.0] {
+    let sizes = [DESK, vec2(1024.0, 768.0), vec2(844.0, 390.0), PHONE, vec2(390.0, 664.0), PHONE / 2.0];
+    for size in testkit::sample(sizes, 5) {
         let mut window = harness(size, returns());
         window.run();
         let whole = Rect::from_min_size(eframe::egui::Pos2::ZERO, size);

@@ -48,7 +48,9 @@ fn until(window: &mut Harness<'_, App>, holds: impl Fn(&State) -> bool) {
         if holds(window.state().state()) {
             return;
         }
-        std::thread::yield_now();
+        if window.state().state().search.is_on() {
+            testkit::pause();
+        }
     }
     panic!("it does not come to that");
 }

@@ -72,7 +72,7 @@ fn what_is_presented_is_large_and_driven_by_keys() {
 fn a_clicker_leads_an_audience_from_stop_to_stop() {
     let long = "A leader that is cut off cannot know that there is a new one, and so it goes on as if nothing had happened";
     let words = format!("&present&show=logs&stop=500ms A log, on five nodes&stop=1s {long}");
-    for size in [DESK, PHONE] {
+    for size in testkit::sample([DESK, PHONE], 2) {
         let mut window = harness(size, linked(&words));
         window.run();
         let top = |window: &Harness<'_, App>| window.get_by_label("Cluster").rect().top();

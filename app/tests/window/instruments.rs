@@ -178,7 +178,7 @@ fn the_point_of_no_return_is_looked_for_behind_the_window() {
         if window.state().state().futures().is_some_and(|futures| !futures.is_working()) {
             break;
         }
-        std::thread::yield_now();
+        testkit::pause();
     }
     window.run(); // fails while anything still asks to be repainted
     let state = window.state().state();

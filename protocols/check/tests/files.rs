@@ -12,6 +12,7 @@ use check::names::{Guarantee, ModelName};
 use check::read::{Format, Imported, Independent, NilReads, Options, Subject, import};
 use check::{Operation, Outcome, Value};
 use common::Random;
+use testkit::by_depth;
 
 fn samples() -> Vec<(PathBuf, Vec<u8>)> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/histories");
@@ -413,16 +414,17 @@ fn what_was_made_to_harm_is_refused_or_read_in_time() {
     assert_eq!(told(&plain(&ints)), [format!("write [{}] [] Open", i64::MAX)]);
 
     // A million open operations, and a million of nobody.
+    let (processes, anonymous) = by_depth((10_000, 3_000), (1_000_000, 300_000));
     let mut open = String::new();
-    for process in 0..1_000_000 {
+    for process in 0..processes {
         open.push_str(&format!("{{:process {process} :type :invoke :f :write :value {}}}\n", process % 7));
     }
-    assert_eq!(plain(&open).subject.len(), 1_000_000);
+    assert_eq!(plain(&open).subject.len(), processes);
     let mut nobody = String::new();
-    for number in 0..300_000 {
+    for number in 0..anonymous {
         nobody.push_str(&format!("{{:type :invoke :f :write :value {number}}}\n"));
     }
-    for number in (0..300_000).rev() {
+    for number in (0..anonymous).rev() {
         nobody.push_str(&format!("{{:type :ok :f :write :value {number}}}\n"));
     }
     let imported = plain(&nobody);
@@ -493,7 +495,8 @@ fn mutated(random: &mut Random, bytes: &[u8]) -> Vec<u8> {
 #[test]
 fn whatever_becomes_of_a_file_it_is_read_or_refused() {
     let samples = samples();
-    let tries: u64 = std::env::var("FUZZ").ok().and_then(|tries| tries.parse().ok()).unwrap_or(20_000);
+    let tries: u64 =
+        std::env::var("FUZZ").ok().and_then(|tries| tries.parse().ok()).unwrap_or(by_depth(500, 20_000));
     let (mut read, mut refused, mut judged) = (0_u64, 0_u64, 0_u64);
     for seed in 0..tries {
         let mut random = Random(seed);

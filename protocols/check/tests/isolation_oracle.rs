@@ -10,6 +10,7 @@ use std::sync::Arc;
 use check::isolation::{Anomaly, Answer, Conventions, Examination, Goal, Model, Proof, Standing};
 use isolation::source::{contended, small};
 use isolation::{PlainHistory, Random, audit, oracle};
+use testkit::by_depth;
 
 /// Compares all that the oracle has a definition of.
 fn compare(history: &PlainHistory, seed: u64) {
@@ -81,7 +82,7 @@ fn lists_are_judged_as_defined() {
 #[test]
 fn orders_that_reads_do_not_tell_are_found_or_refuted() {
     let (mut cases, mut circles, mut exhausted, mut held) = (0, 0, 0, 0);
-    for seed in 0..3_000 {
+    for seed in 0..by_depth(100, 3_000) {
         let mut random = Random(seed ^ 0x5EED);
         let history = contended(&mut random, 6);
         let built = Arc::new(history.build(Conventions::jepsen()));
@@ -123,5 +124,5 @@ fn orders_that_reads_do_not_tell_are_found_or_refuted() {
         }
     }
     eprintln!("{cases} {circles} {exhausted} {held}");
-    assert!(cases > 100 && held > 100, "{cases} {circles} {exhausted} {held}");
+    assert!(cases.min(held) > by_depth(0, 100), "{cases} {circles} {exhausted} {held}");
 }

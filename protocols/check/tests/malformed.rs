@@ -86,7 +86,7 @@ fn what_is_fed_while_the_first_mistake_is_looked_for_waits() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 2_000, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: testkit::by_depth(40, 2_000), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn anything_fed_is_an_error_or_judged(

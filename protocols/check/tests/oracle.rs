@@ -7,7 +7,7 @@ use crate::common;
 use check::linearizable::search::{Progress, Search};
 use check::linearizable::zones::Zones;
 use check::{Cell, Invocation, Judge, Model, Operation, Outcome, Proof, Value, Values, Verdict};
-use common::{Event, Mix, Plain, Random, feed, history, is_witness, judged, linearizable, recorded};
+use common::{Event, Mix, Plain, Random, feed, history, is_witness, judged, linearizable, recorded, rounds};
 
 /// What a batch of histories amounted to.
 #[derive(Debug, Default)]
@@ -171,17 +171,17 @@ fn batch(mix: Mix, seed: u64, count: u32) {
 
 #[test]
 fn unique_values_agree_with_the_oracle() {
-    batch(Mix::Unique, 1, 50_000);
+    batch(Mix::Unique, 1, rounds(50_000));
 }
 
 #[test]
 fn repeated_values_agree_with_the_oracle() {
-    batch(Mix::Repeated, 2, 30_000);
+    batch(Mix::Repeated, 2, rounds(30_000));
 }
 
 #[test]
 fn appends_agree_with_the_oracle() {
-    batch(Mix::Appends, 3, 20_000);
+    batch(Mix::Appends, 3, rounds(20_000));
 }
 
 /// Zones, search and judge on longer histories of a real cell, true ones and ones with false answers.
@@ -221,7 +221,7 @@ fn long_batch(repeated: bool, seed: u64, count: u32) {
 
 #[test]
 fn long_histories_of_unique_values_agree() {
-    long_batch(false, 4, 2_000);
+    long_batch(false, 4, rounds(2_000));
 }
 
 #[test]

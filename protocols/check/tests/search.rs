@@ -194,7 +194,7 @@ fn check<M: Model>(model: &M, all: &[Timed<M::Call>]) -> bool {
 
 fn batch(name: &str, seed: u64, count: u32, mut one: impl FnMut(&mut Random) -> bool) {
     let mut random = Random(seed);
-    let (rounds, mut held) = (rounds(count), 0);
+    let (rounds, mut held) = (rounds(count).max(count / 10), 0);
     for _ in 0..rounds {
         held += u32::from(one(&mut random));
     }

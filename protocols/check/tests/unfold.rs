@@ -7,7 +7,7 @@ use crate::common;
 
 use check::unfold::unfold;
 use check::{Cell, History, Invocation, Judge, Operation, Outcome, Value, Values, Verdict};
-use common::{Plain, Random, linearizable};
+use common::{Plain, Random, linearizable, rounds};
 
 /// What a value is after an append.
 fn grown(value: &Value, piece: &Value) -> Value {
@@ -99,7 +99,7 @@ fn judged(history: &History) -> Judge {
 #[test]
 fn the_oracle_agrees() {
     let (mut holds, mut broken) = (0, 0);
-    for seed in 0..60_000 {
+    for seed in 0..u64::from(rounds(60_000)) {
         let mut random = Random(seed);
         let lists = random.percent(40);
         let count = 2 + random.below(6);
@@ -112,13 +112,13 @@ fn the_oracle_agrees() {
         assert_eq!(verdict == Verdict::Holds, expected, "seed {seed}: {:?}", history.operations());
         if expected { holds += 1 } else { broken += 1 }
     }
-    assert!(holds > 2000 && broken > 2000, "{holds} hold, {broken} are broken");
+    assert!(holds.min(broken) > rounds(2_000), "{holds} hold, {broken} are broken");
 }
 
 #[test]
 fn long_histories_are_decided_at_once() {
     for (lies, seeds) in [(0, 0..8), (20, 100..108)] {
-        for seed in seeds {
+        for seed in testkit::sample(seeds, 8) {
             let mut random = Random(seed);
             let lists = random.percent(50);
             let history = history(&mut random, 600, 40, lists, lies, false);

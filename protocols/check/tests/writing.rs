@@ -147,7 +147,7 @@ fn objects(imported: &Imported) -> &[Operation] {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 400, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: testkit::by_depth(10, 400), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn operations_come_back(drafts in prop::collection::vec(draft(), 1..20)) {

@@ -6,6 +6,7 @@ use sim::chaos::Level;
 use sim::story::Value;
 use sim::{Lab, Span, Time};
 use std::collections::BTreeSet;
+use testkit::by_depth;
 use tests::conformance::scan_finds;
 use tests::play::{Played, play, setup, sound};
 
@@ -47,7 +48,7 @@ fn external_order_holds_while_two_clocks_drift_apart_for_long() {
     // n2 is in doubt by 24 s either way, and waits for twice as much.
     assert!(answered.len() == 2 && answered[1] > Time::millis(1_240_000), "{answered:?}");
 
-    for seed in 0..6 {
+    for seed in 0..by_depth(1, 6) {
         let run = played(seed, Span::secs(1_200), &["doubt_rate=20000", "think=4s"], APART);
         assert_eq!(violated(&run), BTreeSet::new(), "seed {seed}");
         assert!(run.trace.story.operations.len() > 500);

@@ -3,6 +3,7 @@
 use clocks::lock::LAB;
 use sim::Time;
 use sim::chaos::Level;
+use testkit::by_depth;
 use tests::conformance::scan_finds;
 use tests::play::{play, setup, sound};
 
@@ -24,7 +25,7 @@ fn a_scan_finds_what_is_broken() {
 #[test]
 fn tokens_stand_clients_who_claim_more_than_they_were_given() {
     let answered = |store: &str| {
-        let runs = (0..20).map(|seed| {
+        let runs = (0..by_depth(2, 20)).map(|seed| {
             let (set, lies) = ([store, "clients=4"], ["1s lie c1 intruder", "2s lie c2 intruder"]);
             let run = play(&LAB, setup(&LAB, seed, Level::Low, Time::millis(20_000), &set, &lies));
             assert_eq!((run.broken(), &*run.verdict()), (Vec::new(), "linearizable"), "{store}, seed {seed}");

@@ -5,6 +5,7 @@ use sim::chaos::Level;
 use sim::story::Outcome;
 use sim::{ActorId, Lab, Moment, Span, Time};
 use std::collections::BTreeSet;
+use testkit::{by_depth, sample};
 use tests::play::{Played, play, setup, sound};
 
 const END: Time = Time::millis(30_000);
@@ -63,7 +64,7 @@ fn nothing_breaks_where_no_time_passes_and_every_request_is_a_checkpoint() {
 #[test]
 fn one_that_lies_or_is_down_stops_nobody() {
     let at = Time::millis(24_200);
-    for seed in 0..88 {
+    for seed in sample(0..88, 13) {
         let node = seed % 4 + 1;
         let when = Moment::at(at);
         let fault = match LAB.lies().get(usize::try_from(seed / 4 % 11).unwrap()) {
@@ -171,7 +172,7 @@ fn long_signatures_need_timers_that_fit_the_link() {
     let real = ["signatures=ml-dsa-44", "bandwidth=125"];
     let played = ["signatures=ml-dsa-65", "bandwidth=169"];
     assert!(last_answer(0, &real, &[small]) < Time::millis(6_000));
-    for seed in 0..5 {
+    for seed in 0..by_depth(1, 5) {
         assert!(last_answer(seed, &played, &[small]) < Time::millis(6_000), "seed {seed}");
         assert!(last_answer(seed, &played, &[]) > Time::millis(28_000), "seed {seed}");
         assert!(last_answer(seed, &played, &by_hand) > Time::millis(28_000), "seed {seed}");
@@ -182,6 +183,9 @@ fn long_signatures_need_timers_that_fit_the_link() {
 #[test]
 fn nothing_breaks_with_quantum_computers_among_the_liars() {
     sound(&LAB, 60, &["signatures=ml-dsa-65"]);
-    sound(&LAB, 1, &["signatures=ml-dsa-44"]);
+    // These signatures are really computed, which is slow. `tests/src/liars.rs` covers them at quick depth.
+    if testkit::is_deep() {
+        sound(&LAB, 1, &["signatures=ml-dsa-44"]);
+    }
     sound(&LAB, 60, &["signatures=slh-dsa-128s", "bandwidth=2000"]);
 }

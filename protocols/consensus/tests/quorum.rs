@@ -4,6 +4,7 @@ use consensus::raft::LAB;
 use sim::chaos::Level;
 use sim::story::Outcome;
 use sim::{ActorId, Time};
+use testkit::by_depth;
 use tests::play::{Played, play, setup};
 
 const END: Time = Time::millis(30_000);
@@ -46,7 +47,7 @@ fn a_leader_that_hears_nobody_makes_room() {
 #[test]
 fn nodes_that_do_not_reach_the_leader_depose_nobody() {
     let partial = ["100ms fire n3 election", "2s cut n4 | n1 n3 n5", "2s cut n5 | n1 n2 n4"];
-    for seed in 1..6 {
+    for seed in 1..by_depth(2, 6) {
         assert_eq!(elections(&played(seed, &[], &partial)), 1, "seed {seed}");
         let plain = played(seed, &["prevote=off", "sticky=off", "check_quorum=off"], &partial);
         assert!(elections(&plain) > 15, "seed {seed}");
@@ -58,7 +59,7 @@ fn nodes_that_do_not_reach_the_leader_depose_nobody() {
 fn a_leader_that_one_node_hears_makes_room() {
     let (partial, from) =
         (["100ms fire n4 election", "2s crash n5", "2s cut n4 | n1 n3"], Time::millis(2_000));
-    for seed in 1..6 {
+    for seed in 1..by_depth(2, 6) {
         assert!(silence(&played(seed, &[], &partial), from) < 4.0, "seed {seed}");
         let without = played(seed, &["check_quorum=off"], &partial);
         assert!(silence(&without, from) > 25.0, "seed {seed}");

@@ -6,6 +6,7 @@ use sim::chaos::Level;
 use sim::random::{Draw, Purpose};
 use sim::story::Outcome;
 use sim::{Span, Time};
+use testkit::by_depth;
 use tests::play::{play, setup};
 
 /// One suite's round after round, as commands.
@@ -71,7 +72,7 @@ impl Rounds {
 /// MIT, Figure8: whoever leads is killed, mostly within 13 ms, and those that are down come back before a majority is.
 #[test]
 fn leaders_killed_as_they_begin() {
-    for seed in 0..4 {
+    for seed in 0..by_depth(1, 4) {
         let mut rounds = Rounds::new(seed);
         for _ in 0..250 {
             let most = if rounds.draw.below(10) == 0 { 500 } else { 13 };
@@ -91,7 +92,7 @@ fn leaders_killed_as_they_begin() {
 /// late.
 #[test]
 fn leaders_killed_over_links_that_lose_and_keep_back() {
-    for seed in 0..4 {
+    for seed in 0..by_depth(1, 4) {
         let mut rounds = Rounds::new(seed);
         rounds.say("link all loss 10%");
         for round in 0..200 {
@@ -109,7 +110,7 @@ fn leaders_killed_over_links_that_lose_and_keep_back() {
 /// MIT, Churn: nodes stop, start and are cut off all the time while clients write; whatever a client was told is kept.
 #[test]
 fn nodes_come_and_go_while_clients_write() {
-    for seed in 0..4 {
+    for seed in 0..by_depth(1, 4) {
         let mut rounds = Rounds::new(seed);
         for _ in 0..60 {
             let node = rounds.any();
@@ -130,7 +131,7 @@ fn nodes_come_and_go_while_clients_write() {
 /// hashicorp, fuzzy: from three members to five and back under load, with the leader removed and one that is cut off.
 #[test]
 fn members_come_and_go_under_load() {
-    for seed in 0..4 {
+    for seed in 0..by_depth(1, 4) {
         let mut rounds = Rounds::new(seed);
         rounds.after(Span::secs(1)).say("add n4");
         rounds.after(Span::millis(700)).say("add n5");
@@ -150,7 +151,7 @@ fn members_come_and_go_under_load() {
 /// hashicorp, fuzzy: the leader and one more are cut off ten times, and slow votes decide.
 #[test]
 fn leaders_cut_off_ten_times() {
-    for seed in 0..4 {
+    for seed in 0..by_depth(1, 4) {
         let mut rounds = Rounds::new(seed);
         rounds.after(Span::secs(1));
         for round in 0..10 {

@@ -5,6 +5,7 @@ use sim::chaos::Level;
 use sim::lab::Lab;
 use sim::trace::Recorder;
 use sim::{Moment, Time};
+use testkit::by_depth;
 use tests::play::{play, setup, sound};
 
 tests::conformance!(LAB);
@@ -20,7 +21,7 @@ fn nothing_breaks_with_heartbeats_or_without_helpers() {
 #[test]
 fn nobody_is_buried_where_nothing_is_broken() {
     for detector in ["detector=swim", "detector=timeout", "detector=phi"] {
-        for seed in 0..20 {
+        for seed in 0..by_depth(2, 20) {
             let played = play(&LAB, setup(&LAB, seed, Level::None, Time::millis(20_000), &[detector], &[]));
             assert_eq!(sim::kit::facts(&played.trace, "buries"), 0.0, "{detector}, seed {seed}");
         }

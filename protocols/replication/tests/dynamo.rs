@@ -4,6 +4,7 @@ use replication::dynamo::LAB;
 use replication::dynamo::invariants::Invariant;
 use sim::chaos::Level;
 use sim::{Lab, Time};
+use testkit::by_depth;
 use tests::conformance::scan_finds;
 use tests::play::{parameters, play, setup, sound};
 
@@ -42,7 +43,7 @@ fn nothing_breaks_where_members_come_and_go() {
 fn a_scan_finds_what_is_broken_and_nothing_else() {
     scan_finds(&LAB, &["no_dots=on"], &[Invariant::Survives.name()]);
     for set in [&["n=1"][..], &["quorum=strict", "read_repair=before"], &["n=2", "r=1", "w=1", "spares=3"]] {
-        for seed in 0..20 {
+        for seed in 0..by_depth(1, 20) {
             play(&LAB, setup(&LAB, seed, Level::High, END, set, &[])).scan_agrees(seed);
         }
     }

@@ -4,6 +4,7 @@ use replication::dynamo::{LAB, pbs};
 use sim::chaos::Level;
 use sim::figure::Ours;
 use sim::{Lab, Time};
+use testkit::sample;
 use tests::play::{play, setup};
 
 /// The mean of a figure's measure for one setting and place.
@@ -19,11 +20,10 @@ fn point(set: &[&str], measure: &str, seeds: u64, length: Time) -> f64 {
 fn reads_are_as_fresh_as_the_model_and_the_paper_say() {
     let figure = LAB.figures().iter().find(|figure| figure.id == "freshness").unwrap();
     let Ours::Along { values, measure, settings, seeds, length, .. } = figure.ours else { panic!() };
-    for (setting, quorum) in settings.iter().zip([(1, 1), (1, 2), (2, 1), (2, 2)]) {
+    for (setting, quorum) in sample(settings.iter().zip([(1, 1), (1, 2), (2, 1), (2, 2)]), 4) {
         let model = &pbs::trials(0, &[quorum], 100_000)[0];
         let curve = figure.published.iter().find(|curve| curve.name == setting.name);
-        // Every other place: time in CI is shared.
-        for value in values.iter().step_by(2).chain(values.last()) {
+        for value in sample(values.iter().step_by(2).chain(values.last()), 10) {
             let after: f64 = value.trim_end_matches("ms").parse().unwrap();
             let lag = format!("lag={value}");
             let set = [setting.set, &[lag.as_str()]].concat();

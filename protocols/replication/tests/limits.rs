@@ -3,6 +3,7 @@
 use replication::dynamo::LAB;
 use sim::chaos::Level;
 use sim::{Lab, Span, Time};
+use testkit::by_depth;
 use tests::conformance::ends;
 use tests::play::{play, setup};
 
@@ -14,7 +15,7 @@ fn holds(set: &[&str], length: Span) {
 #[test]
 fn each_parameter_at_its_limits_with_a_strict_quorum() {
     for end in LAB.parameters().iter().filter(|parameter| !parameter.pothole).flat_map(ends) {
-        holds(&[&end, "quorum=strict", "read_repair=before"], Span::secs(4));
+        holds(&[&end, "quorum=strict", "read_repair=before"], Span::secs(by_depth(1, 4)));
     }
 }
 

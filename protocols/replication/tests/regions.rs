@@ -4,6 +4,7 @@ use replication::regions::LAB;
 use sim::chaos::Level;
 use sim::story::{Operation, Outcome};
 use sim::{Lab, Parameters, Span, Time};
+use testkit::by_depth;
 use tests::conformance::scan_finds;
 use tests::play::{chaotic, kept, play, setup, sound};
 
@@ -64,7 +65,7 @@ fn a_majority_that_can_talk_goes_on_writing() {
     let heard_but_deaf = ["5s cut west->east", "5s cut europe->east"];
     let home_reaches_too_few = ["2s crash n2", "2s cut n1 | n4 n5 n6", "8s mend", "8s cut n1 | n4 n6"];
     for commands in [&heard_but_deaf[..], &home_reaches_too_few] {
-        for seed in 1..=5 {
+        for seed in 1..=by_depth(1, 5) {
             let set = ["clients=2", "reads_share=0"];
             let run = play(&LAB, setup(&LAB, seed, Level::None, Time::millis(40_000), &set, commands));
             let of_west = run.trace.story.operations.iter().filter(|it| it.client.number() == 2);

@@ -32,7 +32,7 @@ fn every_pothole_keeps_goodput_away() {
     let goodput = Invariant::Goodput.name();
     let costly: Vec<_> = LAB.potholes().iter().filter(|it| it.breaks.contains(&goodput)).collect();
     assert_eq!(costly.len() + 1, LAB.potholes().len());
-    for pothole in costly {
+    for pothole in testkit::sample(costly, 10) {
         let mut lost = false;
         let loses = |seed| {
             let played = play(&LAB, setup(&LAB, seed, Level::High, END, &[pothole.set], &[]));

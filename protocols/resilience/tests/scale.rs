@@ -3,6 +3,7 @@
 use resilience::scale::LAB;
 use resilience::scale::invariants::Invariant;
 use std::path::Path;
+use testkit::by_depth;
 use tests::conformance::scan_finds;
 use tests::play::{chaotic, kept, sound};
 use tests::script::{Stage, hold};
@@ -27,7 +28,7 @@ fn nothing_breaks_with_other_servers() {
 #[test]
 fn reads_from_any_server_are_not_linearizable() {
     let mut run = chaotic(&LAB);
-    assert!((0..5).all(|seed| kept(&run, seed, "linearizable") == Some(true)));
+    assert!((0..by_depth(1, 5)).all(|seed| kept(&run, seed, "linearizable") == Some(true)));
     run.parameters.assign("reads=any").unwrap();
     assert!((0..20).any(|seed| kept(&run, seed, "linearizable") == Some(false)));
 }

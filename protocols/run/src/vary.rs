@@ -226,7 +226,7 @@ mod tests {
     fn every_lab_accepts_what_is_drawn_and_a_seed_draws_the_same_again() {
         for lab in catalog::LABS {
             let run = chaotic(lab.about().id);
-            for seed in 0..40 {
+            for seed in 0..testkit::by_depth(2, 40) {
                 let one = varied(&run, seed);
                 assert_eq!(one, varied(&run, seed));
                 for timed in &one.commands {

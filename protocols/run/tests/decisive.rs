@@ -9,6 +9,7 @@ use run::{Playback, Progress, Run};
 use sim::chaos::Level;
 use sim::command::{Command, TimedCommand};
 use sim::{Moment, Span, Time};
+use testkit::{by_depth, sample};
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
@@ -78,8 +79,9 @@ fn wrong(run: Run, pothole: &str) -> Option<String> {
 #[test]
 fn every_broken_promise_of_the_gallery_is_told_with_the_step_that_decides() {
     let mut told = 0;
-    for file in std::fs::read_dir(root().join("app/gallery")).unwrap() {
-        let path = file.unwrap().path();
+    let files = std::fs::read_dir(root().join("app/gallery")).unwrap();
+    let paths: std::collections::BTreeSet<_> = files.map(|file| file.unwrap().path()).collect();
+    for path in sample(paths, 16) {
         let text = std::fs::read_to_string(&path).unwrap();
         let run = Run::parse(&text[text.find("potholes ").unwrap()..], catalog::LABS).unwrap().run;
         let on = |id: &str| run.parameters.changed().iter().any(|set| *set == format!("{id}=on"));
@@ -87,14 +89,14 @@ fn every_broken_promise_of_the_gallery_is_told_with_the_step_that_decides() {
         assert_eq!(wrong(run.clone(), pothole.id), None, "{}", path.display());
         told += 1;
     }
-    assert!(told >= 10, "{told}");
+    assert!(told >= by_depth(2, 10), "{told}");
 }
 
 #[test]
 fn every_pothole_is_told_by_the_step_at_which_it_decides() {
     let text = std::fs::read_to_string(root().join("tests/potholes.txt")).unwrap();
     let mut all = Vec::new();
-    for line in text.lines() {
+    for line in sample(text.lines(), 80) {
         let [lab, set, seed] = line.split(' ').collect::<Vec<_>>()[..] else { panic!("{line}") };
         let mut run = Run::new(catalog::lab(lab).unwrap()).with_seed(seed.parse().unwrap());
         run.chaos = Level::High;

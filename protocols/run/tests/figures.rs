@@ -5,6 +5,7 @@ use run::figure::spread::Spread;
 use run::figure::{Curve, Making, Plan, compare};
 use sim::figure::{Figure, Ours};
 use sim::lab::Lab;
+use testkit::by_depth;
 
 fn figure(lab: &str, id: &str) -> (&'static dyn Lab, &'static Figure) {
     let lab = catalog::lab(lab).unwrap();
@@ -52,6 +53,10 @@ fn near(curves: &[Curve], name: &str, mean: f64, median: f64) {
 /// Extended version of the paper, figure 16, above; the means are those of the same points.
 #[test]
 fn randomness_ends_elections_as_in_the_paper() {
+    // At quick depth, the next test compares the other half of this figure.
+    if !testkit::is_deep() {
+        return;
+    }
     let (lab, figure) = figure("raft", "election-randomness");
     let curves = made(lab, figure, 150);
     let mean = |name| spread(&curves, name).mean().unwrap();
@@ -86,7 +91,9 @@ fn short_timeouts_make_short_outages_as_in_the_paper() {
 fn the_paper_s_set_up_comes_off() {
     let (lab, figure) = figure("raft", "election-timeout");
     let Ours::Distribution { settings, length, .. } = figure.ours else { panic!("a distribution") };
-    for (setting, seed) in settings.iter().flat_map(|setting| (0..20).map(move |seed| (setting, seed))) {
+    for (setting, seed) in
+        settings.iter().flat_map(|setting| (0..by_depth(2, 20)).map(move |seed| (setting, seed)))
+    {
         let mut run = run::Run::new(lab);
         run.end = sim::Time(length.0);
         run.seed = seed;
@@ -120,6 +127,10 @@ fn the_paper_s_set_up_comes_off() {
 /// A blockchain's thieves (Nakamoto 2008, section 11) and selfish miners (Eyal and Sirer 2014, section 4).
 #[test]
 fn who_keeps_blocks_secret_gains_as_much_as_published() {
+    // Shorter runs are too noisy to compare.
+    if !testkit::is_deep() {
+        return;
+    }
     for (id, near) in [("double-spend", 5.0), ("selfish", 3.0)] {
         let (lab, figure) = figure("blocks", id);
         let curves = made(lab, figure, 12);
@@ -141,6 +152,10 @@ fn who_keeps_blocks_secret_gains_as_much_as_published() {
 /// ZooKeeper's throughput: each server more answers reads, and takes writes away.
 #[test]
 fn servers_add_reads_and_cost_writes_as_in_zookeeper() {
+    // Every point needs a saturated cluster, so this figure has no small version.
+    if !testkit::is_deep() {
+        return;
+    }
     let (lab, figure) = figure("scale", "servers");
     let curves = made(lab, figure, 1);
     let at = |name: &str, servers: f64| {
@@ -173,6 +188,10 @@ fn every_figure_of_every_lab_can_be_made_and_compared() {
                 "{name}: tolerance of what?"
             );
             let plan = Plan::figure(*lab, figure, Some(1)).unwrap_or_else(|wrong| panic!("{name}: {wrong}"));
+            // Quick depth plans every figure, but makes only the first figure of two labs.
+            if !testkit::is_deep() && !(at == 0 && ["raft", "clocks"].contains(&lab.about().id)) {
+                continue;
+            }
             let mut making = Making::new(plan);
             while !making.advance(100_000) {}
             let curves = making.curves();

@@ -43,7 +43,7 @@ fn fuzz_run_files() {
             assert!(wrong.to_string().len() < 1_500, "{wrong}");
         }
     });
-    assert!(accepted > 300, "{accepted} accepted: the texts are too wild to say anything");
+    assert!(accepted > fuzz::scaled(300), "{accepted} accepted: the texts are too wild to say anything");
 }
 
 #[test]
@@ -61,7 +61,7 @@ fn fuzz_links() {
         Ok(_) => opened += 1,
         Err(wrong) => assert!(wrong.to_string().len() < 1_500, "{wrong}"),
     });
-    assert!(opened > 100, "{opened} opened: the links are too wild to say anything");
+    assert!(opened > fuzz::scaled(100), "{opened} opened: the links are too wild to say anything");
     // What is packed is damaged before it is packed, too.
     fuzz::texts(5_000, TEXTS, |text| {
         let packed = miniz_oxide::deflate::compress_to_vec(text.as_bytes(), 1);
@@ -96,7 +96,7 @@ fn fuzz_requests() {
             }
         }
     });
-    assert!(ran > 200, "{ran} were requests: the texts are too wild to say anything");
+    assert!(ran > fuzz::scaled(200), "{ran} were requests: the texts are too wild to say anything");
 }
 
 #[test]
@@ -174,6 +174,7 @@ fn hostile() -> Vec<String> {
 
 #[test]
 fn hostile_runs_stop() {
+    let max_events = testkit::by_depth(8_000, 60_000);
     for text in hostile() {
         let opened = Run::parse(&text, catalog::LABS)
             .unwrap_or_else(|wrong| panic!("{wrong}: {}", &text[..text.len().min(300)]));
@@ -182,7 +183,7 @@ fn hostile_runs_stop() {
         let as_linked = run::Opened { warning: None, ..opened.clone() };
         assert_eq!(Run::from_link(&link, catalog::LABS).map_err(|wrong| wrong.to_string()), Ok(as_linked));
         let mut playback = Playback::open(opened);
-        playback.set_most_events(60_000);
+        playback.set_most_events(max_events);
         while playback.work(8_000) != Progress::Done {}
         let _ = (playback.view(), playback.promises(), playback.measures(), playback.stopped());
         // A hand may do with it what it does with any other.
@@ -192,7 +193,11 @@ fn hostile_runs_stop() {
         playback.step();
         playback.undo();
         while playback.work(8_000) != Progress::Done {}
-        assert!(playback.events() <= before.max(sim::EventId(60_001)), "{} events", playback.events());
+        assert!(
+            playback.events() <= before.max(sim::EventId(max_events + 1)),
+            "{} events",
+            playback.events()
+        );
         assert!(Run::from_link(&playback.link(), catalog::LABS).is_ok());
     }
 }

@@ -7,10 +7,11 @@ use crate::support;
 use run::Run;
 use run::hunt::{Chase, Goal, Hunt, Progress, Shrink, look};
 use sim::Time;
+use testkit::{by_depth, sample};
 
 fn notebook(pothole: bool) -> Run {
     let mut run = Run::new(&support::LAB);
-    run.end = Time::millis(3_000);
+    run.end = Time::millis(by_depth(1_000, 3_000));
     if pothole {
         run.parameters.assign("ack_early=on").unwrap();
     }
@@ -25,12 +26,12 @@ fn first(hunt: &Hunt, attempts: u64) -> Option<(Run, run::hunt::Broken)> {
 #[test]
 fn a_sound_lab_is_not_broken() {
     let hunt = Hunt::new(&notebook(false), Goal::Anything);
-    assert!(first(&hunt, 120).is_none());
+    assert!(first(&hunt, by_depth(10, 120)).is_none());
 }
 
 #[test]
 fn each_promise_of_a_pothole_is_broken_and_made_small() {
-    for name in ["linearizable", "no-lost-write", "what-was-acknowledged-is-kept", "any"] {
+    for name in sample(["any", "linearizable", "no-lost-write", "what-was-acknowledged-is-kept"], 4) {
         let run = notebook(true);
         let goal = Goal::parse(&run, name).unwrap();
         let (found, broken) =
@@ -106,6 +107,10 @@ fn what_cannot_be_broken_by_name_is_told() {
 
 #[test]
 fn a_chase_ends_with_the_same_run_in_slices_and_with_attempts_told_in_any_order() {
+    // Three complete searches. At quick depth, the tests above cover finding, shrinking and the order of attempts.
+    if !testkit::is_deep() {
+        return;
+    }
     let mut whole = Chase::new(&notebook(true), Goal::Anything);
     while !whole.work(u64::MAX) {}
     let mut sliced = Chase::new(&notebook(true), Goal::Anything);

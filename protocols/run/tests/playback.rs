@@ -199,7 +199,7 @@ proptest! {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: 24, max_shrink_iters: 100, failure_persistence: None, ..ProptestConfig::default()
+        cases: testkit::by_depth(1, 24), max_shrink_iters: 100, failure_persistence: None, ..ProptestConfig::default()
     })]
 
     #[test]

@@ -5,6 +5,7 @@ use sharding::index::LAB;
 use sim::Time;
 use sim::chaos::Level;
 use sim::story::Outcome;
+use testkit::by_depth;
 use tests::conformance::scan_finds;
 use tests::play::{Played, play, setup};
 
@@ -68,7 +69,7 @@ fn who_wakes_after_its_lease_serves_nobody() {
 #[test]
 fn dynamodb_2015_a_blip_and_everybody_asks_at_once() {
     const BLIP: &str = "5s cut n2 n3 n4 | n5 n6 n7 n8 n9 n10 n11 n12 n13 for 5s";
-    for seed in 0..10 {
+    for seed in 0..by_depth(1, 10) {
         let soon = seconds(&quiet(seed, &[], &[BLIP]), 11);
         assert!(soon < 2.0, "seed {seed}, with pauses: nobody answered for {soon} s");
         // Those whose questions were first in line after the blip are good for one lease more.
@@ -83,7 +84,7 @@ fn dynamodb_2015_a_blip_and_everybody_asks_at_once() {
 /// together. Once answers have grown so that two of them do not fit into a time-out, these are cause enough.
 #[test]
 fn without_a_blip_all_is_well_as_long_as_two_answers_fit_into_a_time_out() {
-    for seed in 0..30 {
+    for seed in 0..by_depth(2, 30) {
         for set in [&[][..], &["no_backoff=on"], &["cost=140ms"]] {
             let outage = seconds(&quiet(seed, set, &[]), 0);
             assert!(outage < 1.0, "seed {seed}, {set:?}: nobody answered for {outage} s");

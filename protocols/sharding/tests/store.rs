@@ -6,6 +6,7 @@ use sim::chaos::Level;
 use sim::trace::Recorder;
 use sim::view::Status;
 use sim::{ActorId, Lab, Moment, Span, Time};
+use testkit::by_depth;
 use tests::conformance::ends;
 use tests::play::{Played, parameters, play, setup, sound};
 use tests::spread::spread;
@@ -25,7 +26,8 @@ fn nothing_breaks_however_shards_are_placed() {
 fn nothing_breaks_and_all_can_be_shown_where_a_parameter_stands_at_its_end() {
     for end in LAB.parameters().iter().filter(|parameter| !parameter.pothole).flat_map(ends) {
         for set in [&[&*end][..], &["placement=ring", &end]] {
-            let played = play(&LAB, setup(&LAB, 3, Level::High, Time::millis(6_000), set, &[]));
+            let played =
+                play(&LAB, setup(&LAB, 3, Level::High, Time::millis(by_depth(1_000, 6_000)), set, &[]));
             assert_eq!((played.broken(), &*played.verdict()), (vec![], "linearizable"), "{set:?}");
             assert!(!played.running.view().strips.is_empty(), "{set:?}");
         }
@@ -55,7 +57,9 @@ fn every_pothole_breaks_all_that_it_is_known_for() {
         ["who joins takes, and nothing else moves", "who leaves leaves its own, and nothing else moves"];
     breaks("modulo_placement=on", &moves);
     breaks("no_split=on", &["a hot range is split"]);
-    breaks("handover_before_fsync=on", &[one, lost]);
+    if testkit::is_deep() {
+        breaks("handover_before_fsync=on", &[one, lost]);
+    }
     breaks("serve_while_moving=on", &[one, lost]);
 }
 
@@ -89,7 +93,7 @@ fn hands_may_do_anything() {
 /// Nothing stays on the move: some time after the heal every shard is where it is to be, if all nodes are there.
 #[test]
 fn moves_come_to_an_end() {
-    let (mut settled, seeds) = (0, 30);
+    let (mut settled, seeds) = (0, by_depth(3, 30));
     for seed in 0..seeds {
         let mut played = play(&LAB, setup(&LAB, seed, Level::High, END, &[], &[]));
         let until = Moment::end_of(END + Span::secs(30));
@@ -111,7 +115,7 @@ fn moves_come_to_an_end() {
 fn one_server_that_stays_down_stops_nobody_else() {
     let claims = LAB.claims(&parameters(&LAB, &[]));
     let within = claims.iter().find_map(|claim| claim.within).unwrap();
-    for seed in 0..30 {
+    for seed in 0..by_depth(4, 30) {
         let crash = format!("24s crash n{}", 2 + seed % 4);
         let played = play(&LAB, setup(&LAB, seed, Level::None, END, &[], &[&crash]));
         assert_eq!((played.broken(), &*played.verdict()), (vec![], "linearizable"), "seed {seed}, {crash}");

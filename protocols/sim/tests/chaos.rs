@@ -177,7 +177,7 @@ fn every_command_is_text_and_keeps_to_its_limits() {
 fn small_casts_and_long_runs_are_no_trouble() {
     let alone = Stage { population: Population { nodes: 1, spares: 0, clients: 0 }, roles: &[], lies: &[] };
     let nobody = Stage { population: Population { nodes: 0, spares: 0, clients: 0 }, roles: &[], lies: &[] };
-    for seed in 0..100 {
+    for seed in 0..testkit::by_depth(2, 100) {
         for stage in [&alone, &nobody] {
             for end in [Time(1), Time::millis(3), Time::millis(100), END] {
                 plan(seed, Level::High, &every_class(), stage, end);

@@ -182,7 +182,7 @@ fn command() -> impl Strategy<Value = Command> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(4_000))]
+    #![proptest_config(ProptestConfig::with_cases(testkit::by_depth(200, 4_000)))]
 
     #[test]
     fn what_is_written_is_read_back(command in command()) {
@@ -444,7 +444,7 @@ fn nothing_written_panics() {
         " ",
     ];
     let mut accepted = 0;
-    for case in 0..60_000u64 {
+    for case in 0..crate::random::scaled(60_000) {
         let mut draw = Draw::new(1, Purpose::Workload, case, 0, 0);
         let mut bytes = Vec::new();
         for _ in 0..draw.below(9) {
@@ -468,5 +468,8 @@ fn nothing_written_panics() {
             assert_eq!(parse_timed(&timed.to_string()), Ok(timed), "{text}");
         }
     }
-    assert!(accepted > 100, "{accepted} accepted: the texts are too wild to say anything");
+    assert!(
+        accepted > crate::random::scaled(100),
+        "{accepted} accepted: the texts are too wild to say anything"
+    );
 }

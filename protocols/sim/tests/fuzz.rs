@@ -61,7 +61,7 @@ fn fuzz_commands() {
             assert_eq!(parse_timed(&timed.to_string()), Ok(timed));
         }
     });
-    assert!(accepted > 1_000, "{accepted} accepted: the texts are too wild to say anything");
+    assert!(accepted > fuzz::scaled(1_000), "{accepted} accepted: the texts are too wild to say anything");
 }
 
 #[test]
@@ -80,7 +80,7 @@ fn fuzz_times_and_names() {
         }
         let _ = text.parse::<Level>();
     });
-    assert!(accepted > 1_000, "{accepted} accepted: the texts are too wild to say anything");
+    assert!(accepted > fuzz::scaled(1_000), "{accepted} accepted: the texts are too wild to say anything");
 }
 
 #[test]
@@ -125,7 +125,7 @@ fn fuzz_what_commands_do() {
         commands.clear();
         ran += 1;
     });
-    assert!(ran > 20, "{ran} scripts: too few to say anything");
+    assert!(ran > fuzz::scaled(20), "{ran} scripts: too few to say anything");
 }
 
 #[test]

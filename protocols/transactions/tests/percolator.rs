@@ -4,6 +4,7 @@ use sim::chaos::Level;
 use sim::command::parse_timed;
 use sim::story::{Operation, Outcome};
 use sim::{Lab, Parameters, Time};
+use testkit::by_depth;
 use tests::play::{chaotic, kept, play, setup, sound};
 use transactions::percolator::LAB;
 
@@ -24,7 +25,7 @@ fn nothing_breaks_where_everybody_wants_the_same_and_some_look_at_what_was() {
 fn snapshots_alone_let_write_skew_through() {
     let mut run = chaotic(&LAB);
     run.parameters.assign("isolation=snapshot").unwrap();
-    for seed in 0..5 {
+    for seed in 0..by_depth(1, 5) {
         assert_eq!(kept(&run, seed, "snapshot-isolation"), Some(true), "seed {seed}");
     }
     assert!((0..20).any(|seed| kept(&run, seed, "serializable") == Some(false)));
@@ -51,7 +52,7 @@ fn a_refusal_has_its_place_in_the_order() {
 /// Who loses an account to another leaves a record of its rollback there. That must not make the winner's lock look old.
 #[test]
 fn nobody_is_taken_for_dead_while_all_is_well() {
-    for seed in 0..40 {
+    for seed in 0..by_depth(3, 40) {
         let run = play(&LAB, setup(&LAB, seed, Level::None, Time::millis(10_000), &[], &[]));
         assert!(!run.reached().contains("a live worker finds its lock gone"), "seed {seed}");
     }

@@ -4,6 +4,7 @@ use sim::Time;
 use sim::chaos::Level;
 use sim::command::parse_timed;
 use std::collections::BTreeSet;
+use testkit::by_depth;
 use tests::play::{broken, chaotic, sound};
 use transactions::spanner::LAB;
 
@@ -41,7 +42,7 @@ fn a_leader_that_takes_a_higher_ballot_waits_for_the_times_that_it_gave() {
         "6.36s read c2 ann to n1",
         "6.36s read c3 ann to n1",
     ];
-    for seed in 0..30 {
+    for seed in 0..by_depth(3, 30) {
         assert!(broken_by(seed, &set, &done).is_empty(), "seed {seed}");
     }
 }
@@ -53,5 +54,5 @@ fn times_fall_where_the_old_lease_is_not_waited_for() {
     let cut = ["500ms cut n1 | n2"];
     let mistake = [&set[..], &["old_lease_ignored=on"]].concat();
     assert!((0..5).any(|seed| broken_by(seed, &mistake, &cut).contains("times rise")));
-    assert!((0..5).all(|seed| broken_by(seed, &set, &cut).is_empty()));
+    assert!((0..by_depth(1, 5)).all(|seed| broken_by(seed, &set, &cut).is_empty()));
 }

@@ -22,6 +22,11 @@ fn on_start(body: &str) -> String {
     format!("fn start(disk) {{\n{body}\n}}\nfn request(r) {{ reply(r); }}")
 }
 
+/// Limits on the work of stopping a hostile program. Rhai counts steps but not copying, so allocations are the better measure.
+/// The worst program, which nests a list in a loop, needs two thirds of each limit.
+const MAX_ALLOCATIONS: u64 = 6_000_000;
+const MAX_ALLOCATED_BYTES: u64 = 120_000_000;
+
 #[test]
 fn hostile_programs_end_in_a_sentence() {
     for (body, words) in [
@@ -52,8 +57,11 @@ fn hostile_programs_end_in_a_sentence() {
         ("random(0);", "at least 1"),
         ("set_timer(\"x\", -1);", "0 to 3600000"),
     ] {
-        let said = mistake(&on_start(body));
+        let mut said = String::new();
+        let allocated = allocation_counter::measure(|| said = mistake(&on_start(body)));
         assert!(said.contains(words), "{body}: {said}");
+        assert!(allocated.count_total <= MAX_ALLOCATIONS, "{body}: {allocated:?}");
+        assert!(allocated.bytes_total <= MAX_ALLOCATED_BYTES, "{body}: {allocated:?}");
     }
 }
 

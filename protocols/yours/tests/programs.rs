@@ -49,7 +49,7 @@ const MISTAKES: [(&str, &str, &str, &str); 16] = [
 
 #[test]
 fn what_learners_get_wrong_is_found() {
-    for (workload, right, wrong, promise) in MISTAKES {
+    for (workload, right, wrong, promise) in testkit::sample(MISTAKES, 3) {
         let mut run = chaotic(&LAB);
         run.parameters.assign(&format!("workload={workload}")).unwrap();
         run.parameters.assign("think=100ms").unwrap();

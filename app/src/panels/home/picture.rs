@@ -230,8 +230,8 @@ mod tests {
         let palette = Palette::of(true);
         let size = vec2(160.0, 92.0);
         let scenes = catalog::LABS.iter().map(|lab| (lab.about().id, Scene::of(Of::Lab(*lab))));
-        let lessons =
-            lessons::all().iter().map(|lesson| (lesson.id.as_str(), Scene::of(Of::Lesson(&lesson.id))));
+        let lessons = testkit::sample(lessons::all(), 8)
+            .map(|lesson| (lesson.id.as_str(), Scene::of(Of::Lesson(&lesson.id))));
         let frame = Rect::from_min_size(Pos2::ZERO, size).expand(2.0);
         for (name, scene) in scenes.chain(lessons) {
             assert!(scene.view.actors.len() > 2 && !scene.pairs.is_empty(), "{name} is empty");

@@ -369,8 +369,8 @@ fn take_effect(call: &Invocation, state: &mut Value, past: &mut Vec<Value>) -> (
 }
 
 #[allow(dead_code)]
-/// How many histories to try where `usual` are enough every day: times `POTHOLES_ROUNDS`, if that is set.
-pub fn rounds(usual: u32) -> u32 {
+/// How many histories to try: `deep` at full depth and a hundredth of that at quick depth, times `POTHOLES_ROUNDS` if it is set.
+pub fn rounds(deep: u32) -> u32 {
     let times = std::env::var("POTHOLES_ROUNDS").ok().and_then(|times| times.parse::<f64>().ok());
-    (f64::from(usual) * times.unwrap_or(1.0)) as u32
+    (f64::from(testkit::by_depth(deep / 100, deep)) * times.unwrap_or(1.0)) as u32
 }

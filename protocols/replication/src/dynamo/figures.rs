@@ -245,6 +245,10 @@ mod tests {
 
     #[test]
     fn what_is_computed_is_as_published() {
+        // At quick depth, the tests in `pbs` compare the same model with the paper.
+        if !testkit::is_deep() {
+            return;
+        }
         holds("fresh-at-once", |_, _| 1.0);
         holds("more-copies", |_, _| 1.0);
         holds("versions", |_, _| 1.0);

@@ -238,7 +238,7 @@ mod tests {
 
     #[test]
     fn table_4_is_reproduced() {
-        for (which, rows) in TABLE.iter().enumerate() {
+        for (which, rows) in testkit::sample(TABLE.iter().enumerate(), 4) {
             for ((trials, quorum), (read, write, after)) in
                 trials(which, &QUORUMS, 200_000).iter().zip(QUORUMS).zip(rows)
             {

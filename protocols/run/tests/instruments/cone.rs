@@ -120,7 +120,7 @@ fn what_nobody_heard_of_lies_beside() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(24))]
+    #![proptest_config(ProptestConfig::with_cases(testkit::by_depth(3, 24)))]
     #[test]
     fn depending_goes_one_way(seed in 0u64..50, part in 0.0f64..1.0) {
         let playback = played("2pc", seed, 800, &[]);

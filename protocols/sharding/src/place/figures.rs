@@ -231,6 +231,10 @@ mod tests {
 
     #[test]
     fn the_fullest_of_a_thousand_is_as_published() {
+        // At quick depth, the other tests here measure balance on smaller clusters.
+        if !testkit::is_deep() {
+            return;
+        }
         let ours = ours("over-provision");
         let (maglev, rendezvous) = (at(&ours, 0, 0.0), at(&ours, 0, 1.0));
         assert!((0.0..1.0).contains(&maglev), "{maglev}");

@@ -59,12 +59,17 @@ const ODD: &[&str] = &[
     "c99",
 ];
 
-/// Gives `check` so many texts, each drawn anew from these valid ones.
+/// Scales a count that holds at full depth to the current depth.
+pub fn scaled(deep: u64) -> u64 {
+    testkit::by_depth(deep / 10, deep)
+}
+
+/// Calls `check` with [`scaled`]`(count)` texts, each made by damaging these valid ones.
 ///
 /// # Panics
 /// When `check` does; the text is then printed.
 pub fn texts(count: u64, valid: &[&str], mut check: impl FnMut(&str)) {
-    for case in 0..count {
+    for case in 0..scaled(count) {
         let mut draw = Draw::new(0x0dd, Purpose::Workload, case, 0, 0);
         let bytes = if draw.chance(500) { noise(&mut draw) } else { damaged(&mut draw, valid) };
         let text = String::from_utf8_lossy(&bytes);

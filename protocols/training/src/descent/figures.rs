@@ -69,7 +69,7 @@ mod tests {
 
     #[test]
     fn late_gradients_need_smaller_steps() {
-        for (part, (late, published)) in (0..4).zip(FIGURES[0].published[0].points) {
+        for (part, (late, published)) in testkit::sample((0..4).zip(FIGURES[0].published[0].points), 4) {
             let [(_, at, ours)] = largest(part)[..] else { panic!("no point") };
             assert_eq!(at, *late);
             assert!(
