@@ -155,6 +155,16 @@ impl Page {
         self.call("Network.emulateNetworkConditions", conditions).map(drop)
     }
 
+    /// Makes WebGL's draw calls do nothing in every document opened from now on. The program still handles input, lays out
+    /// and tessellates each frame, but the canvas stays blank.
+    ///
+    /// # Errors
+    /// When the browser refuses.
+    pub fn skip_rasterising(&self) -> Result<()> {
+        let source = "Object.assign(WebGL2RenderingContext.prototype, { drawElements() {}, clear() {} })";
+        self.call("Page.addScriptToEvaluateOnNewDocument", json!({ "source": source })).map(drop)
+    }
+
     /// Begins to count the page's [`work`](Self::work).
     ///
     /// # Errors
@@ -173,6 +183,19 @@ impl Page {
         let tasks = metrics.and_then(|all| all.iter().find(|metric| metric["name"] == "TaskDuration"));
         let seconds = tasks.and_then(|metric| metric["value"].as_f64()).filter(|seconds| *seconds > 0.0);
         seconds.ok_or_else(|| Error::Page(format!("the browser did not count the page's work: {answer}")))
+    }
+
+    /// The size of the program's WebAssembly memory in bytes. That memory never shrinks, so this is also its peak size.
+    ///
+    /// # Errors
+    /// When the program has not started.
+    pub fn memory(&self) -> Result<u64> {
+        // Once the module is initialised, its `init` function just returns the exports.
+        let bytes = self.eval(
+            "import(performance.getEntriesByType('resource').find((entry) => entry.name.includes('/potholes.js')).name) \
+             .then((program) => program.default()).then((exports) => exports.memory.buffer.byteLength)",
+        )?;
+        bytes.as_u64().ok_or_else(|| Error::Page(format!("the size of the program's memory is {bytes}")))
     }
 
     /// Opens an address and waits until its document stands.

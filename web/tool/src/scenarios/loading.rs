@@ -18,7 +18,7 @@ pub const ALL: [Scenario; 6] = [
     },
     Scenario {
         name: "in-time",
-        claim: "at 10 Mbit/s the first screen stands within 3 s",
+        claim: "the first screen needs few bytes, few requests and little memory",
         flags: &[],
         run: in_time,
     },
@@ -52,8 +52,33 @@ pub const ALL: [Scenario; 6] = [
 const BYTES_A_SECOND: u32 = 1_250_000;
 /// Between a question and the first byte of its answer, as at home.
 const LATENCY: Duration = Duration::from_millis(40);
-/// After so many seconds there must be something to see.
-const FIRST_SCREEN: f64 = 3.0;
+/// What the first screen may cost. At 10 Mbit/s the bytes take 2.4 s, which leaves 0.6 s of the 3 s target for starting up.
+const BUDGET: Cost = Cost { bytes: crate::dist::LIMIT as u64, requests: 8, memory: 12 << 20 };
+
+/// The cost of the first screen, in quantities that do not depend on the machine or its load.
+#[derive(Clone, Copy, Debug)]
+struct Cost {
+    /// Bytes transferred.
+    bytes: u64,
+    /// HTTP requests.
+    requests: u64,
+    /// The size of the WebAssembly memory, in bytes.
+    memory: u64,
+}
+
+impl Cost {
+    /// Fails if any part is over [`BUDGET`].
+    fn check(self) -> Result<()> {
+        for (used, limit, what) in [
+            (self.bytes, BUDGET.bytes, "bytes over the network"),
+            (self.requests, BUDGET.requests, "requests"),
+            (self.memory, BUDGET.memory, "bytes of memory"),
+        ] {
+            ensure(used <= limit, || format!("the first screen needs {used} {what}; the limit is {limit}"))?;
+        }
+        Ok(())
+    }
+}
 
 fn loads(stage: &Stage<'_>) -> Result<()> {
     let page = stage.visit(Screen::DESK, "")?;
@@ -77,9 +102,8 @@ fn loads(stage: &Stage<'_>) -> Result<()> {
     ensure(elsewhere == json!([]), || format!("the page asked elsewhere: {elsewhere}"))
 }
 
-/// How long a new visitor waits: until everything has come, and what the page itself then has to do. Judged is what does not
-/// depend on who else uses the machine: bytes, and time of the processor. By the clock it takes longer, above all where the
-/// processor draws what elsewhere the graphics card does.
+/// Checks the [`Cost`] of a first visit, and prints how long the visitor waits. The times are a benchmark and never fail the
+/// scenario. `app/tests/startup.rs` limits the allocations made on the way to the first frame.
 fn in_time(stage: &Stage<'_>) -> Result<()> {
     let page = stage.blank(Screen::DESK)?;
     page.slow_down(BYTES_A_SECOND, LATENCY)?;
@@ -94,31 +118,22 @@ fn in_time(stage: &Stage<'_>) -> Result<()> {
     )?;
     let work = page.work()?;
     page.started()?;
-    let bytes = page.eval(
+    let transfers = page.eval(
         "['navigation', 'resource'].flatMap((kind) => performance.getEntriesByType(kind)) \
-         .reduce((sum, entry) => sum + entry.transferSize, 0)",
+         .map((entry) => entry.transferSize)",
     )?;
-    let (Some(by_the_clock), Some(bytes)) = (by_the_clock.as_f64(), bytes.as_f64()) else {
-        return Err(Error::Page(format!(
-            "the page's clock says {by_the_clock}, and that {bytes} bytes came"
-        )));
-    };
-    println!("        {}; by the clock of this machine {by_the_clock:.1} s", waits(bytes, work)?);
-    Ok(())
-}
-
-/// How long somebody waits who loads so many bytes, with so many seconds of work.
-///
-/// # Errors
-/// When that is too long.
-fn waits(bytes: f64, work: f64) -> Result<String> {
-    let loading = bytes / f64::from(BYTES_A_SECOND);
-    let seconds = loading + work;
-    let told = format!(
-        "first screen after {seconds:.1} s at 10 Mbit/s: {loading:.1} s for {bytes} bytes, {work:.1} s of work"
+    let transfers: Vec<u64> = serde_json::from_value(transfers)
+        .map_err(|error| Error::Page(format!("the browser did not report transfer sizes: {error}")))?;
+    let cost =
+        Cost { bytes: transfers.iter().sum(), requests: transfers.len() as u64, memory: page.memory()? };
+    let loading = cost.bytes as f64 / f64::from(BYTES_A_SECOND);
+    println!("        {} bytes in {} requests, {} bytes of memory", cost.bytes, cost.requests, cost.memory);
+    println!(
+        "        benchmark: first screen after {:.1} s at 10 Mbit/s ({loading:.1} s loading, {work:.1} s CPU); {:.1} s elapsed here",
+        loading + work,
+        by_the_clock.as_f64().unwrap_or(f64::NAN)
     );
-    ensure(seconds <= FIRST_SCREEN, || format!("{told}; it may take {FIRST_SCREEN} s"))?;
-    Ok(told)
+    cost.check()
 }
 
 fn themes(stage: &Stage<'_>) -> Result<()> {
@@ -186,7 +201,7 @@ fn no_webgl(stage: &Stage<'_>) -> Result<()> {
         "the page to say that WebGL is missing",
     )?;
     let words = words.as_str().unwrap_or_default();
-    for needed in ["WebGL", "hardware acceleration", "cargo run --release"] {
+    for needed in ["WebGL", "hardware acceleration", "cargo run"] {
         ensure(words.contains(needed), || format!("the message does not speak of {needed}: {words}"))?;
     }
     let answer = page.until("window.potholes?.run('nonsense')", SOON, "window.potholes without a window")?;
@@ -200,13 +215,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_first_screen_that_comes_too_late_is_refused() {
-        let told = waits(1_500_000.0, 0.5).unwrap();
-        assert!(told.contains("after 1.7 s") && told.contains("1.2 s for 1500000 bytes"), "{told}");
-        assert!(waits(3_000_000.0, 0.5).is_ok());
-        for (bytes, work) in [(3_000_000.0, 0.7), (1_500_000.0, 2.0)] {
-            let error = waits(bytes, work).unwrap_err().to_string();
-            assert!(error.ends_with("it may take 3 s"), "{error}");
+    fn a_first_screen_over_any_budget_is_refused() {
+        assert!(BUDGET.check().is_ok());
+        for (cost, words) in [
+            (Cost { bytes: BUDGET.bytes + 1, ..BUDGET }, "over the network"),
+            (Cost { requests: BUDGET.requests + 1, ..BUDGET }, "requests"),
+            (Cost { memory: BUDGET.memory + 1, ..BUDGET }, "of memory"),
+        ] {
+            let error = cost.check().unwrap_err().to_string();
+            assert!(error.contains(words), "{error}");
         }
     }
 }

@@ -55,6 +55,10 @@ const ALL: [&[Scenario]; 12] = [
     &offline::ALL,
 ];
 
+/// The scenarios that look at pixels, or measure drawing. At quick depth the others skip the last step of each frame,
+/// rasterisation, which a machine without a graphics card spends most of its time on. Full depth rasterises everything.
+const NEED_PIXELS: [&str; 4] = ["loads", "in-time", "phone", "diagram"];
+
 /// What a scenario has: a browser, a server, the page's folder.
 pub struct Stage<'a> {
     browser: Browser,
@@ -65,6 +69,7 @@ pub struct Stage<'a> {
     opened: RefCell<Vec<std::rc::Rc<Page>>>,
     /// Where pictures go, where they are asked for, and what each name begins with.
     pictures: Option<(&'a Path, &'static str)>,
+    rasterises: bool,
 }
 
 /// A page that the stage keeps an eye on.
@@ -86,21 +91,24 @@ impl Stage<'_> {
 
     /// An empty page for somebody new.
     pub fn blank(&self, screen: Screen) -> Result<Watched> {
-        Ok(self.watch(self.browser.stranger(screen)?))
+        self.watch(self.browser.stranger(screen)?)
     }
 
     /// Opens an address in another tab of the browser `page` is in.
     pub fn visit_beside(&self, page: &Page, screen: Screen, url: &str) -> Result<Watched> {
-        let other = self.watch(self.browser.beside(page, screen)?);
+        let other = self.watch(self.browser.beside(page, screen)?)?;
         other.open(url)?;
         other.started()?;
         Ok(other)
     }
 
-    fn watch(&self, page: Page) -> Watched {
+    fn watch(&self, page: Page) -> Result<Watched> {
+        if !self.rasterises {
+            page.skip_rasterising()?;
+        }
         let page = Watched::new(page);
         self.opened.borrow_mut().push(Watched::clone(&page));
-        page
+        Ok(page)
     }
 
     /// A picture of a page on the way, where pictures are asked for.
@@ -211,6 +219,7 @@ fn perform(
         workspace,
         opened: RefCell::default(),
         pictures: pictures.map(|folder| (folder, scenario.name)),
+        rasterises: testkit::is_deep() || pictures.is_some() || NEED_PIXELS.contains(&scenario.name),
     };
     let outcome = (scenario.run)(&stage);
     for (number, page) in stage.opened.borrow().iter().enumerate() {
@@ -232,5 +241,6 @@ mod tests {
         let unique: std::collections::BTreeSet<&str> = names.iter().copied().collect();
         assert_eq!(unique.len(), names.len(), "{names:?}");
         assert_eq!(list().lines().count(), names.len());
+        assert!(NEED_PIXELS.iter().all(|name| unique.contains(name)), "{NEED_PIXELS:?}");
     }
 }

@@ -37,8 +37,9 @@ const HOSTILE: [(&str, &str); 6] = [
     ("for i in 0..999 { set_timer(`t${i}`, 1); }", "at most 100 timers"),
     ("for i in 0..5000 { send(\"n1\", #{ type: \"x\" }); }", "more than 1000"),
 ];
-/// The seconds that the page's own thread may work until such a program has ended.
-const PATIENCE: f64 = 1.0;
+/// How large the page's memory may grow while it runs all of these programs, in bytes. `protocols/yours/tests/limits.rs` limits
+/// the allocations that each of them makes.
+const MAX_MEMORY: u64 = 16 << 20;
 
 /// Puts this into the editor, in the place of what stands there.
 fn write(page: &Page, program: &str) -> Result<()> {
@@ -85,13 +86,15 @@ fn hostile(stage: &Stage<'_>) -> Result<()> {
         let work = page.work()? - before;
         longest = longest.max(work);
         ensure(ran["claims"].to_string().contains(words), || format!("{body} ends in {ran}"))?;
-        ensure(work <= PATIENCE, || format!("{body} keeps the page busy for {work:.1} s"))?;
+        let memory = page.memory()?;
+        ensure(memory <= MAX_MEMORY, || format!("{body} grows the page's memory to {memory} bytes"))?;
         let friend = stage.visit(Screen::DESK, ran["link"].as_str().unwrap_or_default())?;
         let told = format!("s.claims.some((claim) => claim.sentence?.includes({}))", json!(words));
         friend.until_state(&told)?;
         by_palette(&friend, "Say it back")?;
         friend.until_state("s.lesson?.name === 'first-program'")?;
     }
-    println!("        the longest keeps the page busy for {longest:.2} s");
+    println!("        {} bytes of memory", page.memory()?);
+    println!("        benchmark: the slowest program takes {longest:.2} s of CPU time");
     Ok(())
 }
