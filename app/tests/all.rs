@@ -11,6 +11,7 @@ mod support;
 mod class;
 mod cli;
 mod cli_node;
+mod cli_overwrite;
 mod cli_process;
 mod cli_random;
 mod first_lesson;

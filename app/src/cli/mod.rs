@@ -32,6 +32,7 @@ mod lessons;
 mod manual;
 mod node;
 mod out;
+mod overwrite;
 mod picture;
 mod run;
 mod serve;
@@ -158,6 +159,7 @@ pub fn main_with(args: impl IntoIterator<Item = OsString>, surroundings: &mut Su
 }
 
 fn obey(order: Order, out: &mut Out<'_, '_>) -> Result<u8, Bad> {
+    overwrite::refuse(&order)?;
     match order {
         Order::Labs { json } => labs::all(json, out),
         Order::Lab { id, json } => labs::one(&id, json, out),
