@@ -266,6 +266,7 @@ impl Lesson {
             let reason = format!("longer than {SIZE_LIMIT} bytes");
             return Err(BadLesson { file: file_name(id), line: 1, reason });
         }
+        let text = crate::markdown::without_comments(text);
         let lines = text.lines().map(str::trim_end).collect();
         let mut reader = Reader { file: id, lines, at: 0, paragraph: 0 };
         let mut lesson = reader.header()?;

@@ -52,7 +52,7 @@ pub struct File {
     pub name: String,
     /// What the lesson is called.
     pub title: String,
-    /// The whole of it.
+    /// Its text, without the teacher's comments.
     pub text: String,
 }
 
@@ -60,7 +60,7 @@ impl File {
     /// A lesson's file. One that does not read is called as the file is, until it is mended.
     pub fn new(name: &str, text: &str) -> File {
         let title = Lesson::parse(name, text).map_or_else(|_| name.to_owned(), |lesson| lesson.title);
-        File { name: name.to_owned(), title, text: text.to_owned() }
+        File { name: name.to_owned(), title, text: crate::markdown::without_comments(text) }
     }
 
     /// The lesson.
@@ -246,5 +246,13 @@ mod tests {
         assert!(told("- a.md\n").contains("its title"));
         assert!(told("# T\n").contains("lists its lessons"));
         assert!(Folder::course("x", &[]).unwrap_err().to_string().contains("no lesson in this folder"));
+    }
+
+    #[test]
+    fn comments_in_a_lesson_are_neither_shown_nor_served() {
+        let text = "---\ntitle: T\nlab: raft\n---\n## Stop it {#stop}\nStop n1. <!-- SECRET -->\ndo: crash n1\nuntil: down(n1)\n\
+                    waiting: n1 stops\n";
+        assert_eq!(Lesson::parse("t.md", text).unwrap().steps[0].prose[0].plain(), "Stop n1.");
+        assert!(!Folder::alone("t.md", text).files[0].text.contains("SECRET"));
     }
 }

@@ -16,6 +16,7 @@ pub mod folder;
 mod header;
 mod held;
 pub mod lecture;
+mod markdown;
 mod meant;
 pub mod packed;
 pub mod prose;

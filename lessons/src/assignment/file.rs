@@ -25,6 +25,7 @@
 //! What is to be done.
 //! ```
 
+use super::programs::Programs;
 use super::{Assignment, Given, Solution, named};
 use crate::condition::{Condition, names};
 use crate::file::{BadLesson, SIZE_LIMIT};
@@ -60,6 +61,7 @@ impl Assignment {
         if text.len() > SIZE_LIMIT {
             return Err(at(1, format!("longer than {SIZE_LIMIT} bytes")));
         }
+        let text = crate::markdown::without_comments(text);
         let lines: Vec<&str> = text.lines().map(str::trim_end).collect();
         let begin = lines.iter().position(|line| !line.is_empty()).unwrap_or(0);
         if lines.get(begin) != Some(&"---") {
@@ -89,11 +91,12 @@ impl Assignment {
             head.push((line, key, value.trim()));
         }
         let told = |(line, reason)| at(line, reason);
-        let (code, after) = program("program", &lines, end + 1).map_err(told)?;
-        let (solving, body) = program("solution", &lines, after).map_err(told)?;
-        let is_solved = solving.is_some() || head.iter().any(|(_, key, _)| key == "solution");
-        let text = if is_solved { for_learners(text, begin..end, after..body) } else { text.to_owned() };
+        let programs = Programs::read(&lines, end + 1).map_err(told)?;
+        let is_solved = programs.solution.is_some() || head.iter().any(|(_, key, _)| key == "solution");
+        let block = programs.solution.as_ref().map_or(0..0, |program| program.lines.clone());
+        let text = if is_solved { for_learners(&text, begin..end, block) } else { text.clone() };
         let mut assignment = Assignment { text, ..Assignment::default() };
+        let code = programs.starter.as_ref().map(|program| program.code.clone());
         let mut given = assignment.given(&head, code).map_err(|(line, reason)| at(line, reason))?;
         for (line, key, value) in &head {
             assignment.asked(key, value, &mut given).map_err(|reason| at(*line, reason))?;
@@ -113,10 +116,13 @@ impl Assignment {
             given.change.push("program".to_owned());
         }
         if is_solved {
-            let solving = solving.map(|code| (after + 1, code));
+            let solving =
+                programs.solution.as_ref().map(|program| (program.lines.start + 1, program.code.clone()));
             assignment.solution = Some(solution(&head, &given, solving).map_err(told)?);
         }
-        assignment.task = prose(&lines, body).map_err(told)?;
+        let task_line = |(index, line): (usize, _)| if programs.contain(index) { "" } else { line };
+        let task: Vec<&str> = lines.iter().copied().enumerate().map(task_line).collect();
+        assignment.task = prose(&task, end + 1).map_err(told)?;
         assignment.given = Some(given);
         Ok(assignment)
     }
@@ -224,20 +230,6 @@ impl Assignment {
     }
 }
 
-/// The program of that name that stands here, where one does, and the line after it, from 0.
-fn program(name: &str, lines: &[&str], from: usize) -> Result<(Option<Code>, usize), (usize, String)> {
-    let blank = lines[from..].iter().take_while(|line| line.is_empty()).count();
-    let from = from + blank;
-    let fence = lines.get(from).and_then(|line| line.strip_prefix("```"));
-    if !fence.is_some_and(|fence| fence.trim_start().starts_with(name)) {
-        return Ok((None, from));
-    }
-    let rest = &lines[from + 1..];
-    let length = rest.iter().position(|line| *line == "```");
-    let length = length.ok_or_else(|| (from + 1, "the program has no end: ```".to_owned()))?;
-    Ok((Some(Code::new(&(rest[..length].join("\n") + "\n"))), from + length + 2))
-}
-
 /// The teacher's own run: what the header says of it, and its program with its line.
 fn solution(
     head: &[(usize, String, &str)],
@@ -263,7 +255,13 @@ fn solution(
     if let Some((line, code)) = program {
         let run = &mut solution.run;
         if run.lab().code(&run.parameters).is_none() {
-            return Err((line, format!("the nodes of “{}” run no program", run.lab_id())));
+            return Err((
+                line,
+                format!(
+                    "the nodes of “{}” run no program; put the solution's commands in “solution:” lines of the header",
+                    run.lab_id()
+                ),
+            ));
         }
         run.lab().read_code(code.text()).map_err(|wrong| (line, format!("it cannot be read: {wrong}")))?;
         run.parameters.set_code(Some(code));

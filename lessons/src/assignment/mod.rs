@@ -6,6 +6,7 @@
 pub mod alike;
 mod file;
 mod judge;
+mod programs;
 mod rules;
 
 pub(crate) use file::KEYS;
