@@ -55,6 +55,8 @@ pub enum Answer {
 #[derive(Clone, Debug)]
 struct Checkpoint {
     run: Run,
+    /// The parameters in force, which include changes made during the run.
+    parameters: sim::Parameters,
     shown: Moment,
     events: EventId,
 }
@@ -206,6 +208,8 @@ impl Session {
         for action in &lesson.steps[self.step].first {
             self.act(action, playback)?;
         }
+        // A search made before this step used other settings, so it does not count.
+        playback.note_survived(&playback.parameters().clone(), 0);
         self.begin_here(playback);
         Ok(())
     }
@@ -215,6 +219,7 @@ impl Session {
         self.checkpoints.truncate(self.step);
         self.checkpoints.push(Checkpoint {
             run: playback.run().clone(),
+            parameters: playback.parameters().clone(),
             shown: playback.shown(),
             events: playback.view().events,
         });
@@ -252,6 +257,28 @@ impl Session {
     /// Whether what the button did is still under way: its actions, and what they are to lead to.
     pub fn is_doing(&self) -> bool {
         self.pressed && self.phase == Phase::Acting
+    }
+
+    /// If this step asks for a program that survives a search, returns the run to search from: the settings that the step began
+    /// with, and the program of the learner's run. Settings that the step's solution changes are taken from the learner too.
+    pub fn challenge(&self, learners: &Run) -> Option<Run> {
+        let checkpoint = self.checkpoints.get(self.step)?;
+        checkpoint.run.lab().code(&checkpoint.parameters)?;
+        self.step().until.as_ref().filter(|until| until.text().contains("survived"))?;
+        let mut run = checkpoint.run.clone();
+        run.commands.clear();
+        run.parameters = checkpoint.parameters.clone();
+        run.parameters.set_code(learners.parameters.code().cloned());
+        for action in &self.step().solution {
+            if let Action::Command(text) = action
+                && let Ok(sim::Command::Set { parameter, .. }) = sim::command::parse(text)
+                && let Ok((index, _)) = run.parameters.find(&parameter)
+                && let Some(value) = learners.parameters.get(&parameter)
+            {
+                run.parameters.set_value(index, value);
+            }
+        }
+        Some(run)
     }
 
     /// Whether the button's next action is a search, which is the window's to make.

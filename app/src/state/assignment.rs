@@ -63,7 +63,7 @@ impl Open {
                 }
                 let mark = judging.mark();
                 if mark.done == Some(true) {
-                    self.done = Some((run, shown));
+                    self.done = Some((self.asked.hand_in(&run), shown));
                     self.missing.clear();
                     return (true, false);
                 }
@@ -76,7 +76,7 @@ impl Open {
             }
             None => {
                 let (run, shown) = (playback.run().clone(), playback.shown());
-                let judging = Judging::new(&self.asked, &run, shown);
+                let judging = Judging::new(&self.asked, &self.asked.hand_in(&run), shown);
                 self.judging = Some((run, shown, judging));
                 (false, true)
             }
@@ -127,7 +127,12 @@ impl State {
     /// The link that a learner hands in: the run that did it, or else the one there is, with the assignment.
     pub fn assignment_link(&self) -> String {
         let done = self.assignment.as_ref().and_then(|open| open.done.as_ref());
-        let link = done.map_or_else(|| self.playback.link(), |(run, shown)| run.to_link(*shown, None));
+        let current = self.assignment.as_ref().map(|open| open.asked.hand_in(self.playback.run()));
+        let link = match (done, current) {
+            (Some((run, shown)), _) => run.to_link(*shown, None),
+            (None, Some(run)) if run != *self.playback.run() => run.to_link(Moment::end_of(run.end), None),
+            (None, _) => self.playback.link(),
+        };
         format!("{link}{}", self.assignment.as_ref().map(Open::words).unwrap_or_default())
     }
 }

@@ -5,6 +5,7 @@ mod apply;
 pub mod aside;
 pub mod assignment;
 pub mod beside;
+mod challenge;
 mod code;
 pub mod condition;
 pub mod faults;

@@ -7,6 +7,7 @@ use sim::lab::Mode;
 use sim::{Lab, Moment, Span, Time};
 
 use super::State;
+use super::challenge::{Failures, Retests};
 use crate::action::{self, Selection, Tab};
 use crate::background::{self, Status};
 use crate::command::Command as Key;
@@ -25,13 +26,14 @@ pub struct Search {
     running: Option<background::Search>,
     status: Status,
     stopped: bool,
+    retests: Retests,
 }
 
 impl Search {
-    fn begin(base: Run, goal: Goal) -> Self {
+    fn begin(base: Run, goal: Goal, retests: Retests) -> Self {
         let mut running = background::Search::start(&base, goal, None);
         let status = running.look();
-        Self { base, goal, running: Some(running), status, stopped: false }
+        Self { base, goal, running: Some(running), status, stopped: false, retests }
     }
 
     pub fn is_on(&self) -> bool {
@@ -81,7 +83,13 @@ impl Search {
     /// Looks how it stands; whether it has ended just now.
     fn look(&mut self) -> bool {
         let Some(running) = &mut self.running else { return false };
-        self.status = running.look();
+        if let Some((run, broken)) = self.retests.advance() {
+            let made = Made { before: run.commands.len(), after: run.commands.len(), attempts: 1 };
+            let best = Some((run, broken, made));
+            self.status = Status { progress: Progress::Done, best, ended: true, ..self.status };
+        } else if self.retests.is_done() || self.stopped {
+            self.status = running.look();
+        }
         if self.status.ended {
             self.running = None;
         }
@@ -102,6 +110,7 @@ pub struct SearchState {
     goal: Option<(&'static str, Goal)>,
     keep: bool,
     latest: Option<Search>,
+    failures: Failures,
 }
 
 impl SearchState {
@@ -179,12 +188,25 @@ impl State {
                 .toasts
                 .say("That is your assignment: look for it yourself, or leave the assignment first");
         }
-        let goal = self.search.goal(self.lab());
-        self.search.latest = Some(Search::begin(self.search_base(), goal));
+        self.begin_search();
     }
 
-    /// What every run that is tried begins from: the lab, with the settings and potholes in force now.
+    fn begin_search(&mut self) {
+        let retests = self.retests(&self.search.failures);
+        self.search.latest = Some(Search::begin(self.search_base(), self.search_goal(), retests));
+    }
+
+    /// What a search tries to break. In a challenge that is anything, whatever the learner has selected.
+    fn search_goal(&self) -> Goal {
+        if self.challenge().is_some() { Goal::Anything } else { self.search.goal(self.lab()) }
+    }
+
+    /// What every run that is tried begins from: the lab, with the settings and potholes in force now, or those of the
+    /// open challenge.
     fn search_base(&self) -> Run {
+        if let Some(challenge) = self.challenge() {
+            return challenge;
+        }
         let mut run = self.playback.run().clone();
         if !self.search.keep {
             run.parameters = self.playback.parameters().clone();
@@ -199,9 +221,8 @@ impl State {
         if search.lab().about().id != self.lab().about().id {
             return;
         }
-        let (base, goal) = (self.search_base(), self.search.goal(self.lab()));
-        if search.base != base || search.goal != goal {
-            self.search.latest = Some(Search::begin(base, goal));
+        if search.base != self.search_base() || search.goal != self.search_goal() {
+            self.begin_search();
         }
     }
 
@@ -216,13 +237,11 @@ impl State {
     /// Looks after the search; when it has ended, shows what it found, unless the learner has turned to something else.
     pub(super) fn follow_search(&mut self) {
         self.heed_changes();
-        let Some(search) = &mut self.search.latest else { return };
-        let ended = search.is_on() && search.look();
-        if search.found().is_none() && matches!(search.status.progress, Progress::Hunting { found: 0, .. }) {
-            self.playback.note_survived(&search.base.parameters, search.status.tried.0);
-        }
-        if !ended {
-            return;
+        let ended = self.search.latest.as_mut().is_some_and(|search| search.is_on() && search.look());
+        self.note_survivors();
+        let Some(search) = self.search.latest.as_ref().filter(|_| ended) else { return };
+        if let (Some((run, ..)), Some(exercise)) = (search.found(), self.exercise_id()) {
+            self.search.failures.remember(exercise, run);
         }
         let found = search.found().map(|(_, broken, _)| broken.sentence.clone());
         let same_lab = search.lab().about().id == self.lab().about().id;
@@ -236,6 +255,24 @@ impl State {
             Some(sentence) => self.toasts.say(format!("Broken: {sentence} “Break it for me” shows it")),
             None => {}
         }
+    }
+
+    /// Tells the playback how many runs the program has survived. In a challenge, only the challenge's own search counts.
+    fn note_survivors(&mut self) {
+        let Some(search) = self.search.latest.as_ref().filter(|search| search.retests.is_done()) else {
+            return;
+        };
+        if search.found().is_some() || !matches!(search.status.progress, Progress::Hunting { found: 0, .. }) {
+            return;
+        }
+        let parameters = match self.challenge() {
+            None => search.base.parameters.clone(),
+            Some(base) if base == search.base && search.goal == Goal::Anything => {
+                self.playback.parameters().clone()
+            }
+            Some(_) => return,
+        };
+        self.playback.note_survived(&parameters, search.status.tried.0);
     }
 
     /// Opens the run that was found: at the moment of the break, or to `play` from before anything is done to it.

@@ -47,12 +47,15 @@ enum Part {
     Whole,
     /// The same without the command at this place.
     Without(usize),
+    /// The run as it was handed in, which the program must survive too.
+    Unbroken,
     /// Another run of its program.
     Search(u64),
 }
 
 enum UnderWay {
     Played(Box<Played>),
+    Unbroken(Box<Look>),
     Searched(Box<Look>),
 }
 
@@ -89,6 +92,9 @@ impl Judging {
             } else if assignment.smallest {
                 parts.extend(ruled.own.iter().map(|at| Part::Without(*at)));
             }
+            if assignment.survives > 0 && assignment.breaks.is_empty() && assignment.goal.is_none() {
+                parts.push_back(Part::Unbroken);
+            }
             parts.extend((0..assignment.survives).map(Part::Search));
         }
         let shown = shown.min(Moment::end_of(ruled.run.end));
@@ -102,6 +108,13 @@ impl Judging {
                 match played.advance(&self.assignment, self.shown, events) {
                     Some(outcome) => self.take(played.part, outcome),
                     None => self.under_way = Some(UnderWay::Played(played)),
+                }
+            }
+            Some(UnderWay::Unbroken(mut look)) => {
+                if !look.advance(events) {
+                    self.under_way = Some(UnderWay::Unbroken(look));
+                } else if let Some(found) = look.found() {
+                    self.refuse(format!("the run that was handed in breaks a promise: {}", found.sentence));
                 }
             }
             Some(UnderWay::Searched(mut look)) => {
@@ -121,6 +134,11 @@ impl Judging {
             return false;
         }
         match self.parts.pop_front() {
+            Some(Part::Unbroken) => {
+                self.under_way =
+                    Some(UnderWay::Unbroken(Box::new(Look::new(self.run.clone(), Goal::Anything))));
+                false
+            }
             Some(Part::Search(number)) => {
                 let mut base = self.run.clone();
                 base.commands.clear();
@@ -277,7 +295,7 @@ impl Assignment {
             && self.breaks.iter().all(&broken)
             && !self.keeps.iter().any(broken)
             && playback.survived() >= self.survives.min(1)
-            && self.ruled(playback.run()).wrong.is_empty()
+            && self.ruled(&self.hand_in(playback.run())).wrong.is_empty()
     }
 
     /// Whether it asks for anything: a run that nobody has touched must not do it, at whatever moment it is handed in.
@@ -480,5 +498,17 @@ mod tests {
             let mark = marked(wrong);
             assert!(mark.done == Some(false) && !mark.why.is_empty(), "{wrong}: {mark:?}");
         }
+    }
+
+    #[test]
+    fn a_program_that_fails_in_the_run_handed_in_does_not_pass() {
+        let text = "---\ntitle: Echo\nlab: yours workload=echo nodes=1 load=off\nfor: 2s\nsurvives: 2\n---\n";
+        let assignment = Assignment::parse("x.md", text).unwrap();
+        let mut run = assignment.given.as_ref().unwrap().run.clone();
+        run.parameters.set_code(Some(sim::Code::new("fn request(r) { reply(r, #{ echo: 0 }); }")));
+        run.commands.push(run::text::timed("1s echo c1 hello").unwrap());
+        let mark = Judging::new(&assignment, &run, Moment::START).judge();
+        assert_eq!(mark.done, Some(false));
+        assert!(mark.why[0].contains("the run that was handed in"), "{mark:?}");
     }
 }

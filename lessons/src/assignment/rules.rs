@@ -73,6 +73,34 @@ pub(super) struct Ruled {
 }
 
 impl Assignment {
+    /// If the assignment asks for a program that survives a search, returns the run to search from. That is the learner's run
+    /// without its commands if it follows the rules, and otherwise the given run with the learner's program.
+    pub fn challenge(&self, learners: &Run) -> Option<Run> {
+        let mut run = self.with_program_of(learners).filter(|_| self.survives > 0)?;
+        let ruled = self.ruled(learners);
+        if ruled.wrong.is_empty() {
+            run = ruled.run;
+        }
+        run.commands.clear();
+        Some(run)
+    }
+
+    /// The run that a learner hands in. If only the program matters and the learner's run breaks the rules, as a shrunken
+    /// failure does, this is the given run with the learner's program.
+    pub fn hand_in(&self, learners: &Run) -> Run {
+        let only_program =
+            self.survives > 0 && self.goal.is_none() && self.breaks.is_empty() && self.keeps.is_empty();
+        let replaced = only_program && !self.ruled(learners).wrong.is_empty();
+        replaced.then(|| self.with_program_of(learners)).flatten().unwrap_or_else(|| learners.clone())
+    }
+
+    fn with_program_of(&self, learners: &Run) -> Option<Run> {
+        let mut run =
+            self.given.as_ref().filter(|given| given.run.lab_id() == learners.lab_id())?.run.clone();
+        run.parameters.set_code(learners.parameters.code().cloned());
+        Some(run)
+    }
+
     /// Holds a run to the rules.
     pub(super) fn ruled(&self, handed_in: &Run) -> Ruled {
         let mut run = handed_in.clone();

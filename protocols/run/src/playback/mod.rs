@@ -267,9 +267,17 @@ impl Playback {
         self.survived = Some((parameters.clone(), runs));
     }
 
-    /// How many other runs were tried under the parameters in force, program included, without one that broke a promise.
+    /// How many other runs were tried under the parameters in force, program included, without breaking a guarantee. Zero
+    /// while this run itself is broken.
     pub fn survived(&self) -> u64 {
-        self.survived.as_ref().filter(|(of, _)| of == self.parameters()).map_or(0, |(_, runs)| *runs)
+        let noted = self.survived.as_ref().filter(|(of, _)| of == self.parameters() && !self.is_broken());
+        noted.map_or(0, |(_, runs)| *runs)
+    }
+
+    /// Whether a guarantee or an invariant has been violated by the moment shown.
+    pub fn is_broken(&self) -> bool {
+        self.broken_promise().is_some()
+            || self.world().standings().iter().any(|standing| standing.broken.is_some())
     }
 
     /// The trace hash of everything up to the moment shown.
