@@ -538,7 +538,12 @@ impl App {
             Tab::Settings => parts.settings.show(ui, state, actions),
             Tab::Client => parts.client.show(ui, state, actions),
             Tab::Break => break_it::show(ui, state, actions),
-            Tab::Code => parts.code.show(ui, state, actions),
+            Tab::Code => {
+                parts.code.show(ui, state, actions);
+                if let Some(text) = parts.code.take_typed() {
+                    state.save_draft(&text);
+                }
+            }
             Tab::Beside => parts.beside.show(ui, state, actions),
             Tab::Lesson => {
                 if let Some(open) = &state.lesson {

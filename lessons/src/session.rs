@@ -249,9 +249,14 @@ impl Session {
         self.pressed = true;
     }
 
+    /// The run that this step began with.
+    pub fn start_of_step(&self) -> Option<&Run> {
+        self.checkpoints.get(self.step).map(|checkpoint| &checkpoint.run)
+    }
+
     /// Whether the run is the one that this step began with.
     pub fn is_untouched(&self, playback: &Playback) -> bool {
-        self.checkpoints.get(self.step).is_some_and(|checkpoint| checkpoint.run == *playback.run())
+        self.start_of_step() == Some(playback.run())
     }
 
     /// Whether what the button did is still under way: its actions, and what they are to lead to.

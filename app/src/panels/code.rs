@@ -13,11 +13,20 @@ use crate::widgets::{self, Button};
 pub struct Code {
     /// The program that the run had when this was begun, what it has become, and what is wrong with that.
     open: Option<(String, String, Option<BadCode>)>,
+    /// The lesson step or assignment that `open` belongs to.
+    draft_key: Option<String>,
+    /// The editor's text, if it was edited in this frame.
+    typed: Option<String>,
     /// The words a program can use are shown.
     words: bool,
 }
 
 impl Code {
+    /// Returns the editor's text if the learner has just edited it, so that it can be saved.
+    pub fn take_typed(&mut self) -> Option<String> {
+        self.typed.take()
+    }
+
     /// The whole panel.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         let Some(running) = state.code().map(str::to_owned) else {
@@ -33,11 +42,16 @@ impl Code {
             ui.label(theme::secondary(ui, told));
         }
         ui.add_space(space::TIGHT);
-        // Undone, opened by a link, begun by a lesson: then that is what stands here.
+        // The editor starts over whenever the running program or the exercise changes. It then prefers a saved draft.
+        let draft_key = state.draft_key();
         let (_, mut text, mut wrong) = match self.open.take() {
-            Some(open) if open.0 == running => open,
-            _ => (running.clone(), running.clone(), state.lab().read_code(&running).err()),
+            Some(open) if open.0 == running && self.draft_key == draft_key => open,
+            _ => {
+                let text = state.draft_to_restore().unwrap_or(&running);
+                (running.clone(), text.to_owned(), state.lab().read_code(text).err())
+            }
         };
+        self.draft_key = draft_key;
         let stopped = state.stopped_by_mistake().filter(|_| text == running);
         let marked = wrong.as_ref().or(stopped.as_ref()).map(|wrong| wrong.line);
         let id = Id::unique("program");
@@ -46,6 +60,7 @@ impl Code {
         let field = widgets::code_field(ui, id, &mut text, marked, "Your program");
         if field.changed() {
             wrong = state.lab().read_code(&text).err();
+            self.typed = Some(text.clone());
         }
         ui.add_space(space::TIGHT);
         if let Some(wrong) = wrong.as_ref().or(stopped.as_ref()) {
@@ -76,6 +91,10 @@ impl Code {
                     .clicked()
             {
                 actions.push(Action::Edit(Edit::Code(own.to_owned())));
+            }
+            let save = widgets::text_link(ui, "Save to a file");
+            if save.on_hover_text("To open a .rhai file, drop it on the window").clicked() {
+                actions.push(Action::Save("program.rhai".to_owned(), text.clone().into_bytes()));
             }
         });
         ui.add_space(space::GAP);

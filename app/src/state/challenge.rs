@@ -85,7 +85,7 @@ impl State {
 }
 
 #[cfg(test)]
-pub(super) mod tests {
+mod tests {
     use lessons::{Assignment, Phase};
     use sim::{Moment, Time};
 
@@ -95,7 +95,7 @@ pub(super) mod tests {
     use crate::state::store::Saved;
 
     /// The window at the challenge step of a lesson.
-    pub fn at_challenge(lesson: &str) -> State {
+    fn at_challenge(lesson: &str) -> State {
         let (course, playback) = Course::at(lesson, 1, false).unwrap();
         let mut saved = Saved::default();
         saved.layout.reveal_all();

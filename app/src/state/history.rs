@@ -424,7 +424,9 @@ impl State {
         }
         let text = std::str::from_utf8(bytes.get(..64).unwrap_or(bytes)).unwrap_or_default();
         let is_run = text.trim_start_matches('\u{feff}').trim_start().starts_with("potholes ");
-        let opened = if is_run {
+        let opened = if name.to_lowercase().ends_with(".rhai") && !is_run {
+            self.open_program(bytes).map_err(|wrong| format!("{name}: {wrong}"))
+        } else if is_run {
             self.open_text(&String::from_utf8_lossy(bytes)).map_err(|wrong| format!("{name}: {wrong}"))
         } else {
             History::open(name, bytes).map(|history| self.show_history(history))

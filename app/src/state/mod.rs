@@ -8,6 +8,7 @@ pub mod beside;
 mod challenge;
 mod code;
 pub mod condition;
+mod drafts;
 pub mod faults;
 pub mod figures;
 pub mod find;

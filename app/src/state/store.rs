@@ -193,7 +193,7 @@ pub struct LessonProgress {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Written {
-    /// The run it belongs to, as text: its settings, and nothing that was done to it.
+    /// For a lab, the run that the program belongs to, as text, without its commands. For a draft, the editor's text.
     pub run: String,
     /// Of two that windows have kept, the one that was written more often is the newer one.
     pub edition: u32,
@@ -217,7 +217,7 @@ pub struct Saved {
     pub lesson: Option<(String, usize)>,
     /// What the page's address said then, after its `#`.
     pub address: Option<String>,
-    /// The program that was written last in each lab that runs one, by the lab's name.
+    /// The latest program of each lab, by the lab's ID, and the draft of each lesson step and assignment.
     pub programs: SortedMap<String, Written>,
     /// Lessons of somebody's own that were opened last: the one that is open may be among them.
     pub folder: Option<lessons::Folder>,

@@ -3,6 +3,7 @@
 
 mod beside;
 mod breaking;
+mod drafts;
 mod histories;
 mod home;
 mod models;

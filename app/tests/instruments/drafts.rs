@@ -1,0 +1,67 @@
+//! What a student types in a challenge is never lost.
+
+use super::{DESK, harness};
+use eframe::egui::{Key, Modifiers};
+use egui_kittest::Harness;
+use egui_kittest::kittest::{NodeT, Queryable};
+use potholes::App;
+use potholes::action::{Action, Lesson, Tab};
+use potholes::state::State;
+use potholes::state::store::Saved;
+
+const UNFINISHED: &str = "fn request(r) { reply(r, #{ echo: r.ec";
+const FINISHED: &str = "fn request(r) { reply(r, #{ echo: r.echo }); }";
+
+fn apply(window: &mut Harness<'_, App>, action: Action) {
+    window.state_mut().state_mut().apply(action);
+    window.state_mut().state_mut().apply(Action::ShowTab(Tab::Code));
+    window.run_steps(3);
+}
+
+/// Opens a lesson and skips to its second step, which is the challenge.
+fn open_challenge(window: &mut Harness<'_, App>, lesson: &str) {
+    for action in [Lesson::Begin(lesson.to_owned()), Lesson::Next, Lesson::Next] {
+        apply(window, Action::Lesson(action));
+    }
+    assert_eq!(window.state().state().lesson.as_ref().map(|course| course.step()), Some(1));
+}
+
+fn editor(window: &Harness<'_, App>) -> String {
+    window.get_all_by_label("Your program").last().unwrap().accesskit_node().value().unwrap()
+}
+
+fn replace_text(window: &mut Harness<'_, App>, text: &str) {
+    window.get_all_by_label("Your program").last().unwrap().focus();
+    window.run_steps(2);
+    window.key_press_modifiers(Modifiers::COMMAND, Key::A);
+    window.get_all_by_label("Your program").last().unwrap().type_text(text);
+    window.run_steps(3);
+    assert_eq!(editor(window), text);
+}
+
+#[test]
+fn a_draft_survives_taking_back_another_lesson_and_a_reload() {
+    let mut window = harness(DESK, State::first(Saved::default()));
+    open_challenge(&mut window, "first-program");
+    let starter = editor(&window);
+    replace_text(&mut window, FINISHED);
+    window.get_by_label("Run it").click_accesskit();
+    window.run_steps(3);
+    assert_eq!(window.state().state().code(), Some(FINISHED));
+    apply(&mut window, Action::Lesson(Lesson::TakeMeBack));
+    assert_eq!((editor(&window).as_str(), window.state().state().code()), (FINISHED, Some(starter.as_str())));
+
+    replace_text(&mut window, UNFINISHED);
+    open_challenge(&mut window, "one-copy");
+    assert!(editor(&window).contains("this.values"), "each challenge has its own draft");
+    open_challenge(&mut window, "first-program");
+    assert_eq!(editor(&window), UNFINISHED);
+
+    let saved = Saved::read(&window.state_mut().state_mut().to_save().write()).unwrap();
+    let mut window = harness(DESK, State::restore(saved));
+    apply(&mut window, Action::Open(None));
+    assert_eq!(editor(&window), UNFINISHED);
+    window.get_by_label("Take my changes back").click_accesskit();
+    window.run_steps(3);
+    assert_eq!(editor(&window), starter, "the starter is still available on request");
+}
