@@ -131,3 +131,20 @@ fn a_chase_ends_with_the_same_run_in_slices_and_with_attempts_told_in_any_order(
     assert!(!early.stop_hunting(), "nothing was found yet");
     assert!(matches!(early.progress(), Progress::Hunting { attempts: 0, .. }));
 }
+
+#[test]
+fn shrinking_keeps_the_workload_that_a_program_was_written_for() {
+    let with_program = |run: &Run, text: &str| {
+        let mut run = run.clone();
+        run.parameters.set_code(Some(sim::Code::new(text)));
+        run
+    };
+    let mut run = Run::new(catalog::lab("yours").unwrap());
+    run.parameters.assign("workload=echo").unwrap();
+    let wrong = with_program(&run, "fn request(r) { reply(r, #{ echo: 0 }); }");
+    let mut shrink = Shrink::new(&wrong, look(&wrong, Goal::Anything).0.unwrap());
+    while !shrink.advance(50) {}
+    assert_eq!(shrink.best().parameters.choice("workload"), "echo");
+    let fixed = with_program(shrink.best(), "fn request(r) { reply(r, #{ echo: r.echo }); }");
+    assert_eq!(look(&fixed, Goal::Anything).0, None);
+}

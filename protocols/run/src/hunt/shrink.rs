@@ -582,6 +582,8 @@ fn plainer(run: &Run, at: usize, how: u8) -> Option<Run> {
     }
     let mut plain = run.clone();
     match (how, value) {
+        // A program is written for one workload. Under another, even a correct program fails.
+        (_, Value::Choice(_)) if run.lab().code(&run.parameters).is_some() => return None,
         (0, _) if value != spec.default => {
             plain.parameters.set(spec.id, &spec.write(spec.default)).ok()?;
         }
