@@ -1,6 +1,6 @@
 //! The file of an assignment: a header between `---` lines, then what is to be done, in words.
 //!
-//! ```text
+//! ````text
 //! ---
 //! title: A stale read               what it is called
 //! lab: raft 3 seed=7 nodes=3        the lab, the revision whose defaults hold, seed and settings
@@ -23,7 +23,7 @@
 //! ```solution                       the teacher's own program
 //! ```
 //! What is to be done.
-//! ```
+//! ````
 
 use super::programs::Programs;
 use super::{Assignment, Given, Solution, named};
