@@ -260,4 +260,16 @@ mod tests {
             prop_assert_eq!(queue.pop(), None);
         }
     }
+
+    /// Trace hashes depend on this order, but ties are too rare in ordinary runs to reveal every change to it.
+    #[test]
+    fn events_are_ordered_by_time_target_origin_ordinal_and_creation() {
+        let fields: Vec<[u16; 5]> = (0..32).map(|bits| [4, 3, 2, 1, 0].map(|bit| bits >> bit & 1)).collect();
+        let key = |&[time, target, origin, ordinal, created]: &[u16; 5]| {
+            Key::new(Time(time.into()), target, origin, ordinal.into(), Time(created.into()))
+        };
+        for (a, b) in fields.iter().flat_map(|a| fields.iter().map(move |b| (a, b))) {
+            assert_eq!((key(a) < key(b), key(a).before(&key(b))), (a < b, a < b), "{a:?} and {b:?}");
+        }
+    }
 }
