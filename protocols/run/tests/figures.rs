@@ -189,7 +189,8 @@ fn every_figure_of_every_lab_can_be_made_and_compared() {
             );
             let plan = Plan::figure(*lab, figure, Some(1)).unwrap_or_else(|wrong| panic!("{name}: {wrong}"));
             // Quick depth plans every figure, but makes only the first figure of two labs.
-            if !testkit::is_deep() && !(at == 0 && ["raft", "clocks"].contains(&lab.about().id)) {
+            let is_sampled = at == 0 && ["raft", "clocks"].contains(&lab.about().id);
+            if !testkit::is_deep() && !is_sampled {
                 continue;
             }
             let mut making = Making::new(plan);
