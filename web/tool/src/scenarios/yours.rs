@@ -7,15 +7,21 @@ use serde_json::json;
 use super::instruments::by_palette;
 use super::{Scenario, Stage, ensure};
 use crate::browser::Screen;
-use crate::browser::page::{CTRL, Page};
+use crate::browser::page::{CTRL, Page, SOON};
 use crate::error::Result;
 
-pub const ALL: [Scenario; 2] = [
+pub const ALL: [Scenario; 3] = [
     Scenario {
         name: "challenge",
         claim: "a program is written in the page, its mistakes are named, it survives a search, and a link hands it on",
         flags: &[],
         run: challenge,
+    },
+    Scenario {
+        name: "second-try",
+        claim: "a broken program fails its second search too, and a draft survives a reload and “Take me back”",
+        flags: &[],
+        run: second_try,
     },
     Scenario {
         name: "hostile",
@@ -72,6 +78,46 @@ fn challenge(stage: &Stage<'_>) -> Result<()> {
     let friend = stage.visit(Screen::DESK, &link)?;
     let theirs = friend.state()?;
     ensure(theirs["run"] == state["run"], || format!("a friend sees {}, not {}", theirs["run"], state["run"]))
+}
+
+fn second_try(stage: &Stage<'_>) -> Result<()> {
+    let page = stage.visit(Screen::DESK, "")?;
+    let prepend = |text: &str| {
+        page.click_on("Your program")?;
+        page.press("Home", CTRL)?;
+        page.type_text(text)
+    };
+    let run_it = |text: &str| {
+        page.click_on("Run it")?;
+        page.until_state(&format!("s.run.code?.includes({})", json!(text))).map(drop)
+    };
+    let search_fails = || {
+        page.click_on("Try to break it")?;
+        page.find_within("Play it", LONG)?;
+        ensure(!page.shows("Continue")?, || "a broken program passed the challenge".to_owned())?;
+        page.click_on("To your program")
+    };
+    by_palette(&page, "As if there were one copy")?;
+    page.until_state("s.lesson?.name === 'one-copy'")?;
+    page.click_on("Skip")?;
+    page.click_on("Continue")?;
+    search_fails()?;
+    prepend("/* again */ ")?;
+    run_it("again")?;
+    search_fails()?;
+
+    prepend("/* draft */ ")?;
+    page.until("localStorage.getItem('potholes')?.includes('/* draft */')", SOON, "the draft to be saved")?;
+    page.reload()?;
+    page.started()?;
+    if page.shows("Go on")? {
+        page.click_on("Go on")?;
+    }
+    run_it("/* draft */ /* again */")?;
+    page.click_on("Take me back")?;
+    page.until_state("!s.run.code?.includes('draft')")?;
+    stage.picture(&page, "taken-back")?;
+    run_it("/* draft */ /* again */")
 }
 
 fn hostile(stage: &Stage<'_>) -> Result<()> {
