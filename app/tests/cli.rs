@@ -456,7 +456,8 @@ fn a_sweep_that_is_interrupted_says_what_it_has() {
 #[test]
 fn lessons_are_checked() {
     // That every lesson holds is tested where they are; here, what is said of one.
-    let said = say(&["lesson", "check", "leader-nobody-hears", "--json"]);
+    let said =
+        say(&["lesson", "check", testkit::by_depth("moving-picture", "leader-nobody-hears"), "--json"]);
     assert_eq!((said.code, said.err.as_str()), (HELD, ""), "{}", said.out);
     let documents = lines(&said);
     assert_eq!(documents.len(), 1);

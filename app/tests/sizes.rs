@@ -78,7 +78,7 @@ fn lab(lab: &'static dyn sim::Lab, end: Time) -> State {
 #[test]
 fn every_lab_at_every_size() {
     let end = Time::millis(by_depth(3_000, 70_000));
-    for about in sample(catalog::LABS, 9) {
+    for about in sample(catalog::LABS, 13) {
         let mut window = Window::new(lab(*about, end));
         // Late, something is selected; and a phone, which shows one part at a time, shows another one.
         let looks = [
@@ -144,7 +144,7 @@ fn every_page_and_panel_at_the_smallest_and_the_largest() {
         Page::Assignment,
         Page::Models,
     ];
-    for page in pages {
+    for page in sample(pages, 2) {
         window.app.state_mut().apply(Action::Open(Some(page)));
         for text in TEXT {
             for size in sample([SIZES[0], OTHERS[0], SIZES[3]], 2) {
@@ -214,7 +214,7 @@ fn told(pairs: &[(Thing, Thing)]) -> String {
 fn nothing_on_the_canvas_lies_on_another() {
     let mut wrong = Vec::new();
     let mut looks = 0;
-    for (name, mut run) in sample(clusters(), 2) {
+    for (name, mut run) in sample(clusters(), 4) {
         run.end = Time::millis(3_000);
         run.commands = BUSY.iter().map(|text| run::text::timed(text).unwrap()).collect();
         let mut saved = Saved::default();

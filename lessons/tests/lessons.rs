@@ -36,12 +36,29 @@ fn assert_no_problems(lessons: &[&'static Lesson], problems: impl Fn(&'static Le
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 
+/// The lesson with each challenge's search cut down to a few runs.
+fn with_short_searches(lesson: &Lesson) -> Lesson {
+    const RUNS: u64 = 4;
+    let mut lesson = lesson.clone();
+    for step in &mut lesson.steps {
+        for action in &mut step.solution {
+            let Action::Search(runs) = action else { continue };
+            let shorten = |until: &Condition| {
+                until.text().replace(&format!("survived() >= {runs}"), &format!("survived() >= {RUNS}"))
+            };
+            step.until = step.until.as_ref().map(|until| Condition::parse(&shorten(until)).unwrap());
+            *runs = RUNS;
+        }
+    }
+    lesson
+}
+
 /// Quick depth replays each lesson once. Full depth also leaves out each action in turn.
 #[test]
 fn every_lesson_holds() {
     assert_no_problems(&asked_for(), |lesson| {
         let in_full = is_deep() || chosen().is_some();
-        let checked = if in_full { check::check(lesson) } else { check::replay(lesson) };
+        let checked = if in_full { check::check(lesson) } else { check::replay(with_short_searches(lesson)) };
         assert!(checked.events > 0 || !checked.holds(), "{}: nothing was replayed", lesson.id);
         checked.wrong.iter().map(|reason| format!("{}: {reason}", lesson.id)).collect()
     });
@@ -66,7 +83,7 @@ fn follow(lesson: &'static Lesson) -> Result<(), String> {
 /// learner would.
 #[test]
 fn a_lesson_without_any_one_of_its_actions_fails() {
-    let sample: Vec<_> = asked_for().into_iter().step_by(by_depth(40, 8)).collect();
+    let sample: Vec<_> = asked_for().into_iter().step_by(by_depth(80, 8)).collect();
     assert_no_problems(&sample, |lesson| {
         let mut wrong = Vec::new();
         for (step, at) in

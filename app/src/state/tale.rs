@@ -532,7 +532,7 @@ mod tests {
 
     #[test]
     fn every_failure_of_the_gallery_has_its_tale_and_something_to_try_that_helps() {
-        for failure in testkit::sample(super::super::gallery::all(), 12) {
+        for failure in testkit::sample(super::super::gallery::all(), 24) {
             let mut state = State::of_link(&failure.link().unwrap(), MOST_EVENTS).unwrap();
             state.work_out();
             let tale = state.tale().unwrap();

@@ -217,7 +217,7 @@ fn a_history_of_a_register_is_the_same_in_every_form() {
     const ASKED: [&str; 2] = ["linearizable", "monotonic-reads"];
     let mut random = Random(7);
     let mut seen = std::collections::BTreeMap::new();
-    for _ in 0..250 {
+    for _ in 0..testkit::by_depth(40, 250) {
         let events = register(&mut random);
         let mut hand = Hand(&mut random);
         let plain: String = events
@@ -397,7 +397,7 @@ fn transactions_are_the_same_in_every_form() {
     const ASKED: [&str; 2] = ["strong-session-serializable", "causal"];
     let mut random = Random(11);
     let mut broken = 0;
-    for _ in 0..150 {
+    for _ in 0..testkit::by_depth(20, 150) {
         let all = transactions(&mut random);
         let mut expected = None;
         for form in ["edn", "json", "log", "awdit", "plume", "dbcop-text", "dbcop", "history.bincode"] {
@@ -408,5 +408,5 @@ fn transactions_are_the_same_in_every_form() {
         }
         broken += u32::from(expected.is_some_and(|claims| claims[0] == Some(false)));
     }
-    assert!((20..130).contains(&broken), "{broken}");
+    assert!(testkit::by_depth(1..20, 20..130).contains(&broken), "{broken}");
 }

@@ -55,7 +55,7 @@ fn nothing_breaks_where_no_time_passes_and_every_request_is_a_checkpoint() {
     let still = ["latency_min=0s", "latency_max=0s", "sync_min=0s", "sync_max=0s", "work=0s", "think=1ms"];
     let busy = ["f=2", "clients=12", "checkpoint_every=1", "window=1", "patience=5ms", QUICK];
     let set = [&still[..], &busy].concat();
-    let played = play(&LAB, setup(&LAB, 3, Level::High, Time::millis(500), &set, &[]));
+    let played = play(&LAB, setup(&LAB, 3, Level::High, Time::millis(by_depth(100, 500)), &set, &[]));
     assert!(played.broken().is_empty(), "{:?}", played.broken());
 }
 

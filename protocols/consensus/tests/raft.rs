@@ -43,7 +43,8 @@ fn nothing_breaks_where_no_time_passes_and_members_keep_changing() {
     let still = ["latency_min=0s", "latency_max=0s", "sync_min=0s", "sync_max=0s", "work=0s", "think=1ms"];
     let busy = ["nodes=9", "clients=12", "churn=1ms", "snapshot_every=1", "batch=1"];
     let set = [&still[..], &busy].concat();
-    let played = play(&LAB, setup(&LAB, 3, Level::High, Time::millis(1_000), &set, &[]));
+    let played =
+        play(&LAB, setup(&LAB, 3, Level::High, Time::millis(testkit::by_depth(200, 1_000)), &set, &[]));
     assert!(played.broken().is_empty(), "{:?}", played.broken());
 }
 

@@ -23,7 +23,7 @@ fn each_parameter_at_its_limits_with_a_strict_quorum() {
 fn no_time_passes_anywhere_and_all_do_everything_all_the_time() {
     let still = ["latency_min=0s", "latency_max=0s", "sync_min=0s", "sync_max=0s", "work=0s", "think=1ms"];
     let busy = ["nodes=9", "clients=12", "gossip=1ms", "handoff=1ms", "compare=1ms"];
-    holds(&[still.as_slice(), &busy].concat(), Span::secs(1));
+    holds(&[still.as_slice(), &busy].concat(), Span::millis(by_depth(200, 1_000)));
 }
 
 /// Hundreds of requests and orders by hand, in no order that makes sense.

@@ -244,14 +244,16 @@ mod tests {
         let mut run = chaotic("raft");
         run.parameters.assign("nodes=3").unwrap();
         let (mut lengths, mut differ) = (0, 0);
-        for seed in 0..200 {
+        let seeds = testkit::by_depth(10, 200);
+        for seed in 0..seeds {
             let one = varied(&run, seed);
             assert_eq!(one.parameters.count("nodes"), 3);
             assert!(run.lab().potholes().iter().all(|pothole| !one.parameters.switch(pothole.id)));
             lengths += u32::from(one.end > run.end);
-            differ += u32::from(one.parameters != run.parameters);
+            differ += u64::from(one.parameters != run.parameters);
         }
-        assert!(lengths > 0 && differ > 150, "{lengths} long ones, {differ} with other settings");
+        assert!(differ > seeds * 3 / 4, "{differ} with other settings");
+        assert!(lengths > 0 || !testkit::is_deep(), "no long run among {seeds}");
     }
 
     #[test]

@@ -66,6 +66,10 @@ fn each_promise_of_a_pothole_is_broken_and_made_small() {
 /// A node that stops and comes back does nothing to the others; that it only stops, or only comes back, may.
 #[test]
 fn what_is_superfluous_only_together_is_taken_out_together() {
+    // Two complete shrinks. At quick depth, the test above covers shrinking.
+    if !testkit::is_deep() {
+        return;
+    }
     let run = notebook(true);
     let goal = Goal::parse(&run, "what-was-acknowledged-is-kept").unwrap();
     let (found, broken) = first(&Hunt::new(&run, goal), 200).unwrap();

@@ -270,6 +270,10 @@ mod tests {
     /// With one and one, every further replica is one more that may not have the write yet.
     #[test]
     fn more_replicas_are_fresh_later() {
+        // At quick depth, the tests above compare this model with the paper.
+        if !testkit::is_deep() {
+            return;
+        }
         let fresh = |copies| trials_among(1, copies, 100_000).fresh_at(0.0);
         for (copies, published) in [(2, 0.575), (3, 0.439), (10, 0.211)] {
             let ours = fresh(copies);

@@ -75,6 +75,10 @@ fn lost_write() -> Playback {
 
 #[test]
 fn the_share_rises_to_where_it_broke() {
+    // Hundreds of futures. At quick depth, the window's tests compute a few.
+    if !testkit::is_deep() {
+        return;
+    }
     let playback = lost_write();
     let (goal, broken, _) = fate::broken(&playback).unwrap();
     let plan = Plan::new(&playback, 24).unwrap();
