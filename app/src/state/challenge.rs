@@ -96,7 +96,9 @@ mod tests {
 
     /// The window at the challenge step of a lesson.
     fn at_challenge(lesson: &str) -> State {
-        let (course, playback) = Course::at(lesson, 1, false).unwrap();
+        // The challenge comes just before the closing question.
+        let step = lessons::find(lesson).unwrap().steps.len() - 2;
+        let (course, playback) = Course::at(lesson, step, false).unwrap();
         let mut saved = Saved::default();
         saved.layout.reveal_all();
         let mut state = State::new(playback, saved);
