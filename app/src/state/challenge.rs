@@ -25,7 +25,11 @@ impl Failures {
         if self.exercise != exercise {
             *self = Self { exercise, runs: Vec::new() };
         }
-        self.runs.push(run.clone());
+        // A failure is replayed with each new program, so it is stored once, without one.
+        let mut run = run.clone();
+        run.parameters.set_code(None);
+        self.runs.retain(|known| *known != run);
+        self.runs.push(run);
         self.runs.drain(..self.runs.len().saturating_sub(MAX_FAILURES));
     }
 
@@ -139,6 +143,19 @@ mod tests {
             assert_eq!(found.commands, failure, "the earlier failure is found first");
             assert_eq!(state.challenge().unwrap().parameters.changed(), settings.parameters.changed());
         }
+    }
+
+    #[test]
+    fn a_recurring_failure_does_not_push_out_the_others() {
+        let first = Run::new(catalog::lab("yours").unwrap());
+        let mut failures = Failures::default();
+        failures.remember("step".to_owned(), &first);
+        for attempt in 0..2 * MAX_FAILURES {
+            let mut recurring = first.with_seed(7);
+            recurring.parameters.set_code(Some(sim::Code::new(&format!("// attempt {attempt}"))));
+            failures.remember("step".to_owned(), &recurring);
+        }
+        assert_eq!(failures.of("step"), [first.clone(), first.with_seed(7)]);
     }
 
     #[test]
