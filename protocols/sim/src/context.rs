@@ -1,5 +1,6 @@
 //! The effects a handler may have. Time, randomness, disk and network reach a protocol only through here.
 
+use crate::budget::{Balance, Budget};
 use crate::code::BadCode;
 use crate::ids::{ActorId, EventId, OperationId, SyncId};
 use crate::kernel::ways::Outgoing;
@@ -158,6 +159,24 @@ impl<P: Protocol> Context<'_, P> {
     /// Nothing in the run depends on it.
     pub fn took(&mut self, events: u64) {
         self.kernel.effort = self.kernel.effort.saturating_add(events);
+    }
+
+    /// Charges `amount` to a budget that all nodes share, and returns what remains. Spend 0 to read the balance. The kernel
+    /// only keeps the account: the caller decides what happens when nothing is left.
+    pub fn spend(&mut self, budget: &Budget, amount: u64) -> Balance {
+        let now = self.kernel.now();
+        self.kernel.buckets.spend(budget, amount, now)
+    }
+
+    /// The number of undelivered messages in the whole cluster. This is for enforcing resource limits; a real node could not
+    /// know it.
+    pub fn messages_in_flight(&self) -> u64 {
+        self.kernel.flights.count() as u64
+    }
+
+    /// The total size of the messages that [`Context::messages_in_flight`] counts.
+    pub fn bytes_in_flight(&self) -> u64 {
+        self.kernel.flights.bytes()
     }
 
     /// Something became so.

@@ -47,7 +47,9 @@ impl<P: Protocol> Disk<P> {
     }
 
     pub(crate) fn write(&mut self, write: P::Write) {
-        self.latest = None;
+        if let Some(latest) = &mut self.latest {
+            P::apply_write(latest, &write);
+        }
         self.pending.push_back(write);
     }
 

@@ -100,6 +100,28 @@ pub struct Curve {
     pub points: &'static [(f64, f64)],
 }
 
+/// Where the numbers of a curve come from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Provenance {
+    /// The cited source prints or plots these numbers.
+    Published,
+    /// We computed them from a formula or rule that the cited source states.
+    Derived,
+    /// They are our own measurements or expectations.
+    Ours,
+}
+
+/// Declares the provenance of reference curves, which are those in [`Figure::published`].
+#[derive(Clone, Copy, Debug)]
+pub struct CurveSource {
+    /// The figure's ID.
+    pub figure: &'static str,
+    /// The curve's name. An empty name stands for every reference curve that has no entry of its own.
+    pub curve: &'static str,
+    /// Where its numbers come from.
+    pub provenance: Provenance,
+}
+
 /// How our curves of a figure are made.
 #[derive(Clone, Copy, Debug)]
 pub enum Ours {

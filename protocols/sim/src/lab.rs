@@ -4,7 +4,7 @@
 use crate::chaos::Level;
 use crate::code::BadCode;
 use crate::command::{BadCommand, Command, TimedCommand};
-use crate::figure::{Figure, Plot};
+use crate::figure::{Figure, Plot, Provenance};
 use crate::ids::{ActorId, EventId, MessageId};
 use crate::parameter::{Parameter, Parameters};
 use crate::protocol::{Population, Protocol};
@@ -404,6 +404,14 @@ pub trait Lab: Sync + Send {
     fn claims(&self, parameters: &Parameters) -> Vec<Claim>;
     /// What chaos draws from.
     fn faults(&self, parameters: &Parameters) -> Vec<FaultClass>;
+    /// Notes on settings that contradict each other or are overruled; see [`Protocol::setting_notes`].
+    fn setting_notes(&self, _parameters: &Parameters) -> Vec<String> {
+        Vec::new()
+    }
+    /// Where a figure's reference curve comes from, if the lab declares it.
+    fn provenance(&self, _figure: &str, _curve: &str) -> Option<Provenance> {
+        None
+    }
     /// The model its history is judged by under these parameters.
     fn model(&self, _parameters: &Parameters) -> &'static str {
         self.about().model
@@ -520,6 +528,14 @@ impl<P: Protocol> Lab for LabOf<P> {
     }
     fn faults(&self, parameters: &Parameters) -> Vec<FaultClass> {
         P::faults(parameters)
+    }
+    fn setting_notes(&self, parameters: &Parameters) -> Vec<String> {
+        P::setting_notes(parameters)
+    }
+    fn provenance(&self, figure: &str, curve: &str) -> Option<Provenance> {
+        let find =
+            |name| P::CURVE_SOURCES.iter().find(|source| source.figure == figure && source.curve == name);
+        find(curve).or_else(|| find("")).map(|source| source.provenance)
     }
     fn model(&self, parameters: &Parameters) -> &'static str {
         P::model(parameters)

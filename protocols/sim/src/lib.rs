@@ -28,6 +28,7 @@
 
 extern crate self as sim;
 
+pub mod budget;
 pub mod chaos;
 pub mod chunks;
 pub mod client;

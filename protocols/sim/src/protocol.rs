@@ -4,7 +4,7 @@
 use crate::clock::{Clock, Crystal};
 use crate::code::BadCode;
 use crate::context::Context;
-use crate::figure::{Figure, Plot};
+use crate::figure::{CurveSource, Figure, Plot};
 use crate::ids::{ActorId, EventId, SyncId};
 use crate::lab::{About, Arrangement, Claim, FaultClass, Invariant, LabInfo, Measure, Pothole, Verb};
 use crate::network::Network;
@@ -315,6 +315,9 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     /// What the lab is: title, source, sentence.
     const ABOUT: About = Self::INFO.about;
 
+    /// Where the reference curves of [`Protocol::figures`] come from.
+    const CURVE_SOURCES: &'static [CurveSource] = &[];
+
     /// The parameters, potholes among them.
     fn parameters() -> &'static [Parameter] {
         Self::INFO.parameters
@@ -347,6 +350,11 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     fn claims(parameters: &Parameters) -> Vec<Claim>;
     /// The faults that chaos may draw from: those the claims stand with every pothole off.
     fn faults(parameters: &Parameters) -> Vec<FaultClass>;
+    /// Notes on settings that contradict each other or are overruled: one sentence per conflict, which names the settings'
+    /// IDs and says what the run does instead. Such settings are never refused, because released links may contain them.
+    fn setting_notes(_parameters: &Parameters) -> Vec<String> {
+        Vec::new()
+    }
     /// The model its history is judged by under these parameters.
     fn model(_parameters: &Parameters) -> &'static str {
         Self::ABOUT.model

@@ -56,6 +56,8 @@ pub(crate) struct Flight {
 pub(crate) struct Flights {
     slab: Vec<Flight>,
     free: Vec<u32>,
+    /// The total size of the messages that are not over.
+    bytes: u64,
 }
 
 impl Flights {
@@ -77,6 +79,7 @@ impl Flights {
 
     #[inline]
     pub fn add(&mut self, flight: Flight) -> u32 {
+        self.bytes += u64::from(flight.bytes);
         match self.free.pop() {
             Some(at) => {
                 self.slab[at as usize] = flight;
@@ -92,6 +95,7 @@ impl Flights {
     /// Its way is over. What it says stays with the world until the handle is used again.
     #[inline]
     pub fn remove(&mut self, at: u32) {
+        self.bytes = self.bytes.saturating_sub(u64::from(self.get(at).bytes));
         self.get_mut(at).stage = Stage::Over;
         self.free.push(at);
     }
@@ -100,6 +104,11 @@ impl Flights {
     #[inline]
     pub fn count(&self) -> usize {
         self.slab.len() - self.free.len()
+    }
+
+    /// The total size of the messages that [`Flights::count`] counts.
+    pub fn bytes(&self) -> u64 {
+        self.bytes
     }
 
     /// Those on their way that fit, in no order.

@@ -67,6 +67,8 @@ pub struct Kernel {
     /// What handlers took beyond what an event usually takes, in events, since the present stretch began. Slices go by it;
     /// what happens does not.
     pub(crate) effort: u64,
+    /// What remains of the run's resource budgets.
+    pub(crate) buckets: crate::budget::Buckets,
     pub(crate) hash: u64,
     pub(crate) population: Population,
     /// Spares included.
@@ -146,6 +148,7 @@ impl Kernel {
             in_instant: 0,
             events: 0,
             effort: 0,
+            buckets: crate::budget::Buckets::default(),
             hash: mix(0, seed),
             population,
             nodes,
