@@ -1,10 +1,10 @@
-//! `potholes figure`: a lab's published figures, made again on every core.
+//! `potholes figure`: makes one of a lab's figures on every core and compares it with its reference values.
 
 use std::fmt::Write as _;
 use std::sync::atomic::Ordering;
 
 use ::run::figure::compare::{self, Pair};
-use ::run::figure::{Curve, Plan};
+use ::run::figure::{Curve, Plan, provenance};
 use ::run::report::SCHEMA;
 use eframe::egui::{Theme, Vec2};
 use serde_json::{Value, json};
@@ -44,7 +44,7 @@ pub(crate) fn figure(asked: &FigureOrder, out: &mut Out<'_, '_>) -> Result<u8, B
     });
     let curves = figures.making().curves();
     if let (Some(path), Some(ending)) = (&asked.output, ending) {
-        let chart = figure_chart(figure, &curves);
+        let chart = figure_chart(lab, figure, &curves);
         let file = match ending {
             Ending::Svg => svg(&chart, SIZE, palette).into_bytes(),
             Ending::Png => {
@@ -67,7 +67,7 @@ pub(crate) fn figure(asked: &FigureOrder, out: &mut Out<'_, '_>) -> Result<u8, B
     if asked.json {
         out.document(&document(lab, figure, &curves, figures.making().plan().runs()))?;
     } else {
-        out.line(&told(figure, &compare::pairs(figure, &curves)))?;
+        out.line(&told(lab, figure, &compare::pairs(figure, &curves)))?;
     }
     Ok(if figures.making().is_done() { HELD } else { OPEN })
 }
@@ -117,6 +117,7 @@ fn list(lab: &'static dyn Lab, json: bool, out: &mut Out<'_, '_>) -> Result<u8, 
     Ok(HELD)
 }
 
+/// Returns the JSON document. The `published` keys hold the reference values, whatever their `provenance`.
 fn document(lab: &dyn Lab, figure: &Figure, curves: &[Curve], runs: u64) -> Value {
     let points = |points: &[(f64, f64)]| -> Vec<[f64; 2]> { points.iter().map(|&(x, y)| [x, y]).collect() };
     let finite = |value: Option<f64>| value.filter(|value| value.is_finite());
@@ -127,6 +128,7 @@ fn document(lab: &dyn Lab, figure: &Figure, curves: &[Curve], runs: u64) -> Valu
         json!({
             "name": name,
             "published": published.map(|curve| points(curve.points)),
+            "provenance": provenance::label(provenance::of_curve(lab, figure, name)),
             "here": ours.map(|curve| points(&curve.points)),
             "without_value": ours.and_then(|curve| curve.spread.as_ref()).map(|spread| spread.beyond()),
         })
@@ -136,6 +138,7 @@ fn document(lab: &dyn Lab, figure: &Figure, curves: &[Curve], runs: u64) -> Valu
             "curve": pair.curve,
             "what": pair.what,
             "published": finite(pair.published),
+            "provenance": provenance::label(provenance::of_curve(lab, figure, &pair.curve)),
             "here": finite(pair.ours),
             "difference": finite(pair.difference()),
         })
@@ -157,25 +160,31 @@ fn document(lab: &dyn Lab, figure: &Figure, curves: &[Curve], runs: u64) -> Valu
 }
 
 /// The same for a person.
-fn told(figure: &Figure, pairs: &[Pair]) -> String {
+fn told(lab: &dyn Lab, figure: &Figure, pairs: &[Pair]) -> String {
     let mut text = format!("{}\n{}\n{}\n", figure.title, figure.source, figure.doc);
     let width = |of: fn(&Pair) -> &str| pairs.iter().map(|pair| of(pair).chars().count()).max().unwrap_or(0);
     let (curve, what) = (width(|pair| &pair.curve), width(|pair| &pair.what));
-    let _ = writeln!(text, "\n{:<curve$}  {:<what$}  {:>12}  {:>12}", "", "", "published", "here");
+    let _ = writeln!(
+        text,
+        "\n{:<curve$}  {:<what$}  {:<10}  {:>12}  {:>12}",
+        "", "", "provenance", "reference", "here"
+    );
     for pair in pairs {
         let value = |value: Option<f64>| value.map_or_else(|| "–".to_owned(), |value| format!("{value:.4}"));
         let differs = pair.difference().map_or_else(String::new, |by| format!("{:+.0} %", by * 100.0));
         let _ = writeln!(
             text,
-            "{:<curve$}  {:<what$}  {:>12}  {:>12}  {differs}",
+            "{:<curve$}  {:<what$}  {:<10}  {:>12}  {:>12}  {differs}",
             pair.curve,
             pair.what,
+            pair.published.map_or("", |_| provenance::label(lab.provenance(figure.id, &pair.curve))),
             value(pair.published),
             value(pair.ours)
         );
     }
+    let _ = writeln!(text, "\n{}", provenance::notes(lab, figure).join("\n"));
     if !figure.tolerance.is_empty() {
-        let _ = writeln!(text, "\nHeld by a test: {}", figure.tolerance);
+        let _ = writeln!(text, "Held by a test: {}", figure.tolerance);
     }
     text.trim_end().to_owned()
 }

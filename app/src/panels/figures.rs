@@ -1,9 +1,11 @@
-//! The page of figures: what a paper published beside what runs here make of it, with how far they are apart; and any
-//! measure over many runs of what is open.
+//! The page of figures. It compares a lab's results with reference values and says where those come from. It also plots any
+//! measure over many runs of the open scenario.
 
 use eframe::egui::{Align, Grid, Layout, Popup, ProgressBar, ScrollArea, Ui, vec2};
 use run::figure::compare::{self, Pair};
+use run::figure::provenance;
 use run::figure::spread::Spread;
+use sim::Lab;
 use sim::figure::{Figure, Ours};
 
 use crate::action::{Action, FigureChoice, FigureForm, Figures};
@@ -38,7 +40,9 @@ impl Page {
         ui.add_space(space::GAP);
         let computed = state.figures.computed(lab);
         match (choice, chosen_figure(state, choice)) {
-            (FigureChoice::Published(_), Some(figure)) => self.published_ui(ui, figure, computed, actions),
+            (FigureChoice::Published(_), Some(figure)) => {
+                self.published_ui(ui, lab, figure, computed, actions)
+            }
             _ => self.free_ui(ui, state, computed, actions),
         }
     }
@@ -46,29 +50,27 @@ impl Page {
     fn published_ui(
         &mut self,
         ui: &mut Ui,
+        lab: &dyn Lab,
         figure: &Figure,
         computed: Option<&Computed>,
         actions: &mut Vec<Action>,
     ) {
         ui.label(theme::text(figure.doc));
         ui.label(theme::secondary(ui, figure.source));
+        ui.label(theme::secondary(ui, provenance::notes(lab, figure).join(" ")));
         ui.add_space(space::TIGHT);
         make_ui(ui, &figures::offered(figure), computed, "Make it here", actions);
         ui.add_space(space::GAP);
         let made = computed.map(|computed| computed.curves.as_slice()).unwrap_or_default();
-        self.figure_chart(ui, figure, made);
+        figure_chart(lab, figure, made).show(ui, &mut self.labels, CHART);
         ui.add_space(space::WIDE);
         pairs_ui(ui, figure, &compare::pairs(figure, made));
         if !figure.tolerance.is_empty() {
             ui.add_space(space::GAP);
-            let tolerance = format!("A test holds ours to the published values: {}.", figure.tolerance);
+            let tolerance =
+                format!("A test compares our results with the reference values: {}.", figure.tolerance);
             ui.label(theme::secondary(ui, tolerance));
         }
-    }
-
-    /// Published curves and ours on the same axes.
-    fn figure_chart(&mut self, ui: &mut Ui, figure: &Figure, made: &[run::figure::Curve]) {
-        figure_chart(figure, made).show(ui, &mut self.labels, CHART);
     }
 
     fn free_ui(
@@ -114,7 +116,14 @@ impl Page {
         let x = Axis { name: id, unit, log: false };
         let y = Axis { name: "runs", unit: "", log: false };
         let steps = if shares { spread.steps() } else { Vec::new() };
-        let curve = Series { name: id, number: 0, published: false, kind: Kind::Shares, points: &steps };
+        let curve = Series {
+            name: id,
+            number: 0,
+            published: false,
+            provenance: None,
+            kind: Kind::Shares,
+            points: &steps,
+        };
         let chart = Chart {
             title: "Distribution",
             x,
@@ -175,7 +184,7 @@ fn is_spread(computed: &Computed) -> bool {
 }
 
 fn series_of(number: usize, curve: &run::figure::Curve, kind: Kind) -> Series<'_> {
-    Series { name: &curve.name, number, published: false, kind, points: &curve.points }
+    Series { name: &curve.name, number, published: false, provenance: None, kind, points: &curve.points }
 }
 
 /// The published figure that is shown.
@@ -186,8 +195,8 @@ fn chosen_figure(state: &State, choice: FigureChoice) -> Option<&'static Figure>
     }
 }
 
-/// A figure's curves, published and ours, on its axes.
-pub fn figure_chart<'a>(figure: &'a Figure, made: &'a [run::figure::Curve]) -> Chart<'a> {
+/// Returns the chart of a figure's reference curves and our results.
+pub fn figure_chart<'a>(lab: &dyn Lab, figure: &'a Figure, made: &'a [run::figure::Curve]) -> Chart<'a> {
     let shares = matches!(figure.ours, Ours::Distribution { .. });
     let kind = if shares { Kind::Shares } else { Kind::Line };
     let names = compare::names(figure, made);
@@ -196,6 +205,7 @@ pub fn figure_chart<'a>(figure: &'a Figure, made: &'a [run::figure::Curve]) -> C
         name: curve.name,
         number: number(curve.name),
         published: true,
+        provenance: lab.provenance(figure.id, curve.name),
         kind,
         points: curve.points,
     });
@@ -265,7 +275,7 @@ fn make_ui(
         }
         for (at, runs) in offered.iter().enumerate() {
             let words = if at + 1 == offered.len() && at > 0 {
-                format!("{runs} runs a curve, as published")
+                format!("{runs} runs (full figure)")
             } else if at == 0 {
                 format!("{label}: {runs} runs a curve")
             } else {
@@ -374,7 +384,7 @@ fn right_ui(ui: &mut Ui, text: impl Into<eframe::egui::WidgetText>) {
     ui.with_layout(Layout::right_to_left(Align::Center), |ui| ui.label(text));
 }
 
-/// Published values beside ours: a row a curve, or where a curve has more values than that, a row a value.
+/// Reference values beside ours: a row a curve, or where a curve has more values than that, a row a value.
 fn pairs_ui(ui: &mut Ui, figure: &Figure, pairs: &[Pair]) {
     let mut curves: Vec<&str> = Vec::new();
     let mut whats: Vec<&str> = Vec::new();
@@ -405,7 +415,7 @@ fn pairs_ui(ui: &mut Ui, figure: &Figure, pairs: &[Pair]) {
             ui.end_row();
             ui.label("");
             for _ in &columns {
-                for word in ["published", "here"] {
+                for word in ["reference", "here"] {
                     right_ui(ui, theme::secondary(ui, word));
                 }
                 ui.label(theme::secondary(ui, "differs"));
@@ -422,7 +432,7 @@ fn pairs_ui(ui: &mut Ui, figure: &Figure, pairs: &[Pair]) {
     });
 }
 
-/// As published, ours, and by how much ours differs.
+/// The reference value, ours, and by how much ours differs.
 fn pair_ui(ui: &mut Ui, pair: Option<&Pair>) {
     let told = |value: Option<f64>| value.map_or_else(|| "–".to_owned(), amount_of);
     let soft = theme::palette(ui).soft;
@@ -474,6 +484,20 @@ mod tests {
     }
 
     #[test]
+    fn the_legend_gives_the_provenance_of_each_reference_curve() {
+        let entries = |lab| {
+            let lab = catalog::lab(lab).unwrap();
+            figure_chart(lab, &lab.figures()[0], &[]).reference_entries()
+        };
+        assert_eq!(entries("raft"), ["reference (published)"]);
+        assert_eq!(entries("derived"), ["reference (ours)"]);
+        assert_eq!(
+            entries("percolator"),
+            ["reference (derived): one after the other", "reference (ours): all at once"]
+        );
+    }
+
+    #[test]
     fn a_distribution_in_a_sentence() {
         let spread = Spread::new((0..100).map(f64::from).chain([f64::NAN]).collect());
         assert_eq!(
@@ -490,7 +514,7 @@ mod tests {
         let mut making = run::figure::Making::new(plan);
         while !making.advance(100_000) {}
         let made = making.curves();
-        let chart = figure_chart(figure, &made);
+        let chart = figure_chart(catalog::lab("raft").unwrap(), figure, &made);
         assert_eq!(chart.series.len(), 12);
         for series in chart.series.iter().filter(|series| !series.published) {
             let paper =

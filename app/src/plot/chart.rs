@@ -1,15 +1,16 @@
-//! One picture with two axes: curves, shares, bars; what was published beside what was made here.
+//! One picture with two axes: curves, shares, bars; reference values beside our results.
 //!
-//! Where names lie along the axis instead of amounts, each curve is a bar a name: published ones hollow, ours filled.
+//! Where names lie along the axis instead of amounts, each curve is a bar a name: reference bars hollow, ours filled.
 //!
-//! A curve of ours is whole and wide, the published one of the same name dashed and thin, in the same colour. Where there
+//! A curve of ours is whole and wide, the reference curve of the same name dashed and thin, in the same colour. Where there
 //! are several, each of ours carries its number, and the legend says whose that is: no curve is known by its colour alone.
 
 use std::fmt;
 
 use eframe::egui::{Align2, Pos2, Rect, Role, Sense, Shape, Stroke, Ui, WidgetInfo, pos2, vec2};
+use run::figure::provenance;
 use run::figure::spread::Bin;
-use sim::figure;
+use sim::figure::{self, Provenance};
 
 use super::ink::{self, Dash, Look};
 use super::scale::Scale;
@@ -50,14 +51,21 @@ pub enum Kind {
 pub struct Series<'a> {
     /// Its name.
     pub name: &'a str,
-    /// Which of several it is: its colour and its number. A published curve has that of ours.
+    /// Which of several it is: its colour and its number. A reference curve has that of ours.
     pub number: usize,
-    /// As published, rather than made here.
+    /// Whether this is a reference curve rather than one of our results.
     pub published: bool,
+    /// Where a reference curve comes from, if its lab declares that.
+    pub provenance: Option<Provenance>,
     /// How it runs.
     pub kind: Kind,
     /// In order of x.
     pub points: &'a [(f64, f64)],
+}
+
+/// Returns the label of a reference curve, such as `reference (derived)`.
+fn reference_label(source: Option<Provenance>) -> String {
+    format!("reference ({})", provenance::label(source))
 }
 
 /// What is drawn.
@@ -94,7 +102,7 @@ const DISC: f32 = 7.5;
 const BARS: f32 = 0.8;
 const GAP: f32 = 0.16;
 const WIDEST_BAR: f32 = 44.0;
-/// So much of the ground shines through a bar as published, and through ours.
+/// So much of the ground shines through a reference bar, and through ours.
 const HOLLOW: u16 = 225;
 const FILLED: u16 = 30;
 /// Curves that all lie above this part of the highest value need not be drawn from nothing on.
@@ -388,13 +396,25 @@ impl Chart<'_> {
         paint.flush();
     }
 
+    /// Returns the legend's entries for the reference curves, one per provenance. The entries name the curves if there is
+    /// more than one provenance.
+    pub fn reference_entries(&self) -> Vec<String> {
+        let references = self.series.iter().filter(|series| series.published);
+        let groups = provenance::grouped(references.map(|series| (series.name, series.provenance)));
+        let entry = |(source, names): &(Option<Provenance>, Vec<&str>)| match groups.len() {
+            1 => reference_label(*source),
+            _ => format!("{}: {}", reference_label(*source), names.join(", ")),
+        };
+        groups.iter().map(entry).collect()
+    }
+
     /// Each curve's name with how it is drawn, as many in a line as fit.
     fn legend_ui(&self, ui: &mut Ui, labels: &mut Labels) {
-        if self.series.len() < 2 {
+        let references = self.reference_entries();
+        if self.series.len() < 2 && references.is_empty() {
             return;
         }
         let palette = theme::palette(ui);
-        let published = self.series.iter().any(|series| series.published);
         let mut names: Vec<(&str, usize)> = Vec::new();
         for series in &self.series {
             if !names.iter().any(|(name, _)| *name == series.name) {
@@ -426,11 +446,13 @@ impl Chart<'_> {
                 }
             });
         }
-        if published {
-            entry(&mut paint, "as published", &|paint, at| {
+        for reference in &references {
+            entry(&mut paint, reference, &|paint, at| {
                 let dashed = Look { colour: palette.soft, width: 1.4, dash: Dash::Short };
                 ink::sample(&mut paint.shapes, at, dashed);
             });
+        }
+        if !references.is_empty() {
             entry(&mut paint, "made here", &|paint, at| {
                 let whole = Look { colour: palette.soft, width: 2.0, dash: Dash::Whole };
                 ink::sample(&mut paint.shapes, at, whole);
@@ -443,7 +465,8 @@ impl Chart<'_> {
     /// What a screen reader says of it.
     pub fn summary(&self) -> String {
         let of = |series: &Series<'_>| {
-            let whose = if series.published { "as published" } else { "made here" };
+            let whose =
+                if series.published { reference_label(series.provenance) } else { "made here".to_owned() };
             if !self.categories.is_empty() && !series.points.is_empty() {
                 let of = |(x, y): &(f64, f64)| {
                     format!("{} {}", self.place_words(*x), self.height_words(rounded(*y)))
@@ -478,7 +501,11 @@ impl Chart<'_> {
     fn told_at(&self, x: f64) -> String {
         let series = |series: &Series<'_>| {
             let value = series_at(series, x)?;
-            let whose = if series.published { ", as published" } else { "" };
+            let whose = if series.published {
+                format!(", {}", reference_label(series.provenance))
+            } else {
+                String::new()
+            };
             Some(format!("{}{whose}: {}", series.name, self.height_words(rounded(value))))
         };
         let bin = self.bins.iter().find(|bin| bin.from <= x && x < bin.to);
@@ -535,7 +562,7 @@ fn points(series: &Series<'_>, x: &Scale, y: &Scale) -> Vec<Pos2> {
     ink::stepped(&ends(points))
 }
 
-/// The bars of a curve: hollow as published, filled as made here, with its number where there are several.
+/// The bars of a curve: hollow for a reference, filled for our results, with its number where there are several.
 fn bars_ui(paint: &mut Paint<'_>, series: &Series<'_>, bars: &[Rect], numbered: bool) {
     let colour = paint.palette.series(series.number);
     for bar in bars {
@@ -593,7 +620,15 @@ mod tests {
     const RECT: Rect = Rect { min: pos2(0.0, 0.0), max: pos2(666.0, 348.0) };
 
     fn series<'a>(number: usize, published: bool, points: &'a [(f64, f64)]) -> Series<'a> {
-        Series { name: ["a", "b", "c", "d"][number], number, published, kind: Kind::Shares, points }
+        let provenance = published.then_some(Provenance::Derived);
+        Series {
+            name: ["a", "b", "c", "d"][number],
+            number,
+            published,
+            provenance,
+            kind: Kind::Shares,
+            points,
+        }
     }
 
     fn chart<'a>(series: Vec<Series<'a>>) -> Chart<'a> {
@@ -630,11 +665,11 @@ mod tests {
     fn what_is_pointed_at_is_told() {
         let (paper, ours) = ([(20.0, 0.1), (40.0, 0.5)], [(30.0, 0.5), (90.0, 1.0)]);
         let chart = chart(vec![series(0, true, &paper), series(0, false, &ours)]);
-        assert_eq!(chart.told_at(30.0), "a, as published: 30 %\na: 50 %");
+        assert_eq!(chart.told_at(30.0), "a, reference (derived): 30 %\na: 50 %");
         assert_eq!(chart.told_at(10.0), "a: 0 %");
         assert_eq!(
             chart.summary(),
-            "a as published: from 10 % at 20 ms to 50 % at 40 ms; a made here: from 50 % at 30 ms to 100 % at 90 ms"
+            "a reference (derived): from 10 % at 20 ms to 50 % at 40 ms; a made here: from 50 % at 30 ms to 100 % at 90 ms"
         );
         let bins = Chart {
             bins: vec![Bin { from: 0.0, to: 10.0, count: 3 }],
@@ -679,10 +714,13 @@ mod tests {
         assert!(mine[0].right() < theirs[1].left() && mine[1].height() < mine[0].height());
         let names: Vec<&str> = chart.names(&placed).map(|name| name.2).collect();
         assert_eq!((names, chart.ticks(&placed).1.len()), (vec!["disks", "SSDs"], 0));
-        assert_eq!(chart.summary(), "a as published: disks 97.4, SSDs 0; a made here: disks 97, SSDs 40");
+        assert_eq!(
+            chart.summary(),
+            "a reference (derived): disks 97.4, SSDs 0; a made here: disks 97, SSDs 40"
+        );
         assert_eq!(
             (chart.place_words(1.0), chart.told_at(1.0)),
-            ("SSDs".to_owned(), "a, as published: 0\na: 40".to_owned())
+            ("SSDs".to_owned(), "a, reference (derived): 0\na: 40".to_owned())
         );
         assert!(Chart { categories: &[], ..chart }.bars(&placed).is_empty());
     }

@@ -171,7 +171,8 @@ fn legend(chart: &Chart<'_>, size: Vec2, palette: &Palette) -> (String, f32) {
             names.push((series.name, series.number));
         }
     }
-    if names.len() < 2 {
+    let references = chart.reference_entries();
+    if names.len() < 2 && references.is_empty() {
         return (file, 0.0);
     }
     let numbered = chart.is_numbered();
@@ -198,9 +199,11 @@ fn legend(chart: &Chart<'_>, size: Vec2, palette: &Palette) -> (String, f32) {
         let stroke = format!("stroke=\"{}\" stroke-width=\"2\"", hex(palette.series(number)));
         entry(&mut file, name, &stroke, numbered.then_some(number));
     }
-    if chart.series.iter().any(|series| series.published) {
+    if !references.is_empty() {
         let soft = hex(palette.soft);
-        entry(&mut file, "as published", &format!("stroke=\"{soft}\" stroke-dasharray=\"4 3.5\""), None);
+        for reference in &references {
+            entry(&mut file, reference, &format!("stroke=\"{soft}\" stroke-dasharray=\"4 3.5\""), None);
+        }
         entry(&mut file, "made here", &format!("stroke=\"{soft}\" stroke-width=\"2\""), None);
     }
     (file, lines * LINE + 8.0)
@@ -214,8 +217,14 @@ mod tests {
     #[test]
     fn a_file_holds_each_curve_and_its_name() {
         let points = [(10.0, 0.2), (90.0, 1.0)];
-        let series =
-            |name, number, published| Series { name, number, published, kind: Kind::Shares, points: &points };
+        let series = |name, number, published| Series {
+            name,
+            number,
+            published,
+            provenance: None,
+            kind: Kind::Shares,
+            points: &points,
+        };
         let chart = Chart {
             title: "Outages & <others>",
             x: Axis { name: "time", unit: "ms", log: true },

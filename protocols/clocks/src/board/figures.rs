@@ -5,7 +5,7 @@ use super::settings::Settings;
 use crate::logical::Hybrid;
 use crate::sync::{Bounds, marzullo};
 use sim::chaos::Level;
-use sim::figure::{Axis, Curve, Figure, Ours};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance};
 use sim::lab::{Lab, Setup};
 use sim::random::{Draw, Purpose};
 use sim::story::Value;
@@ -30,6 +30,13 @@ const SOURCES: &[(&str, &[(i64, i64)])] = &[
 ];
 const MARZULLO: &[&str] = &["from", "to", "in how many"];
 
+pub(super) const CURVE_SOURCES: &[CurveSource] = &[
+    CurveSource { figure: "saw", curve: "", provenance: Provenance::Derived },
+    CurveSource { figure: "commit-wait", curve: "", provenance: Provenance::Derived },
+    CurveSource { figure: "marzullo", curve: "", provenance: Provenance::Derived },
+    CurveSource { figure: "ahead", curve: "", provenance: Provenance::Derived },
+];
+
 pub(super) const FIGURES: &[Figure] = &[
     Figure {
         id: "saw",
@@ -42,7 +49,7 @@ pub(super) const FIGURES: &[Figure] = &[
         y: axis("ε", "ms"),
         published: &[Curve { name: SAW_NAME, points: SAW }],
         ours: Ours::Computed { names: &[SAW_NAME], parts: 1, part: saw },
-        tolerance: "each corner within 0.1 ms and 0.2 s",
+        tolerance: "within 0.1 ms at each corner, and each corner within 0.2 s",
     },
     Figure {
         id: "commit-wait",
@@ -53,15 +60,16 @@ pub(super) const FIGURES: &[Figure] = &[
               again has a reason: the paper does not say how large ε was while it was measured.",
         x: axis("ε", "ms"),
         y: axis("wait", "ms"),
-        published: &[Curve { name: WAIT_NAME, points: &[(1.0, 2.0), (2.0, 4.0), (4.0, 8.0), (7.0, 14.0)] }],
+        published: &[Curve { name: WAIT_NAME, points: &[(2.0, 4.0), (3.0, 6.0), (5.0, 10.0), (8.0, 16.0)] }],
         ours: Ours::Computed { names: &[WAIT_NAME], parts: 4, part: commit_wait },
-        tolerance: "never below 2ε, at most a twentieth above",
+        tolerance: "within 3 %, and never less than twice the measured ε",
     },
     Figure {
         id: "marzullo",
         title: "What most time servers agree on",
         source: "Marzullo, thesis, Stanford 1984; the algorithm's common examples",
-        doc: "The smallest interval that lies in as many of the given ones as any does.",
+        doc: "The smallest interval that lies in as many of the given ones as any does. This figure does not run the lab: \
+              it calls the lab's implementation of the algorithm directly.",
         x: Axis { name: "intervals", unit: "", log: false, categories: &[SOURCES[0].0, SOURCES[1].0] },
         y: axis("", ""),
         published: &[
@@ -76,14 +84,15 @@ pub(super) const FIGURES: &[Figure] = &[
         id: "ahead",
         title: "How far a hybrid clock runs ahead",
         source: "Kulkarni et al., OPODIS 2014, section 3 and corollary 1",
-        doc: "The most that any node's clock is ahead of its own wall clock, among four nodes whose wall clocks differ by at most \
-              ε = 10 and that tell each other something at nearly every tick. The paper: by at most ε, however long it runs. The \
-              naive attempt that it begins with, max(l + 1, wall clock), is further and further ahead.",
+        doc: "The most that any node's clock is ahead of its own wall clock, among four nodes whose wall clocks differ by \
+              at most ε = 10 and that tell each other something at nearly every tick. The paper: by at most ε, however \
+              long it runs. The naive attempt that it begins with, max(l + 1, wall clock), is further and further ahead. \
+              This figure does not run the lab: it drives the lab's hybrid logical clock from a simple loop.",
         x: axis("ticks", ""),
         y: axis("ahead", "ticks"),
-        published: &[Curve { name: AHEAD[0], points: &[(0.0, 10.0), (4_000.0, 10.0)] }],
+        published: &[Curve { name: AHEAD[0], points: &[(250.0, 10.0), (4_000.0, 10.0)] }],
         ours: Ours::Computed { names: &AHEAD, parts: 2, part: ahead },
-        tolerance: "ours stays below the published bound",
+        tolerance: "equal: the clock reaches the bound and never exceeds it",
     },
 ];
 
@@ -232,7 +241,7 @@ mod tests {
     #[test]
     fn hybrid_clocks_stay_within_the_bound_and_the_first_attempt_does_not() {
         let most = |which| ahead(which).last().map(|(_, _, most)| *most).unwrap();
-        assert!(most(0) <= EPSILON as f64, "{}", most(0));
+        assert_eq!(most(0), EPSILON as f64);
         assert!(most(1) > 100.0 * EPSILON as f64, "{}", most(1));
     }
 }

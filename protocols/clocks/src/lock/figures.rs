@@ -4,7 +4,7 @@ use super::list::{DAYS, List};
 use super::message::{Ask, Pass};
 use super::settings::Settings;
 use super::store::{Durable, Verdict};
-use sim::figure::{Axis, Curve, Figure, Ours};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance};
 use sim::{ActorId, Parameters};
 use std::sync::Arc;
 
@@ -17,13 +17,17 @@ const CHECKS: [(&str, &str); 3] = [
     ("numbers of all requests", "no_numbers=off"),
 ];
 
+pub(super) const CURVE_SOURCES: &[CurveSource] =
+    &[CurveSource { figure: "orders", curve: "", provenance: Provenance::Ours }];
+
 pub(super) const FIGURES: &[Figure] = &[Figure {
     id: "orders",
     title: "Two who both believe that they have the lock",
-    source: "derived from Burrows, OSDI 2006, section 2.4: numbers of locks, compared by the store",
-    doc: "Each reads the list and writes it back with a line of its own. Their four requests can arrive in six orders. Without \
-          numbers, four of them lose a line that was written and acknowledged; two where only writes are compared; none where \
-          all requests are. Ours are counted by asking the lab's store.",
+    source: "Our own example of the sequencers (fencing tokens) in Burrows, OSDI 2006, section 2.4",
+    doc: "Each reads the list and writes it back with a line of its own. Their four requests can arrive in six orders. \
+          Without numbers, four of them lose a line that was written and acknowledged; two where only writes are compared; \
+          none where all requests are. This figure does not run the lab: it passes each order of requests directly to the \
+          lab's store.",
     x: Axis {
         name: "what the store compares",
         unit: "",

@@ -3,12 +3,15 @@
 use super::settings::Settings;
 use sim::chaos::Level;
 use sim::command::parse_timed;
-use sim::figure::{Axis, Curve, Figure, Ours};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance};
 use sim::lab::{Lab, Setup};
 use sim::trace::Recorder;
 use sim::{Moment, Parameters, Time, Trace};
 
 const MARKERS: &str = "markers";
+
+pub(super) const CURVE_SOURCES: &[CurveSource] =
+    &[CurveSource { figure: "markers", curve: "", provenance: Provenance::Derived }];
 
 pub(super) const FIGURES: &[Figure] = &[Figure {
     id: "markers",

@@ -1,31 +1,39 @@
-//! What a thief gets away with, and what a selfish miner gains: counted on runs, beside what was published.
+//! Double spending and selfish mining: measured in runs and compared with published formulas.
 
 use sim::Span;
-use sim::figure::{Axis, Curve, Figure, Ours, Setting, Summary};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance, Setting, Summary};
+
+pub(super) const CURVE_SOURCES: &[CurveSource] = &[
+    CurveSource { figure: "double-spend", curve: "", provenance: Provenance::Derived },
+    CurveSource { figure: "selfish", curve: "", provenance: Provenance::Derived },
+];
 
 pub(super) const FIGURES: &[Figure] = &[
     Figure {
         id: "double-spend",
         title: "How deep is deep enough",
-        source: "Nakamoto, “Bitcoin”, 2008, section 11",
-        doc: "How often a thief has both the goods and the coin, by how many blocks the shop waits for. It has one block in \
-              secret when it pays. The paper reckons with how many blocks a thief finds on average while the shop waits; a race \
-              of blocks is won a little more often: with 30 % of the power 20 % of the time after five blocks, not 18 %.",
+        source: "Rosenfeld, “Analysis of Hashrate-Based Double Spending”, 2014, which refines Nakamoto, “Bitcoin”, 2008, \
+                 section 11",
+        doc: "How often a double spend succeeds, by the number of confirmations that the shop waits for. The attacker has \
+              mined one secret block when it pays, as in Rosenfeld's formula. Nakamoto's approximation gives lower values \
+              for most depths: 17.7 % instead of 19.8 % for five confirmations and 30 % of the hash rate. Success rates \
+              below 1 % are too rare to measure in these runs, so they have no reference values.",
         x: Axis { name: "the shop waits for", unit: "blocks", log: false, categories: &[] },
         y: Axis { name: "thefts that come off", unit: "%", log: false, categories: &[] },
         published: &[
+            Curve { name: "10 % of the power", points: &[(1.0, 20.0), (2.0, 5.6), (3.0, 1.712)] },
             Curve {
-                name: "10 % of the power",
+                name: "30 % of the power",
                 points: &[
-                    (1.0, 20.459),
-                    (2.0, 5.098),
-                    (3.0, 1.317),
-                    (4.0, 0.346),
-                    (5.0, 0.091),
-                    (6.0, 0.024),
+                    (1.0, 60.0),
+                    (2.0, 43.2),
+                    (3.0, 32.616),
+                    (4.0, 25.207),
+                    (5.0, 19.762),
+                    (6.0, 15.645),
+                    (10.0, 6.511),
                 ],
             },
-            Curve { name: "30 % of the power", points: &[(5.0, 17.735), (10.0, 4.166)] },
         ],
         ours: Ours::Along {
             parameter: "depth",
@@ -44,10 +52,10 @@ pub(super) const FIGURES: &[Figure] = &[
                     at: &["0s lie n1 steal"],
                 },
             ],
-            seeds: 12,
+            seeds: 48,
             length: Span::secs(300),
         },
-        tolerance: "within 5 of 100 thefts",
+        tolerance: "within 10 %, or within 25 % for success rates below 10 %, which are noisier",
     },
     Figure {
         id: "selfish",
@@ -71,9 +79,41 @@ pub(super) const FIGURES: &[Figure] = &[
                 Setting { name: "selfish", set: &["load=off", "clients=0"], at: &["0s lie n1 selfish"] },
                 Setting { name: "honest", set: &["load=off", "clients=0"], at: &[] },
             ],
-            seeds: 12,
+            seeds: 48,
             length: Span::secs(300),
         },
-        tolerance: "within 3 of 100 blocks",
+        tolerance: "within 12 %",
     },
 ];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Rosenfeld's probability that an attacker with share `q` of the hash rate reverses `depth` confirmations.
+    fn reversal(q: f64, depth: u32) -> f64 {
+        let power = |base: f64, exponent: u32| (0..exponent).map(|_| base).product::<f64>();
+        let p = 1.0 - q;
+        let term = |found: u32| {
+            let ways: f64 = (1..=found).map(|k| f64::from(depth - 1 + k) / f64::from(k)).product();
+            ways * (power(p, depth) * power(q, found) - power(p, found) * power(q, depth))
+        };
+        1.0 - (0..=depth).map(term).sum::<f64>()
+    }
+
+    #[test]
+    fn the_reference_values_follow_from_the_formulas() {
+        for (curve, q) in FIGURES[0].published.iter().zip([0.1, 0.3]) {
+            for &(depth, percent) in curve.points {
+                assert!((100.0 * reversal(q, depth as u32) - percent).abs() < 0.001, "{q}, depth {depth}");
+            }
+        }
+        // Eyal and Sirer's relative revenue for γ = 0.
+        for &(share, percent) in FIGURES[1].published[0].points {
+            let a = share / 100.0;
+            let revenue =
+                (4.0 * a * a * (1.0 - a) * (1.0 - a) - a * a * a) / (1.0 - a * (1.0 + (2.0 - a) * a));
+            assert!((100.0 * revenue - percent).abs() < 0.01, "{share} % of the hash rate");
+        }
+    }
+}

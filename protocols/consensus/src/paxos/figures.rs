@@ -5,12 +5,15 @@
 use super::settings::Settings;
 use sim::chaos::Level;
 use sim::command::parse_timed;
-use sim::figure::{Axis, Curve, Figure, Ours};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance};
 use sim::lab::{Lab, Setup};
 use sim::trace::Recorder;
 use sim::{Moment, Parameters, Span, Time, Trace};
 
 const WRITES: &str = "forced writes";
+
+pub(super) const CURVE_SOURCES: &[CurveSource] =
+    &[CurveSource { figure: "forced-writes", curve: "", provenance: Provenance::Published }];
 
 pub(super) const FIGURES: &[Figure] = &[Figure {
     id: "forced-writes",
@@ -24,7 +27,7 @@ pub(super) const FIGURES: &[Figure] = &[Figure {
     y: Axis { name: "forced writes in a row", unit: "", log: false, categories: &[] },
     published: &[Curve { name: WRITES, points: &[(0.0, 5.0), (1.0, 1.0)] }],
     ours: Ours::Computed { names: &[WRITES], parts: 1, part: forced_writes },
-    tolerance: "equal under a leader that stays; two fewer for its first value, which the text explains",
+    tolerance: "equal under a stable leader; exactly two fewer for its first value",
 }];
 
 /// Two values, one after the other, through the same node.

@@ -6,7 +6,7 @@ use super::replica::Replica;
 use super::signed::Number;
 use super::{Actor, Pbft};
 use sim::chaos::Level;
-use sim::figure::{Axis, Curve, Figure, Line, Ours, Plot, Quantity};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Line, Ours, Plot, Provenance, Quantity};
 use sim::lab::{Running, Setup};
 use sim::ordered::SortedMap;
 use sim::story::Value;
@@ -47,6 +47,15 @@ const QUORUMS: &[&str] = &[
     "view-changes to join a view",
 ];
 
+pub(super) const CURVE_SOURCES: &[CurveSource] = &[
+    CurveSource { figure: "messages", curve: "", provenance: Provenance::Derived },
+    CurveSource { figure: "quorums", curve: "", provenance: Provenance::Derived },
+    CurveSource { figure: "patience", curve: "", provenance: Provenance::Derived },
+    CurveSource { figure: "bytes", curve: "", provenance: Provenance::Ours },
+    CurveSource { figure: "one-liar", curve: super::beside::PBFT_DIFFERS, provenance: Provenance::Derived },
+    CurveSource { figure: "one-liar", curve: "", provenance: Provenance::Ours },
+];
+
 pub(super) const FIGURES: &[Figure] = &[
     Figure {
         id: "messages",
@@ -72,7 +81,7 @@ pub(super) const FIGURES: &[Figure] = &[
             },
         ],
         ours: Ours::Computed { names: NAMES, parts: 3, part: messages },
-        tolerance: "the same numbers",
+        tolerance: "equal",
     },
     Figure {
         id: "quorums",
@@ -106,7 +115,7 @@ pub(super) const FIGURES: &[Figure] = &[
             },
         ],
         ours: Ours::Computed { names: NAMES, parts: 3, part: quorums },
-        tolerance: "the same numbers",
+        tolerance: "equal",
     },
     Figure {
         id: "patience",
@@ -121,13 +130,13 @@ pub(super) const FIGURES: &[Figure] = &[
             points: &[(2.0, 1.0), (3.0, 2.0), (4.0, 4.0), (5.0, 8.0), (6.0, 16.0)],
         }],
         ours: Ours::Computed { names: &["n7"], parts: 1, part: patience },
-        tolerance: "within a tenth: the question itself takes time to reach 2f+1",
+        tolerance: "within 5 %: the view-change messages take time to reach 2f+1 replicas",
     },
     Figure {
         id: "bytes",
         title: "What a request weighs",
-        source: "Bytes of a signature: RFC 8032; FIPS 204 and FIPS 205, table 2 each. Messages: Castro and Liskov, sections 4.1 \
-                 and 4.2",
+        source: "Our own calculation. Signature sizes: RFC 8032, and table 2 of FIPS 204 and of FIPS 205. Message counts: \
+                 Castro and Liskov, OSDI 1999, sections 4.1 and 4.2",
         doc: "One request with f = 1 takes 29 messages with 32 signed words. Here a word has 64 bytes besides its signature, and \
               the standards say how long that is. Ours are the bytes of all messages of one request in a run.",
         x: Axis { name: "signatures", unit: "", log: false, categories: SCHEMES },
@@ -137,7 +146,7 @@ pub(super) const FIGURES: &[Figure] = &[
             points: &[(0.0, 4.096), (1.0, 79.488), (2.0, 107.936), (3.0, 253.44)],
         }],
         ours: Ours::Computed { names: &["one request"], parts: SCHEMES.len() as u32, part: weight },
-        tolerance: "the same numbers",
+        tolerance: "equal",
     },
     super::beside::FIGURE,
 ];
@@ -281,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn messages_quorums_and_bytes_are_as_published() {
+    fn messages_quorums_and_bytes_equal_the_reference() {
         for figure in FIGURES[..2].iter().chain([&FIGURES[3]]) {
             let ours = ours(figure);
             for (at, curve) in figure.published.iter().enumerate() {
@@ -307,7 +316,7 @@ mod tests {
         let ours = ours(figure);
         assert_eq!(ours.len(), figure.published[0].points.len(), "{ours:?}");
         for ((_, x, y), (view, waits)) in ours.iter().zip(figure.published[0].points) {
-            assert!(x == view && (y / waits - 1.0).abs() < 0.1, "view {x}: {y} where the paper has {waits}");
+            assert!(x == view && (y / waits - 1.0).abs() < 0.05, "view {x}: {y} where the paper has {waits}");
         }
     }
 }

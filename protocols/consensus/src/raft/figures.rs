@@ -17,7 +17,7 @@
 //! its elections did end, after 10 to 530 s; here they never do.
 
 use sim::Span;
-use sim::figure::{Axis, Curve, Figure, Ours, Setting};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance, Setting};
 
 const SOURCE: &str = "Ongaro and Ousterhout, “In Search of an Understandable Consensus Algorithm”, extended version 2014, \
                       figure 16; its points are those of the figure in Ongaro 2014, §9.3";
@@ -86,6 +86,11 @@ macro_rules! timeouts {
     };
 }
 
+pub(super) const CURVE_SOURCES: &[CurveSource] = &[
+    CurveSource { figure: "election-randomness", curve: "", provenance: Provenance::Published },
+    CurveSource { figure: "election-timeout", curve: "", provenance: Provenance::Published },
+];
+
 pub(super) const FIGURES: &[Figure] = &[
     Figure {
         id: "election-randomness",
@@ -98,6 +103,8 @@ pub(super) const FIGURES: &[Figure] = &[
         x: TIME,
         y: SHARE,
         published: &[
+            // The paper has only 100 trials for this range. Its maximum, 528 s, is left out, because a 99th percentile
+            // interpolated from it would be shown as published.
             Curve {
                 name: "150–150 ms",
                 points: &[
@@ -107,7 +114,6 @@ pub(super) const FIGURES: &[Figure] = &[
                     (41_104.0, 0.5),
                     (60_664.0, 0.75),
                     (121_000.0, 0.95),
-                    (528_000.0, 1.0),
                 ],
             },
             published!("150–151 ms": 86.0 287.0 737.0 1_199.0 1_944.0 4_007.0 6_013.0 8_231.0),
@@ -129,8 +135,8 @@ pub(super) const FIGURES: &[Figure] = &[
             seeds: 1_000,
             length: Span::secs(11),
         },
-        tolerance: "means and medians within a quarter, except of 150–155 ms, where only the order of the curves is the same; \
-                    no election of 150–150 ms ends within 10 s",
+        tolerance: "means and medians within a quarter, except for 150–155 ms, whose median is 35 % to 55 % lower; no \
+                    election with 150–150 ms ends within 10 s",
     },
     Figure {
         id: "election-timeout",

@@ -3,12 +3,15 @@
 use super::settings::Settings;
 use sim::chaos::Level;
 use sim::command::parse_timed;
-use sim::figure::{Axis, Curve, Figure, Ours};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance};
 use sim::lab::{Lab, Setup};
 use sim::trace::Recorder;
 use sim::{Moment, Parameters, Time, Trace};
 
 const UNANSWERED: &str = "unanswered pings";
+
+pub(super) const CURVE_SOURCES: &[CurveSource] =
+    &[CurveSource { figure: "helpers", curve: "", provenance: Provenance::Derived }];
 
 pub(super) const FIGURES: &[Figure] = &[Figure {
     id: "helpers",
@@ -23,7 +26,7 @@ pub(super) const FIGURES: &[Figure] = &[Figure {
         points: &[(0.0, 19.0), (1.0, 6.534), (2.0, 2.247), (3.0, 0.773)],
     }],
     ours: Ours::Computed { names: &[UNANSWERED], parts: 4, part: unanswered },
-    tolerance: "within a fifth",
+    tolerance: "within 20 %",
 }];
 
 /// Eight members on a lossy network, who never give each other up.

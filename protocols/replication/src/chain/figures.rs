@@ -3,7 +3,7 @@
 use super::settings::Settings;
 use sim::chaos::Level;
 use sim::command::{TimedCommand, parse_timed};
-use sim::figure::{Axis, Curve, Figure, Ours};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance};
 use sim::lab::{Lab, Setup};
 use sim::trace::Recorder;
 use sim::{Moment, Parameters, Time, Trace};
@@ -16,13 +16,20 @@ const TAIL: &str = "the tail alone";
 
 const SERVERS: Axis = Axis { name: "copies", unit: "", log: false, categories: &[] };
 
+pub(super) const CURVE_SOURCES: &[CurveSource] = &[
+    CurveSource { figure: "latency", curve: "", provenance: Provenance::Derived },
+    CurveSource { figure: "reads", curve: "", provenance: Provenance::Published },
+    CurveSource { figure: "outages", curve: "", provenance: Provenance::Published },
+];
+
 pub(super) const FIGURES: &[Figure] = &[
     Figure {
         id: "latency",
         title: "What one more copy costs",
         source: "van Renesse and Schneider, OSDI 2004, section 5.1",
-        doc: "A message takes 1 ms, carrying out a write 50 ms, taking over its result 20 ms, a read 5 ms. A write goes through \
-              the whole chain, 21t + 31 ms with t copies; a read asks one.",
+        doc: "A message takes 1 ms, carrying out a write 50 ms, taking over its result 20 ms, a read 5 ms. A write goes \
+              through the whole chain, 21t + 31 ms with t copies; a read asks one. The paper gives the results for three \
+              replicas, 94 ms and 7 ms; the other reference values follow from the same costs.",
         x: SERVERS,
         y: Axis { name: "time to the answer", unit: "ms", log: false, categories: &[] },
         published: &[
@@ -30,7 +37,7 @@ pub(super) const FIGURES: &[Figure] = &[
             Curve { name: QUERY, points: &[(2.0, 7.0), (3.0, 7.0), (10.0, 7.0)] },
         ],
         ours: Ours::Computed { names: &[UPDATE, QUERY], parts: 3, part: latency },
-        tolerance: "equal to a hundredth of a millisecond",
+        tolerance: "within 0.01 ms",
     },
     Figure {
         id: "reads",
@@ -63,7 +70,7 @@ pub(super) const FIGURES: &[Figure] = &[
         y: Axis { name: "messages in a row", unit: "", log: false, categories: &[] },
         published: &[Curve { name: OUTAGE, points: &[(0.0, 2.0), (1.0, 2.0), (2.0, 5.0), (3.0, 1.0)] }],
         ours: Ours::Computed { names: &[OUTAGE], parts: 4, part: outage },
-        tolerance: "one fewer for a head or tail, three fewer for a primary, one more for a standby, which the text explains",
+        tolerance: "exactly one fewer for a head or tail, three fewer for a primary and one more for a standby",
     },
 ];
 

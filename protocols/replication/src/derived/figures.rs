@@ -1,9 +1,9 @@
-//! What a document that many want costs the store when it changes, counted on runs and laid beside the paper's rule.
+//! The thundering herd after a cache invalidation: measured in runs and compared with our own calculation.
 
 use super::settings::Settings;
 use sim::chaos::Level;
 use sim::command::parse_timed;
-use sim::figure::{Axis, Curve, Figure, Ours};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance};
 use sim::kit::facts;
 use sim::lab::{Lab, Setup};
 use sim::trace::Recorder;
@@ -14,13 +14,17 @@ const WITHOUT: [&str; 2] = ["no_lease=on", "no_lease=off"];
 /// How many others ask while the first one fetches it.
 const OTHERS: [u32; 5] = [0, 3, 6, 9, 12];
 
+pub(super) const CURVE_SOURCES: &[CurveSource] =
+    &[CurveSource { figure: "herd", curve: "", provenance: Provenance::Ours }];
+
 pub(super) const FIGURES: &[Figure] = &[Figure {
     id: "herd",
     title: "Questions to the store after a change",
-    source: "Nishtala and others, NSDI 2013, section 3.2.1",
-    doc: "A document is dropped from the cache. One client fetches it, and meanwhile others want it too. Without leases each of \
-          them asks the store; with leases one does, and the others wait. At Facebook the most that was asked of the database, \
-          for keys that were prone to this, fell from 17,000 a second to 1,300: 13 to 1, as here where twelve others want it.",
+    source: "Our own example of the leases in Nishtala et al., “Scaling Memcache at Facebook”, NSDI 2013, section 3.2.1",
+    doc: "A document is invalidated in the cache. While one client fetches it, n other clients want it too. Without \
+          leases, all 1 + n query the store; with leases, one does and the others wait. The paper has no such curve. It \
+          reports that leases cut the peak database query rate for keys prone to thundering herds from 17,000 to 1,300 per \
+          second.",
     x: Axis { name: "others who want it meanwhile", unit: "clients", log: false, categories: &[] },
     y: Axis { name: "asked of the store", unit: "times", log: false, categories: &[] },
     published: &[
@@ -55,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_store_is_asked_as_often_as_the_paper_s_rule_says() {
+    fn leases_reduce_a_herd_to_one_query() {
         for part in 0..2 * OTHERS.len() as u32 {
             let [(curve, others, asked)] = herd(part)[..] else { panic!("no point in part {part}") };
             let rule = if curve == 0 { 1.0 + others } else { 1.0 };

@@ -3,20 +3,25 @@
 use super::change::{Id, Side, Spot, Version};
 use super::list::{Item, List};
 use sim::ActorId;
-use sim::figure::{Axis, Curve, Figure, Ours};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance};
 
 const TORN: &str = "letters torn apart";
 const RULES: [&str; 2] = ["the newest first (RGA)", "a branch each (Fugue)"];
 /// Two devices type these, each from its last letter to its first.
 const WORDS: [&str; 2] = ["milk", "RICE"];
 
+pub(super) const CURVE_SOURCES: &[CurveSource] =
+    &[CurveSource { figure: "words", curve: "", provenance: Provenance::Ours }];
+
 pub(super) const FIGURES: &[Figure] = &[Figure {
     id: "words",
     title: "Two words, typed at once",
-    source: "derived from Kleppmann et al., “Interleaving anomalies in collaborative text editors”, 2019, and Weidner and \
-             Kleppmann, “The Art of the Fugue”, 2025",
-    doc: "Offline, one types milk and the other RICE at the same place, each letter in front of the last one. Where the newest stands \
-          first they read RmIiClEk, and all six pairs of neighbours are torn apart; where each grows a branch of its own, milkRICE.",
+    source: "Our own example of the anomaly in Kleppmann et al., “Interleaving anomalies in collaborative text editors”, \
+             2019, and Weidner and Kleppmann, “The Art of the Fugue”, 2025",
+    doc: "Offline, one types milk and the other RICE at the same place, each letter in front of the last one. Where the \
+          newest stands first they read RmIiClEk, and all six pairs of neighbours are torn apart; where each grows a \
+          branch of its own, milkRICE. This figure does not run the lab: it inserts the letters directly into the lab's \
+          list CRDT.",
     x: Axis { name: "rule", unit: "", log: false, categories: &RULES },
     y: Axis { name: "of six pairs of neighbours", unit: "", log: false, categories: &[] },
     published: &[Curve { name: TORN, points: &[(0.0, 6.0), (1.0, 0.0)] }],

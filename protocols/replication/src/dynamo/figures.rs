@@ -6,7 +6,7 @@
 
 use super::pbs;
 use sim::Span;
-use sim::figure::{Axis, Curve, Figure, Ours, Setting, Summary};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance, Setting, Summary};
 
 const SOURCE: &str =
     "Bailis et al., “Probabilistically Bounded Staleness for Practical Partial Quorums”, VLDB 2012";
@@ -88,6 +88,14 @@ macro_rules! probes {
     };
 }
 
+pub(super) const CURVE_SOURCES: &[CurveSource] = &[
+    CurveSource { figure: "freshness", curve: "", provenance: Provenance::Published },
+    CurveSource { figure: "latency-or-staleness", curve: "", provenance: Provenance::Published },
+    CurveSource { figure: "fresh-at-once", curve: "", provenance: Provenance::Published },
+    CurveSource { figure: "more-copies", curve: "", provenance: Provenance::Published },
+    CurveSource { figure: "versions", curve: "", provenance: Provenance::Derived },
+];
+
 pub(super) const FIGURES: &[Figure] = &[
     Figure {
         id: "freshness",
@@ -113,15 +121,16 @@ pub(super) const FIGURES: &[Figure] = &[
             seeds: 4,
             length: Span::secs(3),
         },
-        tolerance: "within half a percentage point",
+        tolerance: "within 0.5 percentage points",
     },
     Figure {
         id: "latency-or-staleness",
         title: "Latency bought with staleness",
         source: SOURCE,
-        doc: "Table 4: for three copies, the 99.9th percentile of reads and of writes, and how long after the ok of a write \
-              99.9 % of reads see it. By the paper's model, not by messages. The paper's times are 4 to 12 % shorter than \
-              ours: its script took the first of an upward search whose estimate reached 99.9 %, and that is too early \
+        doc: "Table 4: for three copies, the 99.9th percentile of reads and of writes, and how long after the ok of a \
+              write 99.9 % of reads see it. This figure does not run the lab: it samples the paper's latency model, and \
+              tail values from 40,000 trials are noisy. The paper's times are up to 13 % shorter than the model's exact \
+              values: its script took the first of an upward search whose estimate reached 99.9 %, and that is too early \
               more often than too late. YMMR's writes have the shape 3.5 of the authors' simulator; the 3.35 that is \
               printed does not give their results.",
         x: Axis { name: "system and quorum", unit: "", log: false, categories: ROWS },
@@ -139,41 +148,41 @@ pub(super) const FIGURES: &[Figure] = &[
             parts: 4,
             part: latency_or_staleness,
         },
-        tolerance: "latencies within a tenth; times, of so few trials, within a third, and of more within 12 % of the \
-                    model's exact ones",
+        tolerance: "latencies within 10 %; times until reads are fresh at most 5 % lower or 33 % higher",
     },
     Figure {
         id: "fresh-at-once",
         title: "Fresh at once, with R and W of one",
         source: SOURCE,
         doc: "The share of reads that see a write if they are sent at the moment of its ok: from nearly all to a third, by \
-              how much the delays of one write differ. By the paper's model.",
+              how much the delays of one write differ. This figure does not run the lab: it samples the paper's latency \
+              model.",
         x: Axis { name: "system", unit: "", log: false, categories: &pbs::NAMES },
         y: Axis { name: "fresh reads", unit: "%", log: false, categories: &[] },
         published: &[column!("R = 1, W = 1": 97.4 43.9 89.3 33.0)],
         ours: Ours::Computed { names: &["R = 1, W = 1"], parts: 4, part: fresh_at_once },
-        tolerance: "within a percentage point",
+        tolerance: "within 1 percentage point",
     },
     Figure {
         id: "more-copies",
         title: "More copies, staler reads",
         source: SOURCE,
-        doc: "With R and W of one, the share of reads sent at the moment of a write's ok that see it, by how many nodes keep \
-              the key; the latencies are LinkedIn's on disks. Each further copy is one more that may answer first and not \
-              have the write yet. By the paper's model.",
+        doc: "With R and W of one, the share of reads sent at the moment of a write's ok that see it, by how many nodes \
+              keep the key; the latencies are LinkedIn's on disks. Each further copy is one more that may answer first and \
+              not have the write yet. This figure does not run the lab: it samples the paper's latency model.",
         x: Axis { name: "copies", unit: "", log: false, categories: &[] },
         y: Axis { name: "fresh reads", unit: "%", log: false, categories: &[] },
         published: &[Curve { name: "R = 1, W = 1", points: &[(2.0, 57.5), (3.0, 43.9), (10.0, 21.1)] }],
         ours: Ours::Computed { names: &["R = 1, W = 1"], parts: 9, part: more_copies },
-        tolerance: "within a percentage point",
+        tolerance: "within 1 percentage point",
     },
     Figure {
         id: "versions",
         title: "How many versions old",
         source: SOURCE,
-        doc: "If each operation draws its quorum anew among three copies and nothing else spreads a write, a read returns one \
-              of the k newest versions with a share of 1 − pᵏ, p being the chance that a read quorum misses a write quorum. \
-              Published is the formula, ours are draws.",
+        doc: "If each operation draws its quorum anew among three copies and nothing else spreads a write, a read returns \
+              one of the k newest versions with a share of 1 − pᵏ, p being the chance that a read quorum misses a write \
+              quorum. This figure does not run the lab: it compares the formula with randomly chosen quorums.",
         x: Axis { name: "within so many versions", unit: "versions", log: false, categories: &[] },
         y: Axis { name: "reads", unit: "%", log: false, categories: &[] },
         published: &[
@@ -184,7 +193,7 @@ pub(super) const FIGURES: &[Figure] = &[
             Curve { name: "R = 1, W = 2", points: &[(1.0, 66.67), (2.0, 88.89), (3.0, 96.3), (5.0, 99.59)] },
         ],
         ours: Ours::Computed { names: &["R = 1, W = 1", "R = 1, W = 2"], parts: 20, part: versions },
-        tolerance: "within a percentage point",
+        tolerance: "within 1 percentage point",
     },
 ];
 
@@ -224,42 +233,6 @@ fn versions(part: u32) -> Vec<(usize, f64, f64)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    /// Every published point of a computed figure, within so much of the paper's own unit.
-    fn holds(id: &str, most: impl Fn(&str, f64) -> f64) {
-        let figure = FIGURES.iter().find(|figure| figure.id == id).unwrap();
-        let Ours::Computed { names, parts, part } = figure.ours else { panic!("{id} is not computed") };
-        let ours: Vec<(usize, f64, f64)> = (0..parts).flat_map(part).collect();
-        for curve in figure.published {
-            let at = names.iter().position(|name| *name == curve.name).unwrap();
-            for (x, y) in curve.points {
-                let (.., value) = ours.iter().find(|(curve, place, _)| (*curve, *place) == (at, *x)).unwrap();
-                assert!(
-                    (value - y).abs() <= most(curve.name, *y),
-                    "{id}, {}, {x}: {value}, not {y}",
-                    curve.name
-                );
-            }
-        }
-    }
-
-    #[test]
-    fn what_is_computed_is_as_published() {
-        // At quick depth, the tests in `pbs` compare the same model with the paper.
-        if !testkit::is_deep() {
-            return;
-        }
-        holds("fresh-at-once", |_, _| 1.0);
-        holds("more-copies", |_, _| 1.0);
-        holds("versions", |_, _| 1.0);
-        // The times are biased in the paper: the test of the model has the exact ones.
-        holds(
-            "latency-or-staleness",
-            |name, value| {
-                if name == "fresh after" { value * 0.35 + 0.1 } else { value * 0.1 }
-            },
-        );
-    }
 
     #[test]
     fn rows_and_columns_are_as_many() {

@@ -3,7 +3,7 @@
 use super::measure::is_acknowledged;
 use super::settings::Settings;
 use sim::chaos::Level;
-use sim::figure::{Axis, Curve, Figure, Ours};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance};
 use sim::lab::{Lab, Setup};
 use sim::trace::Recorder;
 use sim::{Moment, Parameters, Time, Trace};
@@ -13,10 +13,13 @@ const NAMES: &[&str] = &["shortest", "longest"];
 /// `acks`, in the order in which they are drawn.
 const ACKS: [&str; 3] = ["0", "1", "all"];
 
+pub(super) const CURVE_SOURCES: &[CurveSource] =
+    &[CurveSource { figure: "time-to-ok", curve: "", provenance: Provenance::Ours }];
+
 pub(super) const FIGURES: &[Figure] = &[Figure {
     id: "time-to-ok",
     title: "How long until ok",
-    source: "derived from the rules: a message takes d one way, and followers ask for what is new",
+    source: "Our own calculation from the lab's protocol: a message takes d one way, and followers fetch from the leader",
     doc: "With acks=0 nobody is waited for; with acks=1 the leader answers: 2 d. With acks=all followers must have the record and \
           say so by asking for the next: 4 d where their question waits at the leader already, up to 6 d where it has just been \
           answered. Here d is 10 ms, and disks and handling take no time.",
@@ -27,7 +30,7 @@ pub(super) const FIGURES: &[Figure] = &[Figure {
         Curve { name: "longest", points: &[(0.0, 0.0), (1.0, 20.0), (2.0, 60.0)] },
     ],
     ours: Ours::Computed { names: NAMES, parts: 3, part: waits },
-    tolerance: "the shortest equal, the longest within a tenth",
+    tolerance: "within 1 %",
 }];
 
 /// Under one setting of `acks`: the shortest and the longest wait of a minute's records.
@@ -70,7 +73,7 @@ mod tests {
             let ours = waits(part);
             for (curve, x, y) in ours {
                 let (_, derived) = FIGURES[0].published[curve].points[part as usize];
-                let allowed = if curve == 0 { 0.001 } else { derived / 10.0 + 0.001 };
+                let allowed = if curve == 0 { 0.001 } else { derived / 100.0 + 0.001 };
                 assert!((y - derived).abs() <= allowed, "{} at {x}: {y} ms, not {derived}", NAMES[curve]);
             }
         }

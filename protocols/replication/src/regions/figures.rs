@@ -3,7 +3,7 @@
 use super::settings::Settings;
 use sim::chaos::Level;
 use sim::command::parse_timed;
-use sim::figure::{Axis, Curve, Figure, Ours};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance};
 use sim::lab::{Lab, Setup};
 use sim::trace::Recorder;
 use sim::{Moment, Parameters, Time, Trace};
@@ -11,10 +11,14 @@ use sim::{Moment, Parameters, Time, Trace};
 const ZONE: &str = "survives a zone";
 const REGION: &str = "survives a region";
 
+pub(super) const CURVE_SOURCES: &[CurveSource] =
+    &[CurveSource { figure: "latency", curve: "", provenance: Provenance::Ours }];
+
 pub(super) const FIGURES: &[Figure] = &[Figure {
     id: "latency",
     title: "What it costs to survive a region",
-    source: "worked out from CockroachDB's documentation, “Multi-Region Survival Goals”, and the latencies of its tests",
+    source: "Our own calculation, based on CockroachDB's documentation, “Multi-Region Survival Goals”, and the latencies \
+             in its tests",
     doc: "East and west lie 33 ms apart, the east and Europe 30 ms, the west and Europe 70 ms; nothing else takes time. The leader is in \
           the east. With three copies there a write costs the way to it and back; with five in three regions also the way to the \
           nearest other region and back.",
@@ -25,7 +29,7 @@ pub(super) const FIGURES: &[Figure] = &[Figure {
         Curve { name: REGION, points: &[(0.0, 60.0), (1.0, 126.0), (2.0, 120.0)] },
     ],
     ours: Ours::Computed { names: &[ZONE, REGION], parts: 6, part: write },
-    tolerance: "equal to a hundredth of a millisecond",
+    tolerance: "within 0.01 ms",
 }];
 
 /// One write, by one client.

@@ -1,10 +1,10 @@
-//! Published numbers, made again: most on runs of this lab, two from the arithmetic and the algorithm alone.
+//! Figures of overload, retries and tail latency. Most come from runs of this lab; `tail` and `jitter` use small models.
 
 use super::measure::{Measures, measure};
 use super::settings::Settings;
 use sim::chaos::Level;
 use sim::command::parse_timed;
-use sim::figure::{Axis, Curve, Figure, Ours};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance};
 use sim::lab::{Lab, Setup};
 use sim::random::{Draw, Purpose};
 use sim::trace::Recorder;
@@ -18,6 +18,13 @@ const SRE: &str =
 const fn axis(name: &'static str, unit: &'static str, log: bool) -> Axis {
     Axis { name, unit, log, categories: &[] }
 }
+
+pub(super) const CURVE_SOURCES: &[CurveSource] = &[
+    CurveSource { figure: "metastable", curve: "", provenance: Provenance::Derived },
+    CurveSource { figure: "multiplied", curve: "", provenance: Provenance::Published },
+    CurveSource { figure: "attempts", curve: "", provenance: Provenance::Derived },
+    CurveSource { figure: "tail", curve: "", provenance: Provenance::Derived },
+];
 
 pub(super) const FIGURES: &[Figure] = &[
     Figure {
@@ -39,7 +46,7 @@ pub(super) const FIGURES: &[Figure] = &[
             parts: (LOADS.len() * 2) as u32,
             part: metastable,
         },
-        tolerance: "above 90 % below the threshold, below 10 % above it",
+        tolerance: "within 2 percentage points",
     },
     Figure {
         id: "multiplied",
@@ -51,7 +58,7 @@ pub(super) const FIGURES: &[Figure] = &[
         y: axis("requests for each call", "", false),
         published: &[Curve { name: "requests", points: &[(0.0, 3.0), (1.0, 1.1), (2.0, 64.0)] }],
         ours: Ours::Computed { names: &["requests"], parts: CASES.len() as u32, part: multiplied },
-        tolerance: "within 3 %; the last one equal",
+        tolerance: "within 3 %, and equal for the three layers",
     },
     Figure {
         id: "attempts",
@@ -72,29 +79,31 @@ pub(super) const FIGURES: &[Figure] = &[
         id: "tail",
         title: "Waiting for the slowest of many",
         source: "Dean and Barroso, “The Tail at Scale”, CACM 56(2), 2013",
-        doc: "A server is slow once in a hundred (or in ten thousand) times. Who asks many and waits for all of them waits for \
-              a slow one so often. The paper: 63 % of requests that ask 100; with one in ten thousand “almost one in five” of \
-              those that ask 2000.",
+        doc: "A server is slow once in a hundred (or in ten thousand) times. Who asks many and waits for all of them waits \
+              for a slow one so often. The paper: 63 % of requests that ask 100; with one in ten thousand “almost one in \
+              five” of those that ask 2000. The reference values are 1 − (1 − p)ⁿ. This figure does not run the lab: it \
+              decides at random which servers are slow.",
         x: axis("servers asked", "", true),
         y: axis("slow requests", "%", false),
         published: &[
-            Curve { name: "one in 100", points: &[(1.0, 1.0), (100.0, 63.0)] },
-            Curve { name: "one in 10,000", points: &[(2_000.0, 18.0)] },
+            Curve { name: "one in 100", points: &[(1.0, 1.0), (100.0, 63.4)] },
+            Curve { name: "one in 10,000", points: &[(2_000.0, 18.13)] },
         ],
         ours: Ours::Computed {
             names: &["one in 100", "one in 10,000"],
             parts: FANS.len() as u32,
             part: tail,
         },
-        tolerance: "within two percentage points",
+        tolerance: "within 5 %",
     },
     Figure {
         id: "jitter",
         title: "Back-off and jitter",
         source: "Brooker, “Exponential Backoff and Jitter”, AWS Architecture Blog, 2015, and its simulator",
         doc: "So many clients write the same row at once, each after reading it; a write fails when the row has changed \
-              meanwhile, and the client reads again after its back-off. Calls in all until every client is done. The source \
-              draws curves and gives no numbers: with jitter there are far fewer calls, and full jitter has the fewest.",
+              meanwhile, and the client reads again after its back-off. Calls in all until every client is done. The \
+              source draws curves and gives no numbers: with jitter there are far fewer calls, and full jitter has the \
+              fewest. This figure does not run the lab: it uses a model built like the source's simulator.",
         x: axis("clients", "", false),
         y: axis("calls", "", false),
         published: &[],
@@ -209,17 +218,20 @@ fn attempts(part: u32) -> Vec<(usize, f64, f64)> {
 // --- the tail at scale ---
 
 const FANS: [u32; 9] = [1, 2, 5, 10, 20, 50, 100, 500, 2_000];
-/// Requests that are looked at for each point.
-const REQUESTS: u64 = 4_000;
+/// Each point samples at least this many requests.
+const MIN_REQUESTS: u64 = 4_000;
+/// Each point samples at least this many calls to servers, because slow requests are rare when the fan-out is small.
+const MIN_CALLS: u64 = 400_000;
 
 fn tail(part: u32) -> Vec<(usize, f64, f64)> {
     let fan = FANS[part as usize % FANS.len()];
+    let requests = MIN_REQUESTS.max(MIN_CALLS / u64::from(fan));
     let share = |one_in: u64| {
-        let slow = (0..REQUESTS).filter(|request| {
+        let slow = (0..requests).filter(|request| {
             let mut draw = Draw::new(1, Purpose::Latency, one_in, *request, u64::from(fan));
             (0..fan).any(|_| draw.below(one_in) == 0)
         });
-        100.0 * slow.count() as f64 / REQUESTS as f64
+        100.0 * slow.count() as f64 / requests as f64
     };
     vec![(0, f64::from(fan), share(100)), (1, f64::from(fan), share(10_000))]
 }
@@ -323,8 +335,7 @@ mod tests {
     #[test]
     fn a_failure_stays_above_half_the_capacity() {
         for (name, load, published, ours) in beside("metastable") {
-            let holds = if published > 50.0 { ours > 90.0 } else { ours < 10.0 };
-            assert!(holds, "{name} at {load}: {ours} %");
+            assert!((ours - published).abs() <= 2.0, "{name} at {load}: {ours} %");
         }
         let without = metastable(2 * LOADS.len() as u32 - 1);
         assert!(without[0].2 > 90.0, "without retries: {without:?}");
@@ -348,7 +359,7 @@ mod tests {
     #[test]
     fn the_slowest_of_many_is_slow() {
         for (name, fan, published, ours) in beside("tail") {
-            assert!((ours - published).abs() <= 2.0, "{name}, {fan}: {ours}, not {published}");
+            assert!((ours - published).abs() <= published * 0.05, "{name}, {fan}: {ours}, not {published}");
         }
     }
 

@@ -5,7 +5,7 @@ use super::scaler::wish;
 use super::settings::Settings;
 use sim::chaos::Level;
 use sim::command::parse_timed;
-use sim::figure::{Axis, Curve, Figure, Ours};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance};
 use sim::lab::{Lab, Setup};
 use sim::trace::Recorder;
 use sim::{Moment, Parameters, Time, Trace};
@@ -18,12 +18,17 @@ const CASES: &[&str] =
     &["given, whole batch", "given, each by itself", "set aside, whole batch", "set aside, each by itself"];
 const SAMPLES: u32 = 6;
 
+pub(super) const CURVE_SOURCES: &[CurveSource] = &[
+    CurveSource { figure: "one-bad", curve: "", provenance: Provenance::Ours },
+    CurveSource { figure: "overshoot", curve: "", provenance: Provenance::Ours },
+];
+
 pub(super) const FIGURES: &[Figure] = &[
     Figure {
         id: "one-bad",
         title: "One bad order among ten",
-        source: "AWS Prescriptive Guidance, “Benefits of using partial batch responses for Amazon SQS event sources”: without them \
-                 one message that fails has the whole batch run again",
+        source: "Our own example of the behaviour described in AWS Prescriptive Guidance, “Benefits of using partial batch \
+                 responses for Amazon SQS event sources”: by default, one failed message makes the whole batch run again",
         doc: "Ten orders are given to a function together, and one of them cannot be read; what has failed five times is set \
               aside. Fails the batch as a whole, all ten are given five times: 50, and ten set aside. Are failures reported one by \
               one, it is ten, and the bad one four times more: 14, and one set aside. Ours are runs of this lab.",
@@ -36,10 +41,12 @@ pub(super) const FIGURES: &[Figure] = &[
     Figure {
         id: "overshoot",
         title: "Instances that start, and are counted",
-        source: "kubernetes/kubernetes #72775, and the rule of “Horizontal Pod Autoscaling”, “Algorithm details”",
-        doc: "Two instances are as busy as they should be, and the load doubles: it takes four. New ones are ready after so many \
-              samples. Are they counted as soon as they start, each sample doubles them again: n·2ᴸ. Are those multiplied that \
-              were measured, it stays at four.",
+        source: "Our own example of the scaling rule in Kubernetes' “Horizontal Pod Autoscaling”, “Algorithm details”, and \
+                 of the bug in kubernetes/kubernetes #34821",
+        doc: "Two instances are at their target utilisation when the load doubles, so four are needed. New instances \
+              become ready after L samples. If the autoscaler counts instances that are still starting, it doubles the \
+              count at every sample, to 2·2ᴸ. If it counts only ready instances, it stays at four. This figure does not \
+              run the lab: it applies the lab's scaling rule to a constant load, with no limit on instances.",
         x: axis("samples until ready", "", &[]),
         y: axis("instances", "", &[]),
         published: &[

@@ -3,7 +3,7 @@
 use super::settings::Settings;
 use sim::chaos::Level;
 use sim::command::parse_timed;
-use sim::figure::{Axis, Curve, Figure, Ours};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance};
 use sim::lab::{Lab, Setup};
 use sim::story::Value;
 use sim::trace::Recorder;
@@ -11,6 +11,11 @@ use sim::{Moment, Parameters, Time, Trace};
 
 const EVENTS: &str = "events";
 const RUNS: &str = "runs";
+
+pub(super) const CURVE_SOURCES: &[CurveSource] = &[
+    CurveSource { figure: "history", curve: "", provenance: Provenance::Derived },
+    CurveSource { figure: "lost-reports", curve: "", provenance: Provenance::Derived },
+];
 
 pub(super) const FIGURES: &[Figure] = &[
     Figure {
@@ -29,7 +34,7 @@ pub(super) const FIGURES: &[Figure] = &[
     Figure {
         id: "lost-reports",
         title: "How often a step is done whose reports get lost",
-        source: "Computed: of so many tries in a row the last is the first whose report arrives",
+        source: "The mean of the geometric distribution",
         doc: "Where a share p of all that workers say is lost, each task is given out 1 / (1 - p) times on average. What its steps \
               do to the world they do as often, unless a key tells repeats. Ours are counted in runs of a few thousand tasks.",
         x: Axis { name: "reports lost", unit: "%", log: false, categories: &[] },
@@ -48,7 +53,7 @@ pub(super) const FIGURES: &[Figure] = &[
             ],
         }],
         ours: Ours::Computed { names: &[RUNS], parts: 8, part: runs },
-        tolerance: "within a tenth",
+        tolerance: "within 10 %",
     },
 ];
 

@@ -4,7 +4,7 @@ use super::measure::measure;
 use super::settings::Settings;
 use sim::chaos::Level;
 use sim::command::parse_timed;
-use sim::figure::{Axis, Curve, Figure, Ours, Setting, Summary};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance, Setting, Summary};
 use sim::lab::{Lab, Setup};
 use sim::trace::Recorder;
 use sim::{Moment, Parameters, Span, Time, Trace};
@@ -43,6 +43,12 @@ macro_rules! zookeeper {
 const MEASURED: &str = "measured";
 const LATE: &str = "late";
 const SHAPES: &[&str] = &["one process", "five services"];
+
+pub(super) const CURVE_SOURCES: &[CurveSource] = &[
+    CurveSource { figure: "servers", curve: "", provenance: Provenance::Published },
+    CurveSource { figure: "law", curve: "", provenance: Provenance::Published },
+    CurveSource { figure: "row", curve: "", provenance: Provenance::Derived },
+];
 
 pub(super) const FIGURES: &[Figure] = &[
     Figure {
@@ -84,8 +90,9 @@ pub(super) const FIGURES: &[Figure] = &[
         title: "The universal scalability law",
         source: "Schwartz, “Practical Scalability Analysis with the Universal Scalability Law”, 2015: a benchmark at Cisco; the law \
                  is Gunther's",
-        doc: "How much was done a second with so many at work, and the law fitted to that: α = 0.027 for waiting on each other, \
-              β = 0.00077 for talking to each other. From 35 on there is less. Without β there would be ever more (Amdahl's law).",
+        doc: "How much was done a second with so many at work, and the law fitted to that: α = 0.027 for waiting on each \
+              other, β = 0.00077 for talking to each other. From 35 on there is less. Without β there would be ever more \
+              (Amdahl's law). This figure does not run the lab: it fits the law to the benchmark's measurements.",
         x: axis("at work", "", false),
         y: axis("done", "1/s", false),
         published: &[Curve { name: MEASURED, points: CISCO }],
@@ -102,7 +109,7 @@ pub(super) const FIGURES: &[Figure] = &[
         y: axis("orders that are late", "%", false),
         published: &[Curve { name: LATE, points: &[(0.0, 1.0), (1.0, 4.9)] }],
         ours: Ours::Computed { names: &[LATE], parts: 2, part: row },
-        tolerance: "within one percentage point",
+        tolerance: "within 20 %",
     },
 ];
 
@@ -270,7 +277,11 @@ mod tests {
     fn five_in_a_row_are_late_five_times_as_often() {
         for (part, (_, published)) in (0..2).zip(FIGURES[2].published[0].points) {
             let [(_, _, ours)] = row(part)[..] else { panic!("one point a part") };
-            assert!((ours - published).abs() <= 1.0, "{}: {ours} %, not {published}", SHAPES[part as usize]);
+            assert!(
+                (ours / published - 1.0).abs() <= 0.2,
+                "{}: {ours} %, not {published}",
+                SHAPES[part as usize]
+            );
         }
     }
 }

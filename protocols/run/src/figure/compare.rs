@@ -16,7 +16,7 @@ pub struct Pair {
     pub curve: String,
     /// Which value of it: `median`, `R=1, W=2`, `150`.
     pub what: String,
-    /// As published, where it was.
+    /// The reference value, if there is one. [`super::provenance`] says whether it was published.
     pub published: Option<f64>,
     /// Ours, where it is made and no run that decides it lies beyond.
     pub ours: Option<f64>,

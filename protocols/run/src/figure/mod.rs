@@ -6,9 +6,11 @@
 //! them at once ([`Plan::piece`], [`Making::claim`], [`Making::take`]), in whatever order they are done: values are kept
 //! by their place and added up in that order.
 //!
-//! [`spread`] is the arithmetic of distributions, [`compare`] lays ours beside the published ones.
+//! [`spread`] is the arithmetic of distributions, [`compare`] pairs our results with the reference values, and
+//! [`provenance`] says where those come from.
 
 pub mod compare;
+pub mod provenance;
 pub mod spread;
 
 use crate::playback::MOST_EVENTS;

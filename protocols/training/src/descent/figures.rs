@@ -2,17 +2,21 @@
 
 use super::settings::Settings;
 use sim::chaos::Level;
-use sim::figure::{Axis, Curve, Figure, Ours};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance};
 use sim::lab::{Lab, Setup};
 use sim::trace::Recorder;
 use sim::{Moment, Parameters, Time, Trace};
 
 const LARGEST: &str = "the largest that learns";
 
+pub(super) const CURVE_SOURCES: &[CurveSource] =
+    &[CurveSource { figure: "late", curve: "", provenance: Provenance::Derived }];
+
 pub(super) const FIGURES: &[Figure] = &[Figure {
     id: "late",
     title: "How large steps may be",
-    source: "The rule of descent with gradients that are s steps late: it is stable below 2 sin(π / (4s + 2))",
+    source: "Levin and May, “A Note on Difference-Delay Equations”, 1976: with a delay of s steps, the update is stable \
+             for step sizes below 2 sin(π / (4s + 2))",
     doc: "A gradient that comes late says where to go from where one was. Where all directions curve alike, steps must be smaller \
           than 2, 1, 0.618 and 0.445 with gradients that are 0 to 3 steps late; beyond that each step makes the error larger. Ours are \
           the largest, in hundredths, with which runs of some hundred steps came closer to the prices.",
@@ -20,7 +24,7 @@ pub(super) const FIGURES: &[Figure] = &[Figure {
     y: Axis { name: "step size", unit: "", log: false, categories: &[] },
     published: &[Curve { name: LARGEST, points: &[(0.0, 2.0), (1.0, 1.0), (2.0, 0.618), (3.0, 0.445)] }],
     ours: Ours::Computed { names: &[LARGEST], parts: 4, part: largest },
-    tolerance: "within 3 hundredths",
+    tolerance: "within 0.03",
 }];
 
 /// The largest step size with which training that late gets anywhere, by halving.

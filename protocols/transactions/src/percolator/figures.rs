@@ -3,7 +3,7 @@
 use super::settings::Settings;
 use sim::chaos::Level;
 use sim::command::parse_timed;
-use sim::figure::{Axis, Curve, Figure, Ours};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance};
 use sim::lab::{Lab, Setup};
 use sim::story::Outcome;
 use sim::trace::Recorder;
@@ -14,13 +14,19 @@ const PACES: [&str; 2] = ["pace=one-by-one", "pace=together"];
 /// The most accounts in which something is written.
 const MOST: u32 = 6;
 
+pub(super) const CURVE_SOURCES: &[CurveSource] = &[
+    CurveSource { figure: "trips", curve: NAMES[0], provenance: Provenance::Derived },
+    CurveSource { figure: "trips", curve: NAMES[1], provenance: Provenance::Ours },
+];
+
 pub(super) const FIGURES: &[Figure] = &[Figure {
     id: "trips",
     title: "How long a commit takes",
     source: "Peng and Dabek, OSDI 2010, figure 6",
-    doc: "Messages there and back, one after the other, until a client hears that its money is booked. As the paper prints it, each \
-          account is asked twice, and the oracle twice: 2w + 2 for w accounts. Asked all at once, and answered when the first \
-          has committed, it is 4, as in TiDB. What is read before is not counted.",
+    doc: "Messages there and back, one after the other, until a client hears that its money is booked. The paper's \
+          pseudocode makes two round trips per account and two to the timestamp oracle: 2w + 2 for w accounts. If the \
+          worker sends its requests in parallel and replies once the primary has committed, as TiDB does, we count 4. What \
+          is read before is not counted.",
     x: Axis { name: "accounts written", unit: "", log: false, categories: &[] },
     y: Axis { name: "there and back", unit: "times", log: false, categories: &[] },
     published: &[
@@ -60,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_commit_takes_as_many_trips_as_the_paper_prints() {
+    fn a_commit_takes_the_expected_number_of_round_trips() {
         for part in 0..2 * MOST {
             let [(curve, accounts, ours)] = trips(part)[..] else { panic!("no answer in part {part}") };
             let published = if curve == 0 { 2.0 * accounts + 2.0 } else { 4.0 };

@@ -3,7 +3,7 @@
 use super::settings::Settings;
 use sim::chaos::Level;
 use sim::command::parse_timed;
-use sim::figure::{Axis, Curve, Figure, Ours};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance};
 use sim::lab::{Lab, Setup};
 use sim::story::Outcome;
 use sim::trace::Recorder;
@@ -16,6 +16,9 @@ const SET: [&[&str]; 4] =
     [&["replicas=1", "no_commit_wait=on"], &["replicas=1"], &["replicas=3"], &["replicas=5"]];
 const PUBLISHED: &[(f64, f64)] = &[(0.0, 9.4), (1.0, 14.4), (2.0, 13.9), (3.0, 14.4)];
 
+pub(super) const CURVE_SOURCES: &[CurveSource] =
+    &[CurveSource { figure: "writes", curve: "", provenance: Provenance::Published }];
+
 pub(super) const FIGURES: &[Figure] = &[Figure {
     id: "writes",
     title: "What a write costs",
@@ -27,7 +30,7 @@ pub(super) const FIGURES: &[Figure] = &[Figure {
     y: Axis { name: "latency", unit: "ms", log: false, categories: &[] },
     published: &[Curve { name: NAME, points: PUBLISHED }],
     ours: Ours::Computed { names: &[NAME], parts: 4, part: write },
-    tolerance: "within a twentieth",
+    tolerance: "within 5 %",
 }];
 
 /// How long after it is asked to commit a leader says ok, where nothing else goes on.

@@ -4,7 +4,7 @@ use super::measure::COMMIT_KINDS;
 use super::settings::Settings;
 use sim::chaos::Level;
 use sim::command::parse_timed;
-use sim::figure::{Axis, Curve, Figure, Ours, Setting};
+use sim::figure::{Axis, Curve, CurveSource, Figure, Ours, Provenance, Setting};
 use sim::lab::{Lab, Setup};
 use sim::trace::{EventKind, Recorder};
 use sim::{ActorId, Moment, Parameters, Span, Time, Trace};
@@ -42,6 +42,9 @@ const RULES: &[Curve] = &[
 const fn away(name: &'static str, set: &'static [&'static str], at: &'static [&'static str]) -> Setting {
     Setting { name, set, at }
 }
+
+pub(super) const CURVE_SOURCES: &[CurveSource] =
+    &[CurveSource { figure: "cost", curve: "", provenance: Provenance::Derived }];
 
 pub(super) const FIGURES: &[Figure] = &[
     Figure {

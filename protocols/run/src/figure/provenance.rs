@@ -1,0 +1,63 @@
+//! Describes where a figure's reference values come from, in the same words for the window, the terminal and exports.
+
+use sim::figure::{Figure, Provenance};
+use sim::lab::Lab;
+
+/// Returns the provenance of a curve. A curve without reference values is entirely ours. Returns `None` for a reference
+/// curve whose lab declares no provenance.
+pub fn of_curve(lab: &dyn Lab, figure: &Figure, curve: &str) -> Option<Provenance> {
+    if figure.published.iter().any(|reference| reference.name == curve) {
+        lab.provenance(figure.id, curve)
+    } else {
+        Some(Provenance::Ours)
+    }
+}
+
+/// Returns the one-word label of a provenance: `published`, `derived`, `ours` or `undeclared`.
+pub fn label(provenance: Option<Provenance>) -> &'static str {
+    match provenance {
+        Some(Provenance::Published) => "published",
+        Some(Provenance::Derived) => "derived",
+        Some(Provenance::Ours) => "ours",
+        None => "undeclared",
+    }
+}
+
+fn explanation(provenance: Option<Provenance>) -> &'static str {
+    match provenance {
+        Some(Provenance::Published) => "the source prints or plots them",
+        Some(Provenance::Derived) => "we calculated them from a formula or rule in the source",
+        Some(Provenance::Ours) => "we worked them out ourselves, and no source reports them",
+        None => "the lab does not say where they come from",
+    }
+}
+
+/// Groups curve names by provenance, in order of first appearance.
+pub fn grouped<'a>(
+    curves: impl IntoIterator<Item = (&'a str, Option<Provenance>)>,
+) -> Vec<(Option<Provenance>, Vec<&'a str>)> {
+    let mut groups: Vec<(Option<Provenance>, Vec<&str>)> = Vec::new();
+    for (name, provenance) in curves {
+        match groups.iter_mut().find(|(known, _)| *known == provenance) {
+            Some((_, names)) => names.push(name),
+            None => groups.push((provenance, vec![name])),
+        }
+    }
+    groups
+}
+
+/// Returns one sentence for each provenance among a figure's reference curves. The sentences name the curves if there is
+/// more than one provenance.
+pub fn notes(lab: &dyn Lab, figure: &Figure) -> Vec<String> {
+    let groups =
+        grouped(figure.published.iter().map(|curve| (curve.name, lab.provenance(figure.id, curve.name))));
+    if groups.is_empty() {
+        return vec!["This figure has no reference values: every curve is ours.".to_owned()];
+    }
+    let note = |(provenance, names): &(Option<Provenance>, Vec<&str>)| {
+        let scope =
+            if groups.len() > 1 { format!(" for “{}”", names.join("”, “")) } else { String::new() };
+        format!("The reference values{scope} are {}: {}.", label(*provenance), explanation(*provenance))
+    };
+    groups.iter().map(note).collect()
+}
