@@ -105,6 +105,7 @@ impl Protocol for Documents {
     type Monitor = monitor::Monitor;
 
     const INFO: LabInfo = lab::INFO;
+    const CURVE_SOURCES: &'static [sim::figure::CurveSource] = figures::CURVE_SOURCES;
 
     fn claims(parameters: &Parameters) -> Vec<Claim> {
         lab::claims(&Settings::read(parameters))

@@ -102,6 +102,7 @@ impl Protocol for Sharding {
     type Monitor = monitor::Monitor;
 
     const INFO: LabInfo = lab::INFO;
+    const CURVE_SOURCES: &'static [sim::figure::CurveSource] = crate::place::figures::CURVE_SOURCES;
 
     fn claims(parameters: &Parameters) -> Vec<Claim> {
         lab::claims(&Settings::of(parameters))

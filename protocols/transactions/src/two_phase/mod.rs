@@ -122,6 +122,7 @@ impl Protocol for TwoPhase {
     type Monitor = monitor::Monitor;
 
     const INFO: LabInfo = lab::INFO;
+    const CURVE_SOURCES: &'static [sim::figure::CurveSource] = figure::CURVE_SOURCES;
 
     fn claims(parameters: &Parameters) -> Vec<Claim> {
         lab::claims(&Settings::of(parameters))
