@@ -156,7 +156,7 @@ commands! {
     Lessons: "lessons", "Lessons", "Every lesson, and how far you are", Window, [], None;
     Labs: "labs", "Labs", "Every lab", Window, [], None;
     FieldGuide: "field_guide", "Field guide", "The mistakes you have caused, with their links", Window, [], None;
-    Figures: "figures", "Figures", "Published figures made again, and any measure over many runs", Window,
+    Figures: "figures", "Figures", "Results beside reference values, and any measure over many runs", Window,
         [plain(Key::G)], None;
     Models: "models", "Map of models", "Every consistency model, and which of them this run keeps", Window,
         [plain(Key::M)], None;

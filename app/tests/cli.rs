@@ -509,6 +509,30 @@ fn a_figure_is_listed_made_and_drawn() {
 }
 
 #[test]
+fn a_figure_gives_the_provenance_of_its_reference_values() {
+    let folder = Folder::new();
+    let svg = folder.file("f.svg");
+    for (lab, id, provenance) in [
+        ("paxos", "forced-writes", "published"),
+        ("clocks", "marzullo", "derived"),
+        ("functions", "overshoot", "ours"),
+    ] {
+        let text = say(&["figure", lab, id, "-o", &svg]).out;
+        assert!(text.contains(&format!("The reference values are {provenance}")), "{text}");
+        let drawing = std::fs::read_to_string(&svg).unwrap();
+        assert!(drawing.contains(&format!("reference ({provenance})")), "{drawing}");
+        for output in [&text, &drawing] {
+            assert_eq!(output.contains("published"), provenance == "published", "{output}");
+        }
+        let json: Value = serde_json::from_str(&say(&["figure", lab, id, "--json"]).out).unwrap();
+        for entry in [&json["curves"][0], &json["values"][0]] {
+            assert_eq!(entry["provenance"], provenance);
+            assert!(!entry["published"].is_null(), "{entry}");
+        }
+    }
+}
+
+#[test]
 fn a_picture_is_the_same_every_time() {
     let folder = Folder::new();
     let file = folder.file("a.png");

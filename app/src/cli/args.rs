@@ -115,8 +115,8 @@ pub(super) enum Order {
         #[command(flatten)]
         to: To,
     },
-    /// Makes a lab's published figure again, on every core, and lays it beside what was published; without a figure it
-    /// lists them. Ctrl-C ends it with what it has so far, and exits with 3.
+    /// Computes one of a lab's figures on every core and compares it with reference values (published, derived or ours).
+    /// Without an ID, it lists the figures. Ctrl-C prints the results so far and exits with 3.
     Figure(FigureOrder),
     /// Judges histories of anyone's cluster: which guarantees they keep, and the proof where not.
     #[command(after_help = HISTORIES)]

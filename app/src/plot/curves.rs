@@ -496,7 +496,7 @@ fn head_buttons(ui: &mut Ui, head: Rect, shown: &Shown<'_>, actions: &mut Vec<Ac
     });
     ui.add_space(space::GAP);
     let many = widgets::text_link(&mut ui, "Many runs …");
-    if widgets::tip(many, "Published figures, and distributions over many runs", "").clicked() {
+    if widgets::tip(many, "Reference figures, and distributions over many runs", "").clicked() {
         actions.push(Action::Open(Some(Page::Figures)));
     }
 }

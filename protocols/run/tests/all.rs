@@ -8,6 +8,7 @@ mod random;
 mod support;
 
 mod decisive;
+mod figure_tolerances;
 mod figures;
 mod fuzz;
 mod hunt;

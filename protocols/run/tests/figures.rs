@@ -1,20 +1,25 @@
-//! Published figures, made again with the tolerances that the labs state; and every figure of the catalogue, looked at.
+//! Checks that every figure can be made and says where its numbers come from, and checks the shapes of some figures.
+//! `figure_tolerances.rs` compares the values with the references.
 
 #![allow(clippy::unwrap_used, reason = "helpers of tests: what fails here fails the test")]
 use run::figure::spread::Spread;
-use run::figure::{Curve, Making, Plan, compare};
-use sim::figure::{Figure, Ours};
+use run::figure::{Curve, Making, Plan, provenance};
+use sim::figure::{Figure, Ours, Provenance};
 use sim::lab::Lab;
 use testkit::by_depth;
 
-fn figure(lab: &str, id: &str) -> (&'static dyn Lab, &'static Figure) {
+pub fn all_figures() -> impl Iterator<Item = (&'static dyn Lab, &'static Figure)> {
+    catalog::LABS.iter().flat_map(|lab| lab.figures().iter().map(move |figure| (*lab, figure)))
+}
+
+pub fn figure(lab: &str, id: &str) -> (&'static dyn Lab, &'static Figure) {
     let lab = catalog::lab(lab).unwrap();
     (lab, lab.figures().iter().find(|figure| figure.id == id).unwrap())
 }
 
-/// All of it, on every core.
-fn made(lab: &'static dyn Lab, figure: &Figure, runs: u64) -> Vec<Curve> {
-    let mut making = Making::new(Plan::figure(lab, figure, Some(runs)).unwrap());
+/// Makes a figure on every core, from `runs` runs per point or from as many as the figure asks for.
+pub fn made(lab: &'static dyn Lab, figure: &Figure, runs: Option<u64>) -> Vec<Curve> {
+    let mut making = Making::new(Plan::figure(lab, figure, runs).unwrap());
     let plan = making.plan().clone();
     let cores = std::thread::available_parallelism().map_or(1, |cores| cores.get() as u64);
     let parts = std::thread::scope(|scope| {
@@ -58,7 +63,7 @@ fn randomness_ends_elections_as_in_the_paper() {
         return;
     }
     let (lab, figure) = figure("raft", "election-randomness");
-    let curves = made(lab, figure, 150);
+    let curves = made(lab, figure, Some(150));
     let mean = |name| spread(&curves, name).mean().unwrap();
     near(&curves, "150–151", 1_536.0, 1_199.0);
     near(&curves, "150–175", 164.0, 141.0);
@@ -74,7 +79,7 @@ fn randomness_ends_elections_as_in_the_paper() {
 #[test]
 fn short_timeouts_make_short_outages_as_in_the_paper() {
     let (lab, figure) = figure("raft", "election-timeout");
-    let curves = made(lab, figure, 150);
+    let curves = made(lab, figure, Some(150));
     for (name, mean, median) in [
         ("12–24", 35.0, 30.0),
         ("25–50", 48.0, 43.0),
@@ -124,31 +129,6 @@ fn the_paper_s_set_up_comes_off() {
     }
 }
 
-/// A blockchain's thieves (Nakamoto 2008, section 11) and selfish miners (Eyal and Sirer 2014, section 4).
-#[test]
-fn who_keeps_blocks_secret_gains_as_much_as_published() {
-    // Shorter runs are too noisy to compare.
-    if !testkit::is_deep() {
-        return;
-    }
-    for (id, near) in [("double-spend", 5.0), ("selfish", 3.0)] {
-        let (lab, figure) = figure("blocks", id);
-        let curves = made(lab, figure, 12);
-        for published in figure.published {
-            let ours = curves.iter().find(|curve| curve.name == published.name).unwrap();
-            for (x, expected) in published.points {
-                let (_, counted) = ours.points.iter().find(|(at, _)| at == x).unwrap();
-                assert!(
-                    (counted - expected).abs() < near,
-                    "{}, {x} {}: {counted:.1} %, not {expected}",
-                    published.name,
-                    figure.x.unit
-                );
-            }
-        }
-    }
-}
-
 /// ZooKeeper's throughput: each server more answers reads, and takes writes away.
 #[test]
 fn servers_add_reads_and_cost_writes_as_in_zookeeper() {
@@ -157,18 +137,11 @@ fn servers_add_reads_and_cost_writes_as_in_zookeeper() {
         return;
     }
     let (lab, figure) = figure("scale", "servers");
-    let curves = made(lab, figure, 1);
+    let curves = made(lab, figure, None);
     let at = |name: &str, servers: f64| {
         let curve = curves.iter().find(|curve| curve.name == name).unwrap();
         curve.points.iter().find(|(x, _)| *x == servers).unwrap().1
     };
-    for curve in figure.published {
-        for (servers, published) in curve.points {
-            let ours = at(curve.name, *servers);
-            let told = format!("{servers} servers, {}: {ours:.1}, {published} in the paper", curve.name);
-            assert!((ours / published - 1.0).abs() <= 0.15, "{told}");
-        }
-    }
     let mixed = |servers| at("nine reads to a write", servers);
     assert!(mixed(7.0) > 1.2 * mixed(3.0) && mixed(7.0) > 1.1 * mixed(13.0), "more, and then fewer");
 }
@@ -197,13 +170,18 @@ fn every_figure_of_every_lab_can_be_made_and_compared() {
             while !making.advance(100_000) {}
             let curves = making.curves();
             assert!(!curves.is_empty(), "{name} has no curve");
-            for pair in compare::pairs(figure, &curves) {
-                assert!(
-                    pair.published.is_some()
-                        || pair.ours.is_some()
-                        || curves.iter().any(|c| c.spread.is_some())
-                );
+            for curve in &curves {
+                // In a distribution, a run without a value is a result too: Raft with equal timeouts elects no leader.
+                let has_results =
+                    curve.spread.as_ref().map_or(!curve.points.is_empty(), |spread| spread.runs() == 1);
+                assert!(has_results, "{name}: {} is empty", curve.name);
+                let is_finite = curve.points.iter().all(|(x, y)| x.is_finite() && y.is_finite());
+                assert!(is_finite, "{name}: {} is {:?}", curve.name, curve.points);
             }
+            let value =
+                |curve: &Curve, point: &(f64, f64)| if curve.spread.is_some() { point.0 } else { point.1 };
+            let is_nonzero = |curve: &Curve| curve.points.iter().any(|point| value(curve, point) != 0.0);
+            assert!(curves.iter().any(is_nonzero), "{name}: every result is zero or missing");
             for curve in figure.published {
                 assert!(
                     curve.points.is_sorted_by(|a, b| a.0 <= b.0),
@@ -216,6 +194,65 @@ fn every_figure_of_every_lab_can_be_made_and_compared() {
                     curve.name
                 );
             }
+        }
+    }
+}
+
+#[test]
+fn every_reference_curve_declares_its_provenance() {
+    for (lab, figure) in all_figures() {
+        for curve in figure.published {
+            assert!(
+                lab.provenance(figure.id, curve.name).is_some(),
+                "{} {}: add “{}” to the lab's CURVE_SOURCES",
+                lab.about().id,
+                figure.id,
+                curve.name
+            );
+        }
+    }
+}
+
+#[test]
+fn numbers_that_no_source_reports_are_not_called_published() {
+    for (lab, id, expected) in [
+        ("derived", "herd", Provenance::Ours),
+        ("functions", "overshoot", Provenance::Ours),
+        ("functions", "one-bad", Provenance::Ours),
+        ("blocks", "double-spend", Provenance::Derived),
+    ] {
+        let (lab, figure) = figure(lab, id);
+        for curve in figure.published {
+            assert_eq!(provenance::of_curve(lab, figure, curve.name), Some(expected), "{id}: {}", curve.name);
+        }
+    }
+    assert!(figure("functions", "overshoot").1.doc.contains("does not run the lab"));
+}
+
+#[test]
+fn notes_name_the_curves_only_if_their_provenance_differs() {
+    let notes = |lab, id| {
+        let (lab, figure) = figure(lab, id);
+        provenance::notes(lab, figure)
+    };
+    assert_eq!(
+        notes("raft", "election-timeout"),
+        ["The reference values are published: the source prints or plots them."]
+    );
+    let mixed = notes("percolator", "trips");
+    assert!(mixed[0].starts_with("The reference values for “one after the other” are derived"), "{mixed:?}");
+    assert!(mixed[1].starts_with("The reference values for “all at once” are ours"), "{mixed:?}");
+    assert_eq!(notes("2pc", "doubt"), ["This figure has no reference values: every curve is ours."]);
+}
+
+/// The comparison table interpolates between a distribution's points, and an interpolated quantile was never published.
+#[test]
+fn published_quantiles_are_points_of_the_source() {
+    for (_, figure) in all_figures().filter(|(_, figure)| matches!(figure.ours, Ours::Distribution { .. })) {
+        for pair in run::figure::compare::pairs(figure, &[]) {
+            let curve = figure.published.iter().find(|curve| curve.name == pair.curve).unwrap();
+            let is_a_point = |value: f64| curve.points.iter().any(|point| (point.0 - value).abs() < 1e-6);
+            assert!(pair.published.is_none_or(is_a_point), "{}: {pair:?}", figure.id);
         }
     }
 }
