@@ -1,9 +1,9 @@
 //! Training under every fault that it claims to stand.
 
-use sim::Time;
 use sim::chaos::Level;
+use sim::{Lab, Time};
 use tests::conformance::scan_finds;
-use tests::play::{play, setup, sound};
+use tests::play::{parameters, play, setup, sound};
 use training::descent::LAB;
 
 tests::conformance!(LAB);
@@ -30,4 +30,62 @@ fn who_is_alone_is_not_given_up_while_it_works() {
 #[test]
 fn a_scan_finds_what_is_broken() {
     scan_finds(&LAB, &["mean_of_means=on"], &["as on one machine"]);
+}
+
+/// The invariants that break while c1 has the model trained for 15 steps over slow links.
+fn broken_by(more: &[&str]) -> Vec<(&'static str, String)> {
+    let set = ["load=off", "clients=1", "exchange=server", "samples=128", "batch=32"];
+    let set = [&set[..], &["latency_min=60ms", "latency_max=60ms"], more].concat();
+    let commands = ["1s train c1 5", "2s train c1 5", "3s train c1 5"];
+    play(&LAB, setup(&LAB, 1, Level::None, Time::millis(5_000), &set, &commands)).broken()
+}
+
+#[test]
+fn stale_gradients_are_not_as_on_one_machine() {
+    assert_eq!(broken_by(&[]), []);
+    for staleness in ["staleness=1", "staleness=4"] {
+        let broken = broken_by(&[staleness]);
+        assert!(matches!(&broken[..], [("as on one machine", _)]), "{broken:?}");
+        let claims = LAB.claims(&parameters(&LAB, &[staleness]));
+        assert!(claims.iter().all(|claim| claim.guarantee != "as on one machine"));
+    }
+    assert!(broken_by(&["staleness=4"])[0].1.contains("off by 460, and by 11 on one machine"));
+}
+
+#[test]
+fn a_bug_is_still_found_when_gradients_are_stale() {
+    let broken = broken_by(&["staleness=2", "workers=3", "mean_of_means=on"]);
+    assert!(broken.iter().any(|(name, _)| *name == "as with delayed gradients"), "{broken:?}");
+}
+
+/// c1's reply is delayed until the server has overwritten that checkpoint, crashed and restarted.
+#[test]
+fn a_checkpoint_that_is_lost_before_its_reply_arrives_is_not_kept() {
+    let set = ["load=off", "overwrite_checkpoint=on", "save=1s"];
+    let commands = [
+        "1s hold n1->c1",
+        "1s train c1 5",
+        "3s train c2 5",
+        "3.5s crash n1",
+        "3.6s restart n1",
+        "3.7s release",
+    ];
+    let broken = play(&LAB, setup(&LAB, 1, Level::None, Time::millis(4_000), &set, &commands)).broken();
+    assert!(matches!(&broken[..], [("a checkpoint is kept", _)]), "{broken:?}");
+}
+
+#[test]
+fn conflicting_settings_get_a_note() {
+    let notes = |set: &[&str]| LAB.setting_notes(&parameters(&LAB, set));
+    assert!(notes(&[]).is_empty() && notes(&["bandwidth=5", "gradient_size=1"]).is_empty());
+    for (set, expected) in [
+        (&["samples=10"][..], "batch is larger than samples"),
+        (&["batch=2"], "batch is smaller than workers"),
+        (&["workers=1", "exchange=server"], "exchange=server has no effect"),
+        (&["bandwidth=5"], "bandwidth has no effect"),
+        (&["beat=1s"], "patience is no longer than beat"),
+    ] {
+        let notes = notes(set);
+        assert!(matches!(&notes[..], [note] if note.contains(expected)), "{set:?}: {notes:?}");
+    }
 }

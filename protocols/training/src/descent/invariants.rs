@@ -2,7 +2,8 @@
 
 #[derive(Clone, Copy, Debug, sim::Invariants)]
 pub enum Invariant {
-    /// The model that is saved is the one that a single machine would have learned from the same samples.
+    /// The model that is saved is the one that a single machine would have learned from the same samples, by plain
+    /// gradient descent. Stale gradients give this up.
     #[always("as on one machine")]
     OneMachine,
     /// Of the samples of a step each is worked out by one worker.
@@ -11,6 +12,10 @@ pub enum Invariant {
     /// What a client was told is saved is still there after a crash.
     #[always("a checkpoint is kept")]
     Kept,
+    /// With stale gradients, staleness is the only difference: the saved model is the one that a single machine would learn
+    /// if each gradient were applied `staleness` steps late.
+    #[always("as with delayed gradients", only_claimed)]
+    Delayed,
     /// The ring, or the server, stands still until it comes.
     #[sometimes("all wait for one")]
     Waits,

@@ -13,6 +13,7 @@ pub(super) const INFO: LabInfo = LabInfo {
     parameters: Settings::PARAMETERS,
     potholes: Potholes::ALL,
     invariants: Invariant::ALL,
+    only_claimed: Invariant::ONLY_CLAIMED,
     verbs: VERBS,
     measures: measure::Measures::ALL,
     plots: measure::PLOTS,
@@ -34,7 +35,8 @@ const ABOUT: About = About {
              Ho and others, “More Effective Distributed ML via a Stale Synchronous Parallel Parameter Server”, NIPS 2013",
     summary: "Each machine works out what its share of the samples says, and all of it is added up in every step. \
               Who waits for all has what one machine would have learned, at the pace of the slowest. \
-              Who does not wait goes by what was.",
+              Who does not wait goes by what was. \
+              Bandwidth matters only if you set gradient_size.",
     revision: 1,
     lesson: "all-wait-for-one",
     model: "counter",
@@ -98,7 +100,8 @@ pub(super) const FAULTS: &[FaultClass] = &[
 
 /// What is promised. Who gives up before an answer can come has none.
 pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
-    let invariants = [Invariant::OneMachine, Invariant::Once, Invariant::Kept].map(Invariant::name);
+    let model = if settings.staleness == 0 { Invariant::OneMachine } else { Invariant::Delayed };
+    let invariants = [model, Invariant::Once, Invariant::Kept].map(Invariant::name);
     let always = invariants.into_iter().chain(["interval-counter"]);
     let mut claims: Vec<Claim> = always.map(|guarantee| Claim::always(guarantee, FAULTS)).collect();
     if settings.is_timely() {

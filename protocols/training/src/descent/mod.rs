@@ -13,9 +13,16 @@
 //! In a ring, where each sends less than twice its numbers however many there are; or by the server. Each part carries the sum of its
 //! own numbers: who gets one that does not add up says so, and the worker it came from is shut out for a while.
 //!
+//! # Bandwidth (Patarasuk and Yuan, section 3)
+//! Each node has one full-duplex network interface with `bandwidth` in each direction, and a gradient takes up `gradient_size` on
+//! the wire. With n workers, latency L, size S and bandwidth B, one exchange takes 2(n − 1)(L + S/nB) in a ring and 2(L + nS/B)
+//! through the server. So the server is faster for small gradients, and the ring for large ones. Checkpoints do not use the
+//! interface: `save` sets how long they take.
+//!
 //! # Late gradients (Ho and others, section 2; [`model::Model::for_step`])
 //! With `staleness=s` a step is worked out without the sums of the last s. In the paper one also sees what one has found oneself, and
 //! what has come of the rest. Here nobody sees any of the last s: so what is learned does not depend on who was quick.
+//! The result is not the model that one machine learns, so “as on one machine” is guaranteed only with `staleness=0`.
 //!
 //! # Who is lost ([`server`])
 //! The others go back to the last checkpoint and deal out its samples anew. The servers of Li and others keep copies of each other;
@@ -28,12 +35,15 @@
 mod client;
 mod fact;
 mod figures;
+mod interface;
 pub mod invariants;
 mod lab;
 mod measure;
 pub mod message;
 pub mod model;
 pub mod monitor;
+mod notes;
+mod reference;
 mod scan;
 pub mod server;
 pub mod settings;
@@ -90,6 +100,10 @@ pub enum Timer {
     GiveUp,
     /// A worker that is alone goes on with the next step.
     Next,
+    /// A node's network interface has finished sending a gradient.
+    Sent,
+    /// A node's network interface has finished receiving a gradient.
+    Received,
 }
 
 impl Protocol for Descent {
@@ -111,6 +125,10 @@ impl Protocol for Descent {
 
     fn faults(_: &Parameters) -> Vec<FaultClass> {
         lab::FAULTS.to_vec()
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

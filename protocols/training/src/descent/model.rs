@@ -16,13 +16,13 @@ pub const RIGHT: [i64; WEIGHTS] = [300, 45, 30, -25, 20, 12, -15, 6];
 /// 1, which is a thousand.
 pub const ONE: i64 = 1 << 16;
 /// Weights that explode stay below this: sums of them still fit.
-const MOST: i64 = 1 << 40;
+pub(super) const MOST: i64 = 1 << 40;
 
 pub type Weights = [i64; WEIGHTS];
 
 /// A flat: for each fact +1 or −1, and its price. Facts come in eight combinations, of which each eight flats in a row have one
 /// each: then no fact can be taken for another, and each weight is learned as quickly as the others.
-fn sample(number: u64) -> (Weights, i64) {
+pub(super) fn sample(number: u64) -> (Weights, i64) {
     let kind = usize::try_from(number % 8).unwrap_or_default();
     let mut facts = [1; WEIGHTS];
     for (place, fact) in facts.iter_mut().enumerate() {
@@ -52,7 +52,7 @@ pub fn gradient(weights: &Weights, samples: impl Iterator<Item = u64>) -> Weight
 }
 
 /// By how much the model is off, as a rule, in thousands: the root of the mean square, over eight flats of each kind.
-fn off(weights: &Weights) -> u64 {
+pub(super) fn off(weights: &Weights) -> u64 {
     const FLATS: u64 = 64;
     let squares = (0..FLATS).map(sample).map(|(facts, price)| {
         let error = error(weights, &facts, price) as f64 / ONE as f64;
@@ -114,7 +114,7 @@ impl Model {
         self.step += 1;
     }
 
-    /// The same step on one machine that does everything itself.
+    /// Takes a step over the whole batch, with a gradient that is as stale as the settings allow.
     pub fn learn_alone(&mut self, settings: &Settings) {
         let weights = *self.for_step(self.step, settings).unwrap_or(self.weights());
         let sum = gradient(&weights, settings.samples_of(self.step));

@@ -2,7 +2,8 @@
 
 use super::fact::Fact;
 use super::invariants::Invariant;
-use super::model::Model;
+use super::model::{Model, off};
+use super::reference::Reference;
 use super::settings::Settings;
 use super::{Actor, Descent};
 use sim::ordered::SortedMap;
@@ -16,7 +17,11 @@ const STEPS: usize = 16;
 pub struct Monitor {
     settings: Settings,
     /// What one machine learns, as far as the last checkpoint.
-    alone: Model,
+    alone: Reference,
+    /// The same with delayed gradients, if the run has stale gradients.
+    delayed: Option<Reference>,
+    /// The steps in the server's newest checkpoint.
+    saved: u64,
     /// Which samples of a step each worker has, by generation and step.
     shares: SortedMap<(u32, u64), SortedMap<ActorId, u64>>,
     /// The most steps that a client was told are saved.
@@ -29,7 +34,9 @@ impl sim::Monitor<Descent> for Monitor {
     fn new(settings: &Settings, _: &Parameters) -> Self {
         Self {
             settings: settings.clone(),
-            alone: Model::default(),
+            alone: Reference::new(0),
+            delayed: (settings.staleness > 0).then(|| Reference::new(settings.staleness)),
+            saved: 0,
             shares: SortedMap::new(),
             told: 0,
             learned: 0,
@@ -46,10 +53,9 @@ impl sim::Monitor<Descent> for Monitor {
     ) {
         let Happening::Fact(fact) = happening else { return };
         match fact {
-            Fact::Opens { step } if *step < self.told => {
-                let told = self.told;
-                let sentence = format!("a client was told that {told} steps are saved, and {step} are");
-                report.broken(Invariant::Kept, sentence);
+            Fact::Opens { step } => {
+                self.saved = *step;
+                self.is_kept(report);
             }
             Fact::Begins { step, .. } => {
                 if self.learned > *step {
@@ -67,6 +73,8 @@ impl sim::Monitor<Descent> for Monitor {
             Fact::Saves { model } => self.saves(model, report),
             Fact::Answered { step, answer, .. } => {
                 self.told = self.told.max(*step);
+                // The reply may have been in flight while the server restarted.
+                self.is_kept(report);
                 if answer.starts_with("no") {
                     report.reached(Invariant::Refused);
                 }
@@ -95,22 +103,38 @@ impl Monitor {
         }
     }
 
-    fn saves(&mut self, model: &Model, report: &mut Report) {
-        if model.step < self.alone.step {
-            self.alone = Model::default();
-        }
-        while self.alone.step < model.step {
-            self.alone.learn_alone(&self.settings);
-        }
-        if *model != self.alone {
-            let (step, off, alone) = (model.step, model.off(), self.alone.off());
-            let sentence = match off == alone {
-                true => format!("after {step} steps the weights are not those that one machine has"),
-                false => {
-                    format!("after {step} steps the model is off by {off}, and by {alone} on one machine")
-                }
-            };
-            report.broken(Invariant::OneMachine, sentence);
+    fn is_kept(&self, report: &mut Report) {
+        let (told, saved) = (self.told, self.saved);
+        if saved < told {
+            let sentence = format!("a client was told that {told} steps are saved, and {saved} are");
+            report.broken(Invariant::Kept, sentence);
         }
     }
+
+    fn saves(&mut self, model: &Model, report: &mut Report) {
+        self.saved = model.step;
+        if let Some(sentence) = difference(model, &mut self.alone, "one machine", &self.settings) {
+            report.broken(Invariant::OneMachine, sentence);
+        }
+        if let Some(delayed) = &mut self.delayed
+            && let Some(sentence) =
+                difference(model, delayed, "one machine with delayed gradients", &self.settings)
+        {
+            report.broken(Invariant::Delayed, sentence);
+        }
+    }
+}
+
+/// Describes how a model differs from the reference after the same number of steps, if it does.
+fn difference(model: &Model, reference: &mut Reference, name: &str, settings: &Settings) -> Option<String> {
+    let expected = reference.after(model.step, settings);
+    if *model.weights() == expected {
+        return None;
+    }
+    let (step, actual, expected) = (model.step, model.off(), off(&expected));
+    Some(if actual == expected {
+        format!("after {step} steps the weights are not those that {name} has")
+    } else {
+        format!("after {step} steps the model is off by {actual}, and by {expected} on {name}")
+    })
 }

@@ -2,6 +2,7 @@
 
 use super::invariants::Invariant;
 use super::model::Model;
+use super::settings::Settings;
 use super::{Actor, Descent};
 use sim::protocol::Cluster;
 
@@ -11,8 +12,9 @@ pub(super) fn scan(cluster: &Cluster<'_, Descent>) -> Option<(Invariant, String)
         Some(Actor::Server(server)) => server.store().saved.clone(),
         _ => None,
     })?;
+    let synchronous = Settings { staleness: 0, ..cluster.settings.clone() };
     let mut alone = Model::default();
-    (0..saved.step).for_each(|_| alone.learn_alone(cluster.settings));
-    (*saved != alone)
+    (0..saved.step).for_each(|_| alone.learn_alone(&synchronous));
+    (saved.weights() != alone.weights())
         .then(|| (Invariant::OneMachine, format!("the model saved at {} is another one", saved.step)))
 }

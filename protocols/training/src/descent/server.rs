@@ -3,6 +3,7 @@
 //! Whoever is not heard for too long is given up, and the others go on from the last checkpoint, as a new generation. Who comes back
 //! waits for the next checkpoint, so that little is lost for its sake: what was learned while that was written.
 
+use super::interface::Interface;
 use super::message::{Answer, Ask, Message};
 use super::model::Model;
 use super::settings::{BARRED, MOST};
@@ -49,6 +50,7 @@ pub struct Server {
     /// Clients that wait for an answer.
     owed: SortedSet<ActorId>,
     adding: SortedMap<u64, Adding>,
+    interface: Interface,
 }
 
 impl Server {
@@ -67,6 +69,7 @@ impl Server {
             next: None,
             owed: SortedSet::new(),
             adding: SortedMap::new(),
+            interface: Interface::default(),
         }
     }
 
@@ -89,6 +92,7 @@ impl Server {
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
+        let Some(event) = self.interface.filter(event, context) else { return };
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Synced(sync) => self.unsynced.on_synced(sync),
@@ -205,6 +209,7 @@ impl Server {
         let generation = self.store.generation + 1;
         self.write(Write::Generation(generation), context);
         let (workers, step) = (self.members.len() as u64, self.store.step());
+        self.interface.reset(generation, workers, context);
         context.fact(Fact::Begins { workers, step, generation });
         let members: Vec<ActorId> = self.members().collect();
         members.into_iter().for_each(|worker| self.tell_begin(worker, context));
@@ -301,10 +306,10 @@ impl Server {
         let total = Message::Total { generation: self.store.generation, step, sum: Arc::clone(&adding.sum) };
         // A sum says nothing of what is on the disk, and does not wait for it.
         if !is_new {
-            return context.send(from, total);
+            return self.interface.send(from, total, context);
         }
         for worker in self.members.keys() {
-            context.send(*worker, total.clone());
+            self.interface.send(*worker, total.clone(), context);
         }
         // Nobody is further behind than gradients may be late.
         let oldest = step.saturating_sub(context.settings().staleness + 2);

@@ -23,7 +23,15 @@ pub struct Settings {
     /// Whether workers add up in a ring, or the server does.
     #[choice]
     pub exchange: Exchange,
-    /// By how many steps gradients may be late: a worker goes on without the sums of the last ones.
+    /// The size of a gradient on the wire. At 0, only latency matters and the server's two hops beat the ring. With large
+    /// gradients, such as 100 MB, the server's bandwidth is the bottleneck and the ring wins.
+    #[count(0, 0..=10_000, "MB")]
+    pub gradient_size: u64,
+    /// How fast each node can send, and how fast it can receive. All of a node's links share this bandwidth.
+    #[count(1_000, 1..=100_000, "MB/s")]
+    pub bandwidth: u64,
+    /// By how many steps gradients may be late: a worker goes on without the sums of the last ones. Above 0, the model differs
+    /// from the one that a single machine learns, and can diverge.
     #[count(0, 0..=4, "steps")]
     pub staleness: u64,
     /// The step size, in hundredths: how much of the average error a full step takes back.
@@ -50,7 +58,7 @@ pub struct Settings {
     /// After how long without a word a worker is given up.
     #[span(600ms, 10ms..=600s)]
     pub patience: Span,
-    /// After which somebody asks again for what has not come.
+    /// After which somebody asks again for what has not come. The time needed to transmit gradients is added to this.
     #[span(100ms, 5ms..=60s)]
     pub resend: Span,
     #[common]
@@ -84,16 +92,16 @@ pub struct Potholes {
     #[breaks("who has no samples takes no part", "progress")]
     pub uneven_batches: bool,
     /// Each worker sends its average, and the average of those is taken: samples count for more where there are fewer.
-    #[breaks("an average of averages", Invariant::OneMachine)]
+    #[breaks("an average of averages", Invariant::OneMachine, Invariant::Delayed)]
     pub mean_of_means: bool,
     /// All workers draw from the same beginning, and work out the same samples.
-    #[breaks("all draw the same samples", Invariant::Once, Invariant::OneMachine)]
+    #[breaks("all draw the same samples", Invariant::Once, Invariant::OneMachine, Invariant::Delayed)]
     pub same_seed: bool,
     /// A checkpoint is written over the last one: until it is complete there is none.
     #[breaks("one file for all checkpoints", "interval-counter", Invariant::Kept)]
     pub overwrite_checkpoint: bool,
     /// Nobody looks whether a sum can be right.
-    #[breaks("sums are not checked", Invariant::OneMachine)]
+    #[breaks("sums are not checked", Invariant::OneMachine, Invariant::Delayed)]
     pub no_checksum: bool,
 }
 
@@ -117,7 +125,26 @@ impl Settings {
         first..(first + batch).min(self.samples)
     }
 
-    /// The longest that a step takes while all is well, on one worker or on all: each is behind the ones before it.
+    /// How long one whole gradient occupies a network interface.
+    pub(super) fn transmission(&self) -> Span {
+        Span(self.gradient_size * 1_000_000_000 / self.bandwidth.max(1))
+    }
+
+    /// An upper bound on the time that one exchange of gradients spends in network interfaces.
+    fn exchange_time(&self) -> Span {
+        let gradients = match self.exchange {
+            Exchange::Ring => 2,
+            Exchange::Server => 2 * u64::from(self.workers),
+        };
+        self.transmission() * gradients
+    }
+
+    /// How long a worker waits before it asks again. Gradients that are still being transmitted must not count as lost.
+    pub(super) fn resend_interval(&self) -> Span {
+        self.resend + self.exchange_time() * (self.staleness + 1)
+    }
+
+    /// The longest that a step takes while all is well, apart from transmitting gradients, on one worker or on all: each is behind the ones before it.
     fn one_step(&self) -> Span {
         let hops = u64::from(self.workers) * 2;
         self.sample * u64::from(self.batch) + (self.latency_max + self.work * 4) * hops
@@ -128,12 +155,14 @@ impl Settings {
     pub fn recovery(&self) -> Span {
         let steps = MOST * 2 + self.checkpoint;
         let saves = MOST * 2 / self.checkpoint + 3;
+        let resends = 4 + 2 * (self.staleness + 1) * u64::from(self.workers);
         let disks = Span::millis(500).max(self.sync_max * 100);
         self.patience
             + self.beat * 2
             + BARRED
             + self.resend * 4
-            + self.one_step() * steps
+            + self.exchange_time() * (self.staleness + 1) * resends
+            + (self.one_step() + self.exchange_time()) * steps
             + (self.save + self.sync_max * 5) * saves
             + disks
             + self.timeout * 2

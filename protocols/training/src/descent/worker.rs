@@ -6,6 +6,7 @@
 //! part that all have added to. In the next n − 1 hops those go round and are kept. So each sends 2(n − 1) nths:
 //! less than twice its numbers.
 
+use super::interface::Interface;
 use super::message::Message;
 use super::model::{Model, WEIGHTS, gradient};
 use super::settings::{Exchange, Settings};
@@ -54,6 +55,7 @@ pub struct Worker {
     unsaved: Option<Arc<Model>>,
     /// What it waited for when it looked last.
     awaited: Awaited,
+    interface: Interface,
 }
 
 impl Worker {
@@ -70,6 +72,7 @@ impl Worker {
             steps: SortedMap::new(),
             unsaved: None,
             awaited: Awaited::default(),
+            interface: Interface::default(),
         };
         worker.beat(context);
         worker
@@ -105,6 +108,7 @@ impl Worker {
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
+        let Some(event) = self.interface.filter(event, context) else { return };
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(Timer::Beat) => self.beat(context),
@@ -122,6 +126,7 @@ impl Worker {
                 (self.generation, self.ring, self.goal) = (generation, workers, goal);
                 (self.next, self.model) = (model.step, (*model).clone());
                 self.steps.clear();
+                self.interface.reset(generation, self.ring.len() as u64, context);
                 (self.unsaved, self.awaited) = (None, Awaited::default());
                 self.work_out(context);
             }
@@ -135,7 +140,7 @@ impl Worker {
             Message::Missing { generation, step, hop } if generation == current => {
                 let sent = self.steps.get(&step).and_then(|step| step.sent.get(usize::from(hop)));
                 if let Some(sum) = sent.cloned() {
-                    context.send(from, Message::Part { generation, step, hop, sum });
+                    self.interface.send(from, Message::Part { generation, step, hop, sum }, context);
                 }
             }
             Message::Total { generation, step, sum } if generation == current && step >= self.model.step => {
@@ -162,7 +167,7 @@ impl Worker {
             }
         }
         if (!self.is_idle() || self.unsaved.is_some()) && !context.timer_is_set(Timer::Again) {
-            context.set_timer(Timer::Again, context.settings().resend);
+            context.set_timer(Timer::Again, context.settings().resend_interval());
         }
     }
 
@@ -206,8 +211,12 @@ impl Worker {
         }
     }
 
-    fn push(&self, step: u64, sum: Arc<Sum>, context: &mut Context<'_>) {
-        context.send(Settings::SERVER, Message::Push { generation: self.generation, step, sum });
+    fn push(&mut self, step: u64, sum: Arc<Sum>, context: &mut Context<'_>) {
+        self.interface.send(
+            Settings::SERVER,
+            Message::Push { generation: self.generation, step, sum },
+            context,
+        );
     }
 
     // --- the ring ---
@@ -267,7 +276,11 @@ impl Worker {
         let Some(sum) = step.parts.get(place).cloned() else { return };
         let hop = step.sent.len() as u16;
         step.sent.push(Arc::clone(&sum));
-        context.send(to, Message::Part { generation: self.generation, step: number, hop, sum });
+        self.interface.send(
+            to,
+            Message::Part { generation: self.generation, step: number, hop, sum },
+            context,
+        );
     }
 
     // --- learning ---
@@ -323,7 +336,7 @@ impl Worker {
             context.fact(Fact::Waits { node, step: number });
         }
         if !self.is_idle() || self.unsaved.is_some() {
-            context.set_timer(Timer::Again, context.settings().resend);
+            context.set_timer(Timer::Again, context.settings().resend_interval());
         }
     }
 
