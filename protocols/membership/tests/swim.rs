@@ -6,7 +6,7 @@ use sim::lab::Lab;
 use sim::trace::Recorder;
 use sim::{Moment, Time};
 use testkit::by_depth;
-use tests::play::{play, setup, sound};
+use tests::play::{Played, broken, chaotic, parameters, play, setup, sound};
 
 tests::conformance!(LAB);
 
@@ -56,4 +56,74 @@ fn a_scan_finds_what_old_news_revives() {
         names.next().map(|(name, _)| name)
     };
     assert_eq!((found("old_news_revives=on"), found("old_news_revives=off")), (Some("no-way-back"), None));
+}
+
+#[test]
+fn nothing_breaks_when_replies_wait_for_the_disk() {
+    sound(&LAB, 100, &["check_disk=on", "clients=6"]);
+    sound(&LAB, 40, &["check_disk=on", "detector=phi"]);
+}
+
+fn run(seconds: u64, set: &[&str], commands: &[&str]) -> Played {
+    play(&LAB, setup(&LAB, 1, Level::None, Time::millis(seconds * 1_000), set, commands))
+}
+
+#[test]
+fn phi_learns_that_heartbeats_get_lost() {
+    let false_alarms = |pause| {
+        let played = run(60, &["detector=phi", "load=off", pause], &["0s link all loss 10%"]);
+        sim::kit::facts(&played.trace, "buries")
+    };
+    assert_eq!(false_alarms("acceptable_pause=3"), 0.0);
+    let strict = false_alarms("acceptable_pause=0");
+    assert!((1.0..400.0).contains(&strict), "{strict} false alarms");
+}
+
+#[test]
+fn phi_still_finds_a_crashed_member() {
+    let played = run(4, &["detector=phi", "load=off"], &["2s crash n2"]);
+    assert_eq!(sim::kit::facts(&played.trace, "buries"), 7.0);
+}
+
+/// Plain SWIM misses the gray failure, and the verdict says so.
+#[test]
+fn a_member_with_a_broken_disk_answers_pings_unless_it_checks_the_disk() {
+    for fault in ["1s disk n2 slow 10000x", "1s disk n2 fail", "1s disk n2 full"] {
+        let outcome = |check| {
+            let played = run(6, &["clients=6", check], &[fault]);
+            let names: Vec<_> = played.broken().into_iter().map(|(name, _)| name).collect();
+            (sim::kit::facts(&played.trace, "buries") > 0.0, names)
+        };
+        assert_eq!(outcome("check_disk=off"), (false, vec!["alive-means-working"]), "{fault}");
+        assert_eq!(outcome("check_disk=on"), (true, vec![]), "{fault}");
+    }
+}
+
+#[test]
+fn old_news_revives_is_found_in_a_few_seeds() {
+    let mut run = chaotic(&LAB);
+    run.parameters.assign("old_news_revives=on").unwrap();
+    assert!((920_000..920_010).any(|seed| broken(&run, seed).contains("no-way-back")));
+}
+
+#[test]
+fn conflicting_settings_get_a_note() {
+    let notes = |set: &[&str]| LAB.setting_notes(&parameters(&LAB, set));
+    assert!(
+        notes(&[]).is_empty()
+            && notes(&["nodes=3"]).is_empty()
+            && notes(&["detector=phi", "phi=3"]).is_empty()
+    );
+    assert!(LAB.setting_notes(&sim::Parameters::defaults_at(LAB.parameters(), 1)).is_empty());
+    for (set, expected) in [
+        (&["detector=phi", "restart_at_one=on"][..], "uses detector=swim"),
+        (&["phi=3", "silence=2s"], "ignores silence, phi"),
+        (&["patience=1s"], "patience=100ms"),
+        (&["suspicion=2"], "suspicion_min=2"),
+        (&["nodes=4", "helpers=5"], "helpers=2"),
+        (&["detector=timeout", "silence=50ms"], "silence is shorter than period"),
+    ] {
+        let notes = notes(set);
+        assert!(matches!(&notes[..], [note] if note.contains(expected)), "{set:?}: {notes:?}");
+    }
 }

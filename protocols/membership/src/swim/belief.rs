@@ -89,6 +89,11 @@ impl Belief {
         Change::None
     }
 
+    /// Accepts an “alive” message whatever its incarnation number. Only the pothole `old_news_revives` does this.
+    pub(super) fn revive(&mut self, news: News) {
+        (self.word, self.number, self.by) = (Word::Alive, news.number, news.by);
+    }
+
     /// As it is told on.
     pub fn news(&self, about: ActorId) -> News {
         News { about, word: self.word, number: self.number, by: self.by }

@@ -28,12 +28,15 @@ pub(super) enum Owed {
 }
 
 impl Member {
-    /// Does something once the disk has taken a write: who cannot write cannot work, and is not to say that it is there.
+    /// Does something once the disk has taken a write. Replies and heartbeats wait only with `check_disk`, or while they would
+    /// carry an incarnation number that is about to be replaced.
     pub(super) fn owe(&mut self, owed: Owed, context: &mut Context<'_>) {
+        let settings = context.settings();
+        let waits = (settings.check_disk || self.raising.is_some()) && !settings.potholes.ack_without_work;
         let write = match owed {
             Owed::Number(number) => Write::Number(number),
             Owed::Work { .. } => Write::Work,
-            _ if context.settings().potholes.ack_without_work => return self.settle(owed, context),
+            _ if !waits => return self.settle(owed, context),
             _ => Write::Mark,
         };
         context.write(write);

@@ -65,6 +65,10 @@ impl Member {
                 return;
             }
         }
+        if ignores && (before, word) == (Word::Dead, Word::Alive) && number <= belief.number {
+            belief.revive(news);
+            return context.fact(Fact::Returns { about, number });
+        }
         match belief.hear(news, period) {
             Change::None if (word, number) == (belief.word, belief.number) => return,
             // Whoever tells old news did not hear what beat it: that is told again.

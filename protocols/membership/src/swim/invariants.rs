@@ -5,7 +5,8 @@ pub enum Invariant {
     /// Who suspects another, or counts it dead, was awake all the time that it says it waited.
     #[always("evidence")]
     Evidence,
-    /// Who was told that a member died under a number never counts it alive under a lower one.
+    /// Who was told that a member died under a number never counts it alive under a lower one. With SWIM, only a higher
+    /// number revives it.
     #[always("no-way-back")]
     NoWayBack,
     /// Who is awake counts a member dead that went down so many periods ago (section 3, completeness).
@@ -14,7 +15,8 @@ pub enum Invariant {
     /// Once everything was mended for a while, nobody counts a member dead that is there.
     #[always("the-living-return", once_mended, only_claimed)]
     LivingReturn,
-    /// Who says that it is there has done the work that it was given before it was asked.
+    /// Who says that it is there has done the work that it was given before it was asked. Under disk faults this holds only
+    /// with `check_disk`.
     #[always("alive-means-working", only_claimed)]
     AliveWorks,
     /// It is down, and somebody counts it dead.

@@ -31,7 +31,7 @@ const ABOUT: About = About {
              others, “The φ Accrual Failure Detector”, SRDS 2004; Huang and others, “Gray Failure”, HotOS 2017",
     summary: "Members ping each other, ask others for help before they suspect anybody, and tell on what they found. \
               But silence proves nothing: who finds the dead sooner also buries more of the living.",
-    revision: 1,
+    revision: 2,
     lesson: "whom-will-it-bury",
     model: "",
     version: "incarnation",
@@ -71,8 +71,8 @@ const GLOSSARY: &[(&str, &str)] = &[
     ("gray failure", "Something is broken for those who need it, and looks well to those who watch it."),
 ];
 
-/// The faults that it stands, and that chaos draws from.
-pub(super) const FAULTS: &[FaultClass] = &[
+/// The faults that membership tolerates.
+const FAULTS: &[FaultClass] = &[
     FaultClass::Crash,
     FaultClass::Partition,
     FaultClass::OneWay,
@@ -89,13 +89,33 @@ pub(super) const FAULTS: &[FaultClass] = &[
     FaultClass::FullDisk,
 ];
 
+/// The faults that every guarantee tolerates, and that chaos draws from. A ping that is answered from memory says nothing about
+/// the disk, so plain SWIM does not tolerate disk faults.
+pub(super) fn faults(settings: &Settings) -> Vec<FaultClass> {
+    let mut faults = FAULTS.to_vec();
+    if settings.detector == Detector::Swim && !vouches_for_disks(settings) {
+        faults.retain(|fault| {
+            !matches!(fault, FaultClass::SlowDisk | FaultClass::FailingDisk | FaultClass::FullDisk)
+        });
+    }
+    faults
+}
+
+/// Whether a ping reply is supposed to prove that the member's disk works.
+fn vouches_for_disks(settings: &Settings) -> bool {
+    settings.check_disk || settings.potholes.ack_without_work
+}
+
 /// What is promised; never that only the dead are buried. A late heartbeat of a dead member says that it is there, so that with
 /// heartbeats nobody promises when the dead are found, nor that who sends them works.
 pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
     let always = |invariant: Invariant| Claim::always(invariant.name(), FAULTS);
     let mut claims = vec![always(Invariant::Evidence), always(Invariant::NoWayBack)];
     if settings.detector == Detector::Swim {
-        claims.extend([Invariant::DeadFound, Invariant::AliveWorks].map(always));
+        claims.push(always(Invariant::DeadFound));
+        if vouches_for_disks(settings) || settings.is_timely() {
+            claims.push(Claim::always(Invariant::AliveWorks.name(), &faults(settings)));
+        }
     }
     if settings.is_timely() {
         claims.push(always(Invariant::LivingReturn));

@@ -17,12 +17,16 @@
 //! As HashiCorp's memberlist and Serf do: a higher number revives, the dead are called and told what is said of them, and who is
 //! pinged while it is suspected hears so. News that is told a few times may miss somebody (Demers and others, “Epidemic
 //! Algorithms”, PODC 1987, section 1.5). So who hears old news tells again what beat it; in memberlist members swap whole lists
-//! for that. An answer takes a write to the disk, so that who cannot work does not say that it is there (“Gray Failure”, Huang
-//! and others, HotOS 2017).
+//! for that. Unlike memberlist, a member stores its incarnation number on disk, and replies only once a new number is durable.
+//!
+//! Otherwise a ping is answered from memory, as in SWIM and memberlist, so a member whose disk hangs still looks healthy (“Gray
+//! Failure”, Huang and others, HotOS 2017). With `check_disk`, every reply and heartbeat waits for a disk write instead.
 //!
 //! # To compare ([`silence`])
 //! `detector=timeout` and `detector=phi`: every member sends heartbeats to all others, and each judges for itself, by a fixed
 //! time or by how regular the heartbeats were (Hayashibara and others, “The φ Accrual Failure Detector”, SRDS 2004).
+//! As in Akka, φ keeps its history after a false alarm and tolerates an `acceptable_pause`. Unlike Akka, it also records
+//! the gap that caused the alarm, capped at four periods.
 //!
 //! # Left out
 //! Joining and leaving: who may be a member is fixed. Lifeguard's own doubt (a member that misses answers trusts itself less).
@@ -40,6 +44,7 @@ mod measure;
 pub mod member;
 pub mod message;
 pub mod monitor;
+mod notes;
 mod probe;
 mod scan;
 pub mod settings;
@@ -122,8 +127,12 @@ impl Protocol for Swim {
         lab::claims(&Settings::of(parameters))
     }
 
-    fn faults(_: &Parameters) -> Vec<FaultClass> {
-        lab::FAULTS.to_vec()
+    fn faults(parameters: &Parameters) -> Vec<FaultClass> {
+        lab::faults(&Settings::of(parameters))
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

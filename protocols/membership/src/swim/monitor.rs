@@ -2,7 +2,7 @@
 
 use super::fact::Fact;
 use super::invariants::Invariant;
-use super::settings::Settings;
+use super::settings::{Detector, Settings};
 use super::{Actor, Swim};
 use sim::ordered::{SortedMap, SortedSet};
 use sim::protocol::{Happening, Report};
@@ -29,6 +29,10 @@ struct Known {
     opinions: SortedMap<ActorId, Opinion>,
     /// Work that it was given and has not done, and since when.
     work: SortedMap<(ActorId, u64), Time>,
+    /// When its disk first made it drop a client's work, since the last fault was injected.
+    dropped_work: Option<Time>,
+    /// A member whose ping it has answered since then.
+    reassured: Option<ActorId>,
 }
 
 #[derive(Clone, Debug)]
@@ -42,7 +46,7 @@ pub struct Monitor {
 impl sim::Monitor<Swim> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
         let members = settings.all().map(|member| (member, Known::default())).collect();
-        Self { settings: Arc::new(settings.clone()), members: Arc::new(members), calm: None }
+        Self { settings: Arc::new(settings.clone()), members: Arc::new(members), calm: Some(Time::ZERO) }
     }
 
     fn observe(
@@ -58,7 +62,13 @@ impl sim::Monitor<Swim> for Monitor {
             Happening::Started => self.restart(actor, true),
             Happening::Crashed => self.restart(actor, false),
             Happening::Healed => self.calm = Some(at),
-            Happening::Disturbed => self.calm = None,
+            Happening::Disturbed => {
+                self.calm = None;
+                // A disk may have recovered and failed again, so its next failure proves nothing about the time before.
+                for known in Arc::make_mut(&mut self.members).values_mut() {
+                    (known.dropped_work, known.reassured) = (None, None);
+                }
+            }
         }
     }
 }
@@ -113,8 +123,15 @@ impl Monitor {
                 let opinion = known.opinions.entry(*about).or_default();
                 *opinion = Opinion { dead: true, died: opinion.died.max(*number), periods: 0 };
             }
-            Fact::HearsSuspect { about, .. } => {
+            Fact::HearsSuspect { about, number } => {
                 let opinion = known.opinions.entry(*about).or_default();
+                if *number <= opinion.died {
+                    let sentence = format!(
+                        "{who} only suspects {about} as number {number}, but was told that it died as number {}",
+                        opinion.died
+                    );
+                    report.broken(Invariant::NoWayBack, sentence);
+                }
                 (opinion.dead, opinion.periods) = (false, 0);
             }
             Fact::Returns { about, number } | Fact::Renews { about, number } => {
@@ -123,7 +140,8 @@ impl Monitor {
                     report.reached(Invariant::Returned);
                 }
                 (opinion.dead, opinion.periods) = (false, 0);
-                if *number < opinion.died {
+                let needs_higher = self.settings.detector == Detector::Swim;
+                if *number < opinion.died || (needs_higher && *number == opinion.died) {
                     let sentence = format!(
                         "{who} counts {about} alive as number {number}, and was told that it died as number {}",
                         opinion.died
@@ -137,7 +155,16 @@ impl Monitor {
             Fact::Works { client, number } => {
                 known.work.remove(&(*client, *number));
             }
-            Fact::DiskFails => known.work.clear(),
+            Fact::DiskFails if !known.work.is_empty() => {
+                known.work.clear();
+                known.dropped_work.get_or_insert(at);
+                if let Some(asker) = known.reassured {
+                    let sentence = format!(
+                        "{who} told {asker} that it is there, but its disk keeps failing its clients' work"
+                    );
+                    report.broken(Invariant::AliveWorks, sentence);
+                }
+            }
             _ => {}
         }
     }
@@ -180,9 +207,12 @@ impl Monitor {
     }
 
     /// `about` said that it is there when `who` asked. Work that was given to it before that is done, or is new.
-    fn works(&self, at: Time, who: ActorId, about: ActorId, report: &mut Report) {
+    fn works(&mut self, at: Time, who: ActorId, about: ActorId, report: &mut Report) {
         let Some((_, asked)) = self.members.get(&who).and_then(|known| known.began) else { return };
-        let Some(known) = self.members.get(&about) else { return };
+        let Some(known) = Arc::make_mut(&mut self.members).get_mut(&about) else { return };
+        if known.dropped_work.is_some_and(|since| since < asked) {
+            known.reassured = Some(who);
+        }
         let late = known
             .work
             .iter()
@@ -238,6 +268,8 @@ mod tests {
         let returns = |fact| after(&[(0, N1, DIED), (100, N1, Happening::Fact(fact))]);
         assert!(returns(&Fact::Returns { about: N2, number: 11 }).is_empty());
         assert_eq!(returns(&Fact::Returns { about: N2, number: 2 }), ["no-way-back"]);
+        assert_eq!(returns(&Fact::Returns { about: N2, number: 10 }), ["no-way-back"]);
+        assert_eq!(returns(&Fact::HearsSuspect { about: N2, number: 10 }), ["no-way-back"]);
     }
 
     #[test]
@@ -251,6 +283,8 @@ mod tests {
         let starts = vec![(0, N2, Happening::Crashed), (100, N1, Happening::Started)];
         let late = starts.into_iter().chain(looks(200)).collect::<Vec<_>>();
         assert_eq!(after(&late), ["the-dead-are-found"]);
+        let no_faults = [(0, N1, DIED)].into_iter().chain(looks(200)).collect::<Vec<_>>();
+        assert_eq!(after(&no_faults), ["the-living-return"]);
         let mended = vec![(0, N1, DIED), (100, N1, Happening::Healed)];
         assert_eq!(after(&mended.into_iter().chain(looks(200)).collect::<Vec<_>>()), ["the-living-return"]);
     }

@@ -2,6 +2,7 @@
 
 use super::belief::Word;
 use super::invariants::Invariant;
+use super::settings::Detector;
 use super::{Actor, Swim};
 use sim::protocol::Cluster;
 
@@ -11,9 +12,12 @@ pub(super) fn scan(cluster: &Cluster<'_, Swim>) -> impl Iterator<Item = (Invaria
         Some(Actor::Member(member)) => Some((*id, &**member)),
         _ => None,
     });
-    members.flat_map(|(id, member)| {
+    // A heartbeat revives its sender under the same number. SWIM needs a higher one.
+    let margin = u64::from(cluster.settings.detector == Detector::Swim);
+    members.flat_map(move |(id, member)| {
         member.beliefs().filter_map(move |(about, belief)| {
-            let died = belief.died.filter(|died| belief.word == Word::Alive && belief.number < *died)?;
+            let died =
+                belief.died.filter(|died| belief.word == Word::Alive && belief.number < *died + margin)?;
             let sentence = format!(
                 "{id} counts {about} alive as {}, and was told that it died as {died}",
                 belief.number

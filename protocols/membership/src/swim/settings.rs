@@ -1,7 +1,7 @@
 //! The parameters, the mistakes that can be put in, and what follows from them.
 
 use super::invariants::Invariant;
-use sim::{ActorId, Parameters, Span};
+use sim::{ActorId, ParameterValue, Parameters, Span};
 
 /// How a member finds out that another is silent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
@@ -50,6 +50,16 @@ pub struct Settings {
     /// heartbeats are lost, for φ reckons only with those that come a little early or late.
     #[count(8, 1..=12, "")]
     pub phi: u64,
+    /// With φ: how many heartbeats may be lost or late before φ starts to rise. Akka's default is also three (3 s, with one
+    /// heartbeat per second).
+    #[count(3, 0..=100, "periods")]
+    #[once(&[(2, ParameterValue::Count(0))])]
+    pub acceptable_pause: u64,
+    /// A member writes to its disk before it answers a ping or sends a heartbeat, so a member whose disk hangs is declared dead.
+    /// SWIM and memberlist do not do this.
+    #[switch(off)]
+    #[once(&[(2, ParameterValue::Switch(true))])]
+    pub check_disk: bool,
     #[common(5ms)]
     pub latency_min: Span,
     #[common(20ms)]
@@ -85,11 +95,12 @@ pub struct Potholes {
     /// life.
     #[breaks("numbers restart at one", Invariant::LivingReturn)]
     pub restart_at_one: bool,
-    /// That somebody dead has died once more, under a higher number, is not noted.
+    /// A member does not track the incarnation number of a member that it considers dead, so a stale “alive” message revives it.
     #[breaks("old news revives", Invariant::NoWayBack)]
     pub old_news_revives: bool,
-    /// A member answers pings though its disk hangs, and it can do no work.
-    #[breaks("answers, and does not work", Invariant::AliveWorks)]
+    /// A ping reply is trusted as proof that the member can work even if its disk fails, but the reply never touches the disk
+    /// (this overrides check_disk). Replying from memory is normal in SWIM; the bug is using it as a health check.
+    #[breaks("a ping is trusted as a health check", Invariant::AliveWorks)]
     pub ack_without_work: bool,
 }
 

@@ -45,7 +45,7 @@ impl Heard {
         (self.last, self.beat) = (now, true);
     }
 
-    /// Who listened was asleep itself: the silence begins anew.
+    /// Restarts the silence without recording a gap.
     pub fn forgive(&mut self, now: Time) {
         (self.last, self.beat) = (now, false);
     }
@@ -57,6 +57,7 @@ impl Heard {
             return silence > settings.silence;
         }
         let (mean, deviation) = self.regular(settings);
+        let mean = mean + settings.period.0 * settings.acceptable_pause;
         let longer = |beyond: &&u64| silence > Span(mean + deviation * **beyond / 1_000);
         self.phi = BEYOND.iter().take_while(longer).count() as u64;
         self.phi >= settings.phi
@@ -86,7 +87,11 @@ impl Member {
         }
         if belief.word == Word::Dead {
             context.fact(Fact::Returns { about: from, number });
-            *heard = Heard::new(now);
+            // After a false alarm, the gap goes into the history. The downtime of a member that restarted does not.
+            if number > belief.number {
+                heard.forgive(now);
+            }
+            heard.phi = 0;
         }
         heard.beat(now, context.settings());
         (belief.word, belief.number) = (Word::Alive, number);
@@ -103,7 +108,7 @@ mod tests {
     fn phi_waits_for_as_long_as_the_heartbeats_were_irregular() {
         for (phi, millis) in [(1, 1_128), (2, 1_232), (3, 1_309), (5, 1_426), (8, 1_561), (12, 1_703)] {
             let mut parameters = Parameters::defaults(Settings::PARAMETERS);
-            for set in ["detector=phi", "period=1s", &format!("phi={phi}")] {
+            for set in ["detector=phi", "period=1s", "acceptable_pause=0", &format!("phi={phi}")] {
                 parameters.assign(set).unwrap();
             }
             let settings = Settings::of(&parameters);

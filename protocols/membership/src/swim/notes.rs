@@ -1,0 +1,50 @@
+//! Notes on settings that other settings override, or that the chosen detector ignores.
+
+use super::settings::{Detector, Settings};
+use sim::Parameters;
+
+/// The settings that only one detector reads.
+const ONLY_FOR: [(&str, Detector); 7] = [
+    ("patience", Detector::Swim),
+    ("helpers", Detector::Swim),
+    ("suspicion", Detector::Swim),
+    ("suspicion_min", Detector::Swim),
+    ("silence", Detector::Timeout),
+    ("phi", Detector::Phi),
+    ("acceptable_pause", Detector::Phi),
+];
+
+pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+    let (set, used) = (Settings::read(parameters), Settings::of(parameters));
+    let is_changed = |id: &str| {
+        // Runs from earlier revisions of the lab have its earlier defaults, which nobody chose.
+        let is_default = |(_, spec): (_, &sim::Parameter)| {
+            [spec.default, spec.default_at(1)].into_iter().any(|value| parameters.get(id) == Some(value))
+        };
+        !parameters.find(id).is_ok_and(is_default)
+    };
+    let is_swim = used.detector == Detector::Swim;
+    let others = u64::from(used.nodes).saturating_sub(2);
+    let detector = if is_swim { "swim" } else { parameters.choice("detector") };
+    let ignored = ONLY_FOR.iter().filter(|(id, reader)| *reader != used.detector && is_changed(id));
+    let ignored: Vec<&str> = ignored.map(|(id, _)| *id).collect();
+    let notes = [
+        (set.detector != used.detector).then(|| {
+            "restart_at_one, old_news_revives and ack_without_work are bugs in SWIM, so the run uses detector=swim."
+                .to_owned()
+        }),
+        (!ignored.is_empty()).then(|| format!("With detector={detector}, the run ignores {}.", ignored.join(", "))),
+        (is_swim && used.wait() < used.patience).then(|| {
+            format!("patience is longer than half of period, so the run uses patience={}.", used.wait().written())
+        }),
+        (is_swim && used.suspicion_min > used.suspicion).then(|| {
+            format!("suspicion_min is larger than suspicion, so the run uses suspicion_min={}.", used.suspicion)
+        }),
+        (is_swim && is_changed("helpers") && used.helpers > others)
+            .then(|| format!("nodes={} leaves too few members to ask, so the run uses helpers={others}.", used.nodes)),
+        (used.detector == Detector::Timeout && used.silence < used.period).then(|| {
+            "silence is shorter than period, so members can be declared dead between two heartbeats.".to_owned()
+        }),
+    ];
+    notes.into_iter().flatten().collect()
+}
