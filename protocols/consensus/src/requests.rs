@@ -47,6 +47,16 @@ pub struct Habits {
     pub swaps: u64,
 }
 
+impl Habits {
+    /// A setting note for shares that add up to more than 100 %.
+    pub(crate) fn note(self) -> Option<String> {
+        let rest = 100u64.saturating_sub(self.reads);
+        (self.swaps > rest).then(|| {
+            format!("reads_share and cas_share add up to more than 100 %, so the run uses cas_share={rest}.")
+        })
+    }
+}
+
 /// What a client knows of the store. It writes each value once, so that histories are easy to judge.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Knowledge {

@@ -189,3 +189,16 @@ fn nothing_breaks_with_quantum_computers_among_the_liars() {
     }
     sound(&LAB, 60, &["signatures=slh-dsa-128s", "bandwidth=2000"]);
 }
+
+#[test]
+fn a_forged_reply_to_a_direct_read_is_not_a_true_answer() {
+    let broken = |asked: &str| {
+        let set = [QUICK, "reads=direct", "first_reply=on", "load=off"];
+        let commands =
+            ["0.1s put c1 list=milk", "0.5s lie n4 falsify", &format!("0.6s get c1 list to {asked}")];
+        play(&LAB, setup(&LAB, 1, Level::None, Time::millis(1_000), &set, &commands)).broken()
+    };
+    assert_eq!(broken("n3"), []);
+    let broken = broken("n4");
+    assert!(matches!(&broken[..], [("what a client believes was executed", _)]), "{broken:?}");
+}

@@ -68,3 +68,22 @@ fn lies_break_what_was_promised_and_no_run() {
         assert!(breaks.iter().all(|name| broken.contains(*name)), "{lie}: {broken:?}");
     }
 }
+
+#[test]
+fn nothing_breaks_when_the_leader_blocks_on_fsync() {
+    sound(&LAB, 80, &["blocking_fsync=on"]);
+    sound(&LAB, 40, &["blocking_fsync=on", "reads=lease", "sync_max=40ms"]);
+}
+
+#[test]
+fn a_slow_disk_deposes_the_leader_only_if_heartbeats_wait_for_it() {
+    let elections = |set: &str, commands: &[&str]| {
+        let played = play(&LAB, setup(&LAB, 1, Level::None, Time::millis(8_000), &[set], commands));
+        assert_eq!((played.broken(), played.verdict()), (vec![], "linearizable".to_owned()));
+        sim::kit::facts(&played.trace, "leader")
+    };
+    let stall = ["2s disk @leader slow 400x"];
+    assert_eq!(elections("blocking_fsync=on", &[]), 1.0);
+    assert_eq!(elections("blocking_fsync=off", &stall), 1.0);
+    assert!(elections("blocking_fsync=on", &stall) > 1.0);
+}

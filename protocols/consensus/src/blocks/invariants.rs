@@ -2,8 +2,9 @@
 
 #[derive(Clone, Copy, Debug, sim::Invariants)]
 pub enum Invariant {
-    /// What the shop delivered stays paid: the coin never goes to anybody else in the chain that the shop follows. In a signed
-    /// log, most of those who watch it see the same payment.
+    /// The shop is paid for what it delivers. On a chain, the coin never goes to anybody else, and a payment that a
+    /// reorganisation removes is confirmed again once all faults are over. In a signed log, no witness sees a conflicting
+    /// payment unless a majority of the witnesses sees the shop's.
     #[always("delivered-is-paid")]
     DeliveredIsPaid,
     /// A payment in a block that a node drops is in its new branch, too, or waits for another block; unless its coin went

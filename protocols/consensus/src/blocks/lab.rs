@@ -33,7 +33,7 @@ const ABOUT: About = About {
     summary: "Miners who do not know each other keep one chain of payments. It never decides: \
               each block makes it less likely that another branch wins. \
               A log that one operator signs decides at once, as long as somebody watches the operator.",
-    revision: 1,
+    revision: 2,
     lesson: "six-blocks-deep",
     model: "",
     version: "",
@@ -114,7 +114,11 @@ pub(super) fn faults(settings: &Settings) -> Vec<FaultClass> {
 pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
     let stands = faults(settings);
     let always = |invariant: Invariant| Claim::always(invariant.name(), &stands);
-    let mut claims = vec![always(Invariant::DeliveredIsPaid)];
+    let mut claims = Vec::new();
+    // A payment that drops out of a chain returns only if the shop resends it and the miners have time to receive it.
+    if settings.ledger == Ledger::Log || (settings.rebroadcast && settings.keeps_up()) {
+        claims.push(always(Invariant::DeliveredIsPaid));
+    }
     match settings.ledger {
         Ledger::Chain => {
             claims.extend([Invariant::PaymentsSurvive, Invariant::WorkNeverShrinks].map(always));
@@ -122,7 +126,8 @@ pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
                 claims.push(always(Invariant::Convergent));
             }
         }
-        Ledger::Log => claims.push(always(Invariant::OneLog)),
+        // Witnesses can expose an operator that lies, but cannot stop it from signing two logs.
+        Ledger::Log => claims.push(Claim::always(Invariant::OneLog.name(), FAULTS)),
     }
     if settings.is_patient() {
         claims.push(Claim::progress(settings.recovery(), false, &stands));

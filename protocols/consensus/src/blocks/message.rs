@@ -78,6 +78,12 @@ pub enum Message {
     #[says("another log!")]
     #[detail("this was signed as well, up to entries {} and {}, and is another log", heads[0].size, heads[1].size)]
     Differ { heads: [Head; 2] },
+
+    /// From the shop's wallet to a miner: payments that a reorganisation removed from the chain.
+    #[says("rebroadcast {}", it.len())]
+    #[detail("please confirm these payments again: {}", texts(it))]
+    #[asks]
+    Rebroadcast(Arc<[Payment]>),
 }
 
 fn numbers(blocks: &[Arc<Block>]) -> String {

@@ -18,7 +18,7 @@ use sim::{ActorId, Span, Time};
 use std::sync::Arc;
 
 /// The most payments in a block.
-const MOST: usize = 8;
+pub(super) const MOST: usize = 8;
 /// Who is told so late that it has found a block was asleep.
 const ASLEEP: Span = Span::millis(20);
 /// To how many callers a miner listens, where it listens to whoever calls.
@@ -32,6 +32,8 @@ pub struct Miner {
     /// Payments that wait for a block.
     pub pool: SortedMap<Coin, Payment>,
     pub shop: Shop,
+    /// At the shop: payments for delivered goods that its chain has lost.
+    unconfirmed: SortedMap<Coin, Payment>,
     pub secret: Secret,
     /// Blocks that it dropped so far.
     pub dropped: u64,
@@ -55,7 +57,10 @@ impl Miner {
         let role = if context.me() == context.settings().shop() { fact::SHOP } else { fact::MINER };
         context.fact(Fact::Starts { role, size: chain.height() });
         context.set_timer(Timer::Status, context.settings().status);
+        let lost = durable.wallet.iter().filter(|payment| chain.spent(&payment.coin).is_none());
+        let unconfirmed = lost.map(|payment| (payment.coin, payment.clone())).collect();
         let mut miner = Self {
+            unconfirmed,
             role,
             chain,
             pool: SortedMap::new(),
@@ -97,6 +102,9 @@ impl Miner {
                 }
             }
             Message::Payment(payment) => self.wait_for_a_block(payment),
+            Message::Rebroadcast(payments) => {
+                payments.iter().for_each(|payment| self.wait_for_a_block(payment.clone()));
+            }
             Message::Reply { number, answer: Answer::Delivered } => self.is_delivered(number, context),
             Message::Call { names } => drop(self.listens_to(from, names, context)),
             Message::Tip { tip, total } => {
@@ -186,7 +194,15 @@ impl Miner {
             self.told = self.told % nodes + 1;
         }
         self.tell_tip(ActorId::node(self.told), context);
+        self.rebroadcast(ActorId::node(self.told), context);
         self.surround(context);
+    }
+
+    /// Sends a miner the payments that the shop has delivered for and its chain has lost.
+    fn rebroadcast(&self, to: ActorId, context: &mut Context<'_>) {
+        if context.settings().rebroadcast && !self.unconfirmed.is_empty() {
+            context.send(to, Message::Rebroadcast(self.unconfirmed.values().cloned().collect()));
+        }
     }
 
     fn tell_tip(&self, to: ActorId, context: &mut Context<'_>) {
@@ -264,12 +280,18 @@ impl Miner {
         self.unsynced.write(Write::Blocks { above: change.from, blocks: Arc::clone(&change.added) }, context);
         for payment in change.added.iter().flat_map(|block| block.payments.iter()) {
             self.pool.remove(&payment.coin);
+            self.unconfirmed.remove(&payment.coin);
         }
         if !change.dropped.is_empty() {
             let (count, has) = (change.dropped.len() as u64, self.chain.total());
             self.dropped += count;
             let payments: Arc<[Payment]> =
                 change.dropped.iter().flat_map(|block| block.payments.iter().cloned()).collect();
+            for payment in payments.iter().filter(|payment| payment.to == context.me()) {
+                if self.shop.delivered.contains(&payment.coin) && self.chain.spent(&payment.coin).is_none() {
+                    self.unconfirmed.insert(payment.coin, payment.clone());
+                }
+            }
             if !context.settings().potholes.forget_undone {
                 for payment in payments.iter().filter(|payment| self.chain.spent(&payment.coin).is_none()) {
                     context.fact(Fact::Returns { text: Arc::clone(&payment.text) });

@@ -9,6 +9,8 @@
 //! - All follow the branch with the most work behind it, and of two with as much the one that they heard of first.
 //! - What was paid in a block that a node drops waits for another one.
 //! - The shop delivers when the payment lies so many blocks deep, its own included (section 11).
+//! - If a reorganisation removes a payment after the shop has delivered, the shop's wallet rebroadcasts the payment until it is
+//!   confirmed again, as Bitcoin Core's wallet does. Miners keep waiting payments in memory only.
 //!
 //! # Who lies ([`liar`])
 //! Selfish miners (Eyal and Sirer, “Majority is not Enough”, 2014) and thieves who pay, and take it back (section 11). The paper's
@@ -25,6 +27,7 @@
 
 pub mod block;
 mod client;
+mod confirmation;
 mod fact;
 mod figures;
 pub mod history;
@@ -35,6 +38,7 @@ mod measure;
 pub mod message;
 pub mod miner;
 pub mod monitor;
+mod notes;
 pub mod payment;
 pub mod reader;
 mod scan;
@@ -90,6 +94,8 @@ pub struct Durable {
     pub head: Option<Head>,
     /// The coins for which the shop has delivered.
     pub delivered: Arc<SortedSet<Coin>>,
+    /// The shop's wallet on a chain: the payments behind `delivered`, kept so that it can rebroadcast them.
+    pub wallet: Chunks<Payment>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -104,6 +110,8 @@ pub enum Write {
         head: Option<Head>,
     },
     Delivered(Coin),
+    /// Like `Delivered`, and adds the payment to the wallet.
+    Sale(Payment),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
@@ -138,6 +146,10 @@ impl Protocol for Blocks {
         lab::faults(&Settings::of(parameters))
     }
 
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
+    }
+
     fn settings(parameters: &Parameters) -> Settings {
         Settings::of(parameters)
     }
@@ -165,6 +177,10 @@ impl Protocol for Blocks {
                 durable.head = *head;
             }
             Write::Delivered(coin) => drop(Arc::make_mut(&mut durable.delivered).insert(*coin)),
+            Write::Sale(payment) => {
+                Arc::make_mut(&mut durable.delivered).insert(payment.coin);
+                durable.wallet.push(payment.clone());
+            }
         }
     }
 

@@ -1,8 +1,9 @@
 //! Watches the invariants as things happen.
 
+use super::confirmation::Confirmations;
 use super::fact::Fact;
 use super::invariants::Invariant;
-use super::miner::Miner;
+use super::miner::{MOST, Miner};
 use super::payment::{Coin, Payment};
 use super::settings::Settings;
 use super::{Actor, Blocks};
@@ -22,8 +23,11 @@ pub struct Monitor {
     /// What the shop delivered for: the coins, and in a log where their payments stand.
     delivered: Arc<SortedMap<Coin, u64>>,
     sales: Arc<SortedMap<u64, Payment>>,
-    /// What those who watch the log were shown.
+    /// What each reader of the log was shown.
     shown: SortedMap<ActorId, Chunks<Payment>>,
+    /// The first payment that any reader was shown at each position of the log.
+    signed: Chunks<Payment>,
+    confirmations: Confirmations,
     /// Whether the operator told two histories.
     lied: bool,
 }
@@ -37,6 +41,8 @@ impl sim::Monitor<Blocks> for Monitor {
             delivered: Arc::default(),
             sales: Arc::default(),
             shown: SortedMap::new(),
+            signed: Chunks::new(),
+            confirmations: Confirmations::new(),
             lied: false,
         }
     }
@@ -55,23 +61,30 @@ impl sim::Monitor<Blocks> for Monitor {
         match (happening, state) {
             (Happening::Started, Some(Actor::Miner(miner))) => {
                 self.work.insert(actor, miner.chain.total());
+                self.confirmations.watch(miner.shop.delivered.iter(), &miner.chain, at);
                 if self.due.take().is_some() {
                     self.mended(at);
                 }
             }
-            (Happening::Crashed, _) => drop(self.work.remove(&actor)),
+            (Happening::Started, Some(Actor::Reader(reader))) if self.shown.contains_key(&actor) => {
+                self.shown.insert(actor, reader.history.entries().clone());
+            }
+            (Happening::Crashed, _) => {
+                self.work.remove(&actor);
+                if actor == self.settings.shop() {
+                    self.confirmations.clear();
+                }
+            }
             (Happening::Healed, _) => self.mended(at),
-            (Happening::Disturbed, _) => self.due = None,
+            (Happening::Disturbed, _) => {
+                self.due = None;
+                self.confirmations.set_healthy(false, at);
+            }
             (Happening::Fact(fact), Some(Actor::Miner(miner))) => {
                 self.of_chain(at, actor, fact, miner, report)
             }
-            (Happening::Fact(Fact::Reads { size }), Some(Actor::Reader(reader)))
-                if actor != self.settings.shop() =>
-            {
-                let before = self.shown.insert(actor, reader.history.entries().clone());
-                for place in before.map_or(0, |before| before.len())..*size {
-                    self.agrees(place, report);
-                }
+            (Happening::Fact(Fact::Reads { .. }), Some(Actor::Reader(reader))) => {
+                self.reads(actor, reader.history.entries(), report);
             }
             (Happening::Fact(fact), _) => self.of_others(fact, report),
             _ => {}
@@ -81,12 +94,25 @@ impl sim::Monitor<Blocks> for Monitor {
     fn looks_around(&self) -> bool {
         self.due.is_none()
     }
+
+    fn set(&mut self, settings: &Settings) {
+        self.settings = Arc::new(settings.clone());
+    }
+
+    fn due(&self) -> Option<Time> {
+        self.due.as_ref()?.front().map(|(by, _)| *by)
+    }
+
+    fn on_due(&mut self, at: Time, report: &mut Report) {
+        self.overdue(at, report);
+    }
 }
 
 impl Monitor {
     fn of_chain(&mut self, at: Time, who: ActorId, fact: &Fact, miner: &Miner, report: &mut Report) {
         self.overdue(at, report);
         match fact {
+            Fact::Finds { height } => self.confirmations.mined(*height, at, self.settings.arrival()),
             Fact::Adds { height, total, .. } => {
                 let most = self.work.values().max().copied();
                 self.work.insert(who, *total);
@@ -95,10 +121,17 @@ impl Monitor {
                 }
                 if who == self.settings.shop() {
                     self.pays(*height, miner, report);
+                    self.reconfirms(*height, miner, report);
                 }
             }
             Fact::Drops { count, had, has, payments, .. } => {
                 report.reached(Invariant::Dropped);
+                let coins = payments.iter().map(|payment| &payment.coin);
+                self.confirmations.watch(
+                    coins.filter(|coin| miner.shop.delivered.contains(coin)),
+                    &miner.chain,
+                    at,
+                );
                 if *count >= 6 {
                     report.reached(Invariant::SixDropped);
                 }
@@ -119,6 +152,11 @@ impl Monitor {
             Fact::Slept => report.reached(Invariant::Slept),
             Fact::Delivers { payment, at, .. } => {
                 Arc::make_mut(&mut self.delivered).insert(payment.coin, *at);
+                if miner.chain.spent(&payment.coin).is_none_or(|(_, to)| to != who) {
+                    let sentence =
+                        format!("{who} delivered {}, but its chain has no such payment", payment.text);
+                    report.broken(Invariant::DeliveredIsPaid, sentence);
+                }
             }
             _ => {}
         }
@@ -135,6 +173,41 @@ impl Monitor {
                 taken.coin.owner, taken.to
             );
             report.broken(Invariant::DeliveredIsPaid, sentence);
+        }
+    }
+
+    /// A block that the shop follows must not leave out a payment that is overdue.
+    fn reconfirms(&mut self, height: u64, miner: &Miner, report: &mut Report) {
+        // A miner with the old rules considers its block full after one payment.
+        let capacity = if self.settings.potholes.uneven_rules { 1 } else { MOST };
+        if let Some(coin) = self.confirmations.overdue(&miner.chain, height, capacity) {
+            let sentence = format!(
+                "{} delivered for a coin of {}, but the payment dropped out of the chain and is still missing at block {height}",
+                self.settings.shop(),
+                coin.owner
+            );
+            report.broken(Invariant::DeliveredIsPaid, sentence);
+        }
+    }
+
+    /// Compares a reader's new entries with what other readers were shown, and with what the shop delivered for.
+    fn reads(&mut self, reader: ActorId, entries: &Chunks<Payment>, report: &mut Report) {
+        let known = self.shown.insert(reader, entries.clone()).map_or(0, |before| before.len());
+        for (place, entry) in (known..).zip(entries.range(known.min(entries.len()), entries.len())) {
+            match self.signed.get(place) {
+                None => self.signed.push(entry.clone()),
+                Some(first) if first != entry && !self.lied => {
+                    let sentence = format!(
+                        "the operator signed two logs without lying: entry {} is {} in one and {} in the other",
+                        place + 1,
+                        first.text,
+                        entry.text
+                    );
+                    report.broken(Invariant::OneLog, sentence);
+                }
+                Some(_) => {}
+            }
+            self.agrees(place, report);
         }
     }
 
@@ -159,15 +232,18 @@ impl Monitor {
         }
     }
 
-    /// Whether most of those who watch may see what the shop delivered for at this place of the log.
+    /// If a witness sees another payment at this position than the shop delivered for, a majority must back the shop.
     fn agrees(&self, place: u64, report: &mut Report) {
         let Some(sold) = self.sales.get(&place) else { return };
-        let others = self.shown.values().filter_map(|entries| entries.get(place)).filter(|one| *one != sold);
-        let count = others.clone().count();
-        if count >= self.settings.majority() {
-            let to = others.map(|other| other.to).next().unwrap_or(sold.to);
+        let seen = self.settings.watchers().filter_map(|watcher| self.shown.get(&watcher)?.get(place));
+        let (same, others): (Vec<&Payment>, Vec<&Payment>) = seen.partition(|payment| *payment == sold);
+        if let Some(other) = others.first().filter(|_| same.len() < self.settings.majority()) {
+            let witnesses = match others.len() {
+                1 => "a witness sees".to_owned(),
+                count => format!("{count} others see"),
+            };
             let sentence =
-                format!("{} delivered because {sold}, and {count} others see the coin go to {to}", sold.to);
+                format!("{} delivered because {sold}, and {witnesses} the coin go to {}", sold.to, other.to);
             report.broken(Invariant::DeliveredIsPaid, sentence);
         }
     }
@@ -175,6 +251,7 @@ impl Monitor {
     // --- all soon follow the most work ---
 
     fn mended(&mut self, at: Time) {
+        self.confirmations.set_healthy(true, at);
         let most = self.work.values().max().copied().unwrap_or(0);
         self.due = Some([(at + self.settings.arrival(), most)].into());
     }
@@ -231,19 +308,36 @@ mod tests {
     }
 
     #[test]
+    fn readers_that_never_compare_must_still_see_one_log() {
+        let parameters = Parameters::defaults(Settings::PARAMETERS);
+        for (coin, broken) in [(1, vec![]), (2, vec!["one-log"])] {
+            let mut watch = Monitor::new(&Settings::of(&parameters), &parameters);
+            let mut report = Report::default();
+            for (reader, coin) in [(2, 1), (3, coin)] {
+                let mut entries = Chunks::new();
+                entries.push(pays(coin, SHOP));
+                watch.reads(ActorId::node(reader), &entries, &mut report);
+            }
+            let names: Vec<_> = report.all_broken().map(|(place, _)| Invariant::ALL[place].name).collect();
+            assert_eq!(names, broken);
+        }
+    }
+
+    #[test]
     fn most_must_see_what_the_shop_delivers_for() {
         let parameters = Parameters::defaults(Settings::PARAMETERS);
-        let mut watch = Monitor::new(&Settings::of(&parameters), &parameters);
-        let mut report = Report::default();
-        let payment = pays(1, SHOP);
-        let sold = Fact::Delivers { text: "tea".into(), to: ActorId::client(1), at: 1, payment };
-        watch.observe(Time::ZERO, SHOP, &Happening::Fact(&sold), None, &mut report);
-        let mut other = Chunks::new();
-        other.push(pays(1, ActorId::node(1)));
-        for (watcher, broken) in [(2, 0), (3, 0), (4, 1)] {
-            watch.shown.insert(ActorId::node(watcher), other.clone());
-            watch.agrees(0, &mut report);
-            assert_eq!(report.all_broken().count(), broken, "{watcher} see another payment");
+        let sold =
+            Fact::Delivers { text: "tea".into(), to: ActorId::client(1), at: 1, payment: pays(1, SHOP) };
+        for (backers, dissenters, broken) in [(0, 0, 0), (3, 2, 0), (2, 3, 1), (0, 1, 1)] {
+            let mut watch = Monitor::new(&Settings::of(&parameters), &parameters);
+            for index in 0..backers + dissenters {
+                let mut entries = Chunks::new();
+                entries.push(pays(1, if index < backers { SHOP } else { ActorId::node(1) }));
+                watch.shown.insert(ActorId::node(2 + index), entries);
+            }
+            let mut report = Report::default();
+            watch.observe(Time::ZERO, SHOP, &Happening::Fact(&sold), None, &mut report);
+            assert_eq!(report.all_broken().count(), broken, "{backers} for, {dissenters} against");
         }
     }
 }

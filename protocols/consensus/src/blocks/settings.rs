@@ -40,6 +40,10 @@ pub struct Settings {
     /// Blocks become harder to find where they came too quickly, and easier where they came too slowly.
     #[switch(off)]
     pub retarget: bool,
+    /// If a reorganisation removes a payment after delivery, the shop resends it to the miners until it is confirmed again, as
+    /// Bitcoin Core's wallet does. When off, the payment is lost if the miners that hold it restart.
+    #[switch(on)]
+    pub rebroadcast: bool,
     /// How often a node tells another one where its chain ends, or asks what is new in the log.
     #[span(200ms, 10ms..=60s)]
     pub status: Span,
@@ -72,7 +76,7 @@ pub struct Potholes {
     #[breaks("blocks are counted, not work", Invariant::WorkNeverShrinks, Invariant::Convergent)]
     pub count_blocks: bool,
     /// Payments in blocks that a node drops are forgotten, where they should wait for another block.
-    #[breaks("dropped payments are forgotten", Invariant::PaymentsSurvive)]
+    #[breaks("dropped payments are forgotten", Invariant::PaymentsSurvive, Invariant::DeliveredIsPaid)]
     pub forget_undone: bool,
     /// Every third miner refuses blocks with more than one payment, which the others take.
     #[breaks("some refuse a valid block", Invariant::Convergent)]

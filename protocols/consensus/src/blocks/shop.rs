@@ -2,6 +2,7 @@
 
 use super::message::{Answer, Message};
 use super::payment::{Coin, Payment};
+use super::settings::Ledger;
 use super::{Context, Fact, Write};
 use serde::Serialize;
 use sim::ActorId;
@@ -74,7 +75,11 @@ impl Shop {
             if self.sold.len() > SHOWN {
                 self.sold.pop_front();
             }
-            unsynced.write(Write::Delivered(coin), context);
+            let write = match context.settings().ledger {
+                Ledger::Chain => Write::Sale(payment.clone()),
+                Ledger::Log => Write::Delivered(coin),
+            };
+            unsynced.write(write, context);
             context.fact(Fact::Delivers { text, to: by, at, payment });
         } else {
             context.fact(Fact::Declines { text, to: by });

@@ -2,7 +2,8 @@
 
 #[derive(Clone, Copy, Debug, sim::Invariants)]
 pub enum Invariant {
-    /// PMS 2.1: only a single value is chosen. Whoever learns what was chosen for a slot learns the same.
+    /// PMS 2.1: only a single value is chosen for a slot. No two majorities accept different values, and every learner learns
+    /// the same value.
     #[always("one value a slot")]
     OneValue,
     /// PMS 2.2: whoever has promised a ballot accepts and promises nothing in a lower one, crashes or not.

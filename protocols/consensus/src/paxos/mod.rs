@@ -40,9 +40,11 @@ mod measure;
 pub mod message;
 pub mod monitor;
 pub mod node;
+mod notes;
 mod proposer;
 mod scan;
 pub mod settings;
+mod tally;
 mod view;
 
 use client::Asker;
@@ -121,6 +123,10 @@ impl Protocol for PaxosStore {
 
     fn faults(_: &Parameters) -> Vec<FaultClass> {
         lab::FAULTS.to_vec()
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

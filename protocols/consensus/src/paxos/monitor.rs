@@ -1,9 +1,10 @@
-//! Watches the invariants as things happen, from what nodes say alone.
+//! Watches the invariants as things happen, from what nodes report and what their disks hold after a restart.
 
 use super::fact::Fact;
 use super::invariants::Invariant;
 use super::log::{Ballot, Payload, Slot};
 use super::settings::Settings;
+use super::tally::Tally;
 use super::{Actor, PaxosStore};
 use sim::ordered::{SortedMap, SortedSet};
 use sim::protocol::{Happening, Report};
@@ -14,6 +15,7 @@ pub struct Monitor {
     nodes: u16,
     /// What was first said to be chosen, by slot from 1.
     chosen: Chunks<Option<Payload>>,
+    tally: Tally,
     /// The highest ballot for which somebody has each node's promise.
     promised: SortedMap<ActorId, Ballot>,
     leading: SortedSet<ActorId>,
@@ -27,6 +29,7 @@ impl sim::Monitor<PaxosStore> for Monitor {
         Self {
             nodes: settings.nodes,
             chosen: Chunks::new(),
+            tally: Tally::default(),
             promised: SortedMap::new(),
             leading: SortedSet::new(),
             down: SortedSet::new(),
@@ -39,7 +42,7 @@ impl sim::Monitor<PaxosStore> for Monitor {
         at: Time,
         actor: ActorId,
         happening: &Happening<'_, PaxosStore>,
-        _state: Option<&Actor>,
+        state: Option<&Actor>,
         report: &mut Report,
     ) {
         match happening {
@@ -50,6 +53,9 @@ impl sim::Monitor<PaxosStore> for Monitor {
             }
             Happening::Started => {
                 self.down.remove(&actor);
+                if let Some(Actor::Server(node)) = state {
+                    self.tally.restart(actor, |slot| node.disk().get(slot).map(|vote| vote.ballot));
+                }
             }
             Happening::Healed | Happening::Disturbed => {}
         }
@@ -65,9 +71,15 @@ impl Monitor {
                 *known = (*known).max(*ballot);
             }
             Fact::Promised { ballot, .. } => self.keeps_promise(who, *ballot, "promises", report),
-            Fact::Accepts { ballot, .. } => self.keeps_promise(who, *ballot, "accepts a value in", report),
+            // A proposer accepts its own proposal.
+            Fact::Accepts { payload, slot, ballot } | Fact::Proposes { payload, slot, ballot } => {
+                self.keeps_promise(who, *ballot, "accepts a value in", report);
+                self.tally.accept(who, *slot, *ballot, payload);
+                self.compare_majorities(*slot, report);
+            }
             Fact::Chosen { payload, slot, counted, .. } => {
                 self.chosen(who, *slot, payload, report);
+                self.compare_majorities(*slot, report);
                 if !counted && self.begins == Some((who, at)) {
                     report.reached(Invariant::Incomplete);
                 }
@@ -102,6 +114,22 @@ impl Monitor {
         if let Some(promised) = self.promised.get(&who).filter(|promised| **promised > ballot) {
             let sentence = format!("{who} {does} ballot {ballot}, and it had promised ballot {promised}");
             report.broken(Invariant::PromisesRise, sentence);
+        }
+    }
+
+    /// Every value that a majority has accepted for the slot must be the same, and must be the one that was learned.
+    fn compare_majorities(&self, slot: Slot, report: &mut Report) {
+        let learned = self.chosen.get(slot.0 - 1).and_then(Option::as_ref);
+        let first =
+            learned.or_else(|| self.tally.chosen(slot, self.nodes).next().map(|(_, payload)| payload));
+        let Some(first) = first else { return };
+        if let Some((ballot, other)) = self.tally.chosen(slot, self.nodes).find(|(_, other)| *other != first)
+        {
+            let (first, other) = (first.text(), other.text());
+            let sentence = format!(
+                "{first} was chosen for slot {slot}, but a majority accepted {other} in ballot {ballot}"
+            );
+            report.broken(Invariant::OneValue, sentence);
         }
     }
 
@@ -160,6 +188,20 @@ mod tests {
         assert!(after(&[(N1, chosen(1)), (N2, chosen(1))]).is_empty());
         // Two requests may want the same, and are two.
         assert_eq!(after(&[(N1, chosen(1)), (N2, chosen(2))]), ["one value a slot"]);
+    }
+
+    #[test]
+    fn two_values_are_chosen_although_no_node_learns_of_either() {
+        let accepts = |node, ballot, sequence| {
+            let Fact::Chosen { payload, slot, .. } = chosen(sequence) else { unreachable!() };
+            (ActorId::node(node), Fact::Accepts { payload, slot, ballot: Ballot(ballot) })
+        };
+        let first = [1, 2, 3].map(|node| accepts(node, 1, 1));
+        let same = [3, 4, 5].map(|node| accepts(node, 2, 1));
+        let other = [3, 4, 5].map(|node| accepts(node, 2, 2));
+        assert!(after(&[&first[..], &same].concat()).is_empty());
+        assert!(after(&[&first[..2], &other].concat()).is_empty(), "two of five are no majority");
+        assert_eq!(after(&[&first[..], &other].concat()), ["one value a slot"]);
     }
 
     #[test]

@@ -15,7 +15,8 @@ pub enum Invariant {
     /// Section 4.3: whoever vouches for a state after a number, or takes one over, has the same.
     #[always("states after the same number are the same")]
     States,
-    /// Section 4.1: f+1 equal replies hold one of a replica that tells the truth.
+    /// Section 4.1: f+1 equal replies hold one of a replica that tells the truth. A direct read returns a value that
+    /// some replica has stored.
     #[always("what a client believes was executed")]
     TrueAnswers,
     /// Section 2: whatever a replica goes by as another's word is signed by that one's hand.

@@ -43,6 +43,7 @@ pub mod lies;
 mod measure;
 pub mod message;
 pub mod monitor;
+mod notes;
 mod order;
 pub mod replica;
 mod scan;
@@ -127,6 +128,10 @@ impl Protocol for Pbft {
 
     fn faults(parameters: &Parameters) -> Vec<FaultClass> {
         lab::faults(&Settings::of(parameters))
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

@@ -13,7 +13,7 @@ use super::replica::Replica;
 use super::settings::Settings;
 use super::signed::{Number, View, Vote};
 use super::{Actor, Pbft};
-use crate::store::Response;
+use crate::store::{Operation, Response};
 use sim::ordered::{SortedMap, SortedSet};
 use sim::protocol::{Happening, Report};
 use sim::{ActorId, Chunks, Message as _, Parameters, Time};
@@ -33,6 +33,8 @@ pub struct Monitor {
     states: Arc<SortedMap<Number, (Digest, ActorId)>>,
     /// What came of requests.
     results: Arc<SortedMap<(ActorId, u64), Response>>,
+    /// Hashes of the key-value pairs that any replica has stored. A direct read must return one of them.
+    stored: Arc<SortedSet<u64>>,
     /// How far each replica had come when it crashed.
     reached: Arc<SortedMap<ActorId, Number>>,
     /// Who signs how.
@@ -54,6 +56,11 @@ struct First {
 /// Which request prepared, how it reads, and at whom first.
 type Prepared = (Digest, Arc<str>, ActorId);
 
+/// Identifies a read, by its label, together with its result.
+fn read_hash(read: &str, value: &str) -> u64 {
+    sim::digest::of(&(read, value))
+}
+
 fn trim<K: Ord + Copy, V>(map: &mut SortedMap<K, V>) {
     while map.len() > REMEMBERED {
         map.pop_first();
@@ -67,6 +74,7 @@ impl sim::Monitor<Pbft> for Monitor {
             prepared: Arc::default(),
             states: Arc::default(),
             results: Arc::default(),
+            stored: Arc::default(),
             reached: Arc::default(),
             signers: settings.signers.clone(),
         }
@@ -80,6 +88,12 @@ impl sim::Monitor<Pbft> for Monitor {
         state: Option<&Actor>,
         report: &mut Report,
     ) {
+        if let Happening::Started | Happening::Fact(Fact::Executed { .. } | Fact::Installed { .. }) =
+            happening
+            && let Some(replica) = state.and_then(Actor::replica)
+        {
+            self.record_values(replica);
+        }
         if let Happening::Fact(fact) = happening {
             self.fact(actor, fact, report);
             if let Some(replica) = state.and_then(Actor::replica) {
@@ -113,12 +127,31 @@ impl Monitor {
             Fact::Answered { text, response, timestamp: Some(timestamp), .. } => {
                 self.answered(who, text, *timestamp, response, report);
             }
+            Fact::Answered {
+                text,
+                response: response @ Response::Value(Some(value)),
+                timestamp: None,
+                ..
+            } if !self.stored.contains(&read_hash(text, value)) => {
+                let sentence =
+                    format!("{who} believes {} of {text}, which no replica has stored", response.label());
+                report.broken(Invariant::TrueAnswers, sentence);
+            }
             Fact::Recovered { number, .. }
                 if self.reached.get(&who).is_some_and(|reached| number < reached) =>
             {
                 report.reached(Invariant::Recovered);
             }
             _ => {}
+        }
+    }
+
+    fn record_values(&mut self, replica: &Replica) {
+        for (key, value) in replica.store().values() {
+            let hash = read_hash(&Operation::Get { key: Arc::clone(key) }.label(), value);
+            if !self.stored.contains(&hash) {
+                Arc::make_mut(&mut self.stored).insert(hash);
+            }
         }
     }
 

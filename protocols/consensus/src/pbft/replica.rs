@@ -179,6 +179,9 @@ impl Replica {
         self.patience = self.patience.max(context.settings().patience);
         self.left_out = !context.settings().is_member(self.id);
         if self.left_out {
+            if let Event::Verb { verb, .. } = &event {
+                context.note(|| format!("“{verb}” does nothing: three_f=on leaves this replica out"));
+            }
             return;
         }
         match event {

@@ -139,7 +139,8 @@ pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
     let election = (settings.latency_max + settings.sync_max) * 2;
     let answer = one_answer(settings);
     let past_the_dead = settings.timeout * u64::from(settings.nodes / 2) + answer;
-    if settings.election_min >= election.max(settings.heartbeat + settings.latency_max)
+    if settings.election_min
+        >= election.max(settings.heartbeat + settings.latency_max + fsync_stall(settings))
         && settings.election_max >= settings.election_min + election
         && settings.work * (4 * u64::from(settings.nodes + settings.clients)) <= settings.heartbeat
         && settings.give_up >= answer
@@ -157,7 +158,12 @@ pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
 /// back.
 fn one_answer(settings: &Settings) -> Span {
     let waits = if settings.eager { Span::ZERO } else { settings.heartbeat };
-    settings.latency_max * 6 + settings.sync_max * 2 + settings.work * 10 + waits
+    settings.latency_max * 6 + settings.sync_max * 2 + settings.work * 10 + waits + fsync_stall(settings)
+}
+
+/// The longest that a healthy disk holds back a leader's message.
+fn fsync_stall(settings: &Settings) -> Span {
+    if settings.blocking_fsync { settings.sync_max } else { Span::ZERO }
 }
 
 #[cfg(test)]

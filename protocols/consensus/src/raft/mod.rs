@@ -20,6 +20,7 @@
 //! # What must survive a crash
 //! [`durable::Durable`]: term, vote, log, snapshot, the fold of [`durable::Write`]s. Synced before anyone hears of it; but a leader
 //! sends entries before its own sync is done, and may commit them by others' before that (dissertation §10.2.1).
+//! With `blocking_fsync`, its later messages wait for that sync, as in etcd. Heartbeats then stop when the leader's disk stalls.
 //!
 //! # Compaction (§7), membership (dissertation ch. 4), clients (§8), reads
 //! [`durable::Snapshot`] takes the place of entries, of which the newest may stay for followers that are a little behind.
@@ -48,6 +49,7 @@ pub mod members;
 pub mod message;
 pub mod monitor;
 pub mod node;
+mod notes;
 pub mod reads;
 mod scan;
 pub mod settings;
@@ -135,6 +137,10 @@ impl Protocol for RaftStore {
 
     fn faults(parameters: &Parameters) -> Vec<FaultClass> {
         lab::faults(&Settings::of(parameters))
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

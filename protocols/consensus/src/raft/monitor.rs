@@ -6,12 +6,12 @@
 
 use super::fact::{Fact, Why};
 use super::invariants::Invariant;
-use super::log::{Entry, EntryId, Log, LogIndex, Term};
+use super::log::{Entry, EntryId, Log, LogIndex, Payload, Term};
 use super::settings::Settings;
 use super::{Actor, RaftStore};
 use sim::ordered::{SortedMap, SortedSet};
 use sim::protocol::{Happening, Report};
-use sim::{ActorId, Chunks, Parameters, Time};
+use sim::{ActorId, Chunks, Message as _, Parameters, Time};
 use smallvec::SmallVec;
 use std::sync::Arc;
 
@@ -51,6 +51,17 @@ pub struct Monitor {
     commits: Arc<SortedMap<Term, LogIndex>>,
     /// The highest index for which a leader of each term has told a client ok.
     acknowledged: Arc<SortedMap<Term, LogIndex>>,
+    /// For each client, the retry that a leader last answered from its session table.
+    retries: SortedMap<ActorId, Retry>,
+}
+
+/// A retried request that a leader recognised. Its entry counts as acknowledged once the client receives the reply.
+#[derive(Clone, Debug)]
+struct Retry {
+    leader: ActorId,
+    entry: EntryId,
+    /// The request as the client's facts describe it.
+    text: String,
 }
 
 /// Terms whose votes and candidates are remembered.
@@ -75,6 +86,7 @@ impl sim::Monitor<RaftStore> for Monitor {
             candidates: Arc::default(),
             commits: Arc::default(),
             acknowledged: Arc::default(),
+            retries: SortedMap::new(),
         }
     }
 
@@ -86,15 +98,10 @@ impl sim::Monitor<RaftStore> for Monitor {
         state: Option<&Actor>,
         report: &mut Report,
     ) {
-        if actor.is_client() {
-            if let Happening::Fact(Fact::GaveUp { .. }) = happening {
-                report.reached(Invariant::GaveUp);
-            }
-            return;
-        }
         let log = state.and_then(Actor::server).map(|raft| &raft.disk().log);
         match happening {
             Happening::Fact(fact) => self.fact(actor, fact, log, report),
+            _ if actor.is_client() => {}
             Happening::Crashed => self.seen(actor).leads = false,
             Happening::Started => self.started(actor, log, report),
             Happening::Healed | Happening::Disturbed => {}
@@ -147,8 +154,40 @@ impl Monitor {
             Fact::Acknowledged { entry, .. } => self.acknowledged(who, *entry, report),
             Fact::Added { .. } => report.reached(Invariant::Added),
             Fact::Removed { .. } => report.reached(Invariant::Removed),
-            Fact::Deduplicated { late: false, .. } => report.reached(Invariant::Retry),
+            Fact::Deduplicated { late: false, client } => {
+                report.reached(Invariant::Retry);
+                self.deduplicated(who, *client);
+            }
+            Fact::Answered { text, answer, node } => {
+                if let Some(retry) = self.retries.remove(&who)
+                    && (retry.leader, &*retry.text, "ok") == (*node, &**text, &**answer)
+                {
+                    self.acknowledged(retry.leader, retry.entry, report);
+                }
+            }
+            Fact::GaveUp { .. } => {
+                report.reached(Invariant::GaveUp);
+                self.retries.remove(&who);
+            }
             _ => {}
+        }
+    }
+
+    /// Finds the entry behind a retry that `who` recognised: the client's newest entry that `who` has committed.
+    fn deduplicated(&mut self, who: ActorId, client: ActorId) {
+        if !self.seen(who).leads {
+            return;
+        }
+        let committed = self.seen(who).committed;
+        let retry = (1..=committed.0).rev().find_map(|index| {
+            let version =
+                self.versions.get(index - 1)?.iter().find(|version| version.holders & bit(who) != 0)?;
+            let Payload::Command(command) = &version.entry.payload else { return None };
+            let entry = EntryId { term: version.entry.term, index: LogIndex(index) };
+            (command.client == client).then(|| Retry { leader: who, entry, text: command.operation.label() })
+        });
+        if let Some(retry) = retry {
+            self.retries.insert(client, retry);
         }
     }
 
@@ -483,7 +522,6 @@ impl Monitor {
 
 #[cfg(test)]
 mod tests {
-    use super::super::log::Payload;
     use super::super::members::Members;
     use super::*;
 
@@ -608,6 +646,31 @@ mod tests {
         assert!(after(&facts).is_empty());
         facts.push((N2, truncated, &[][..]));
         assert_eq!(after(&facts), [Invariant::Survives.name()]);
+    }
+
+    /// The client's only “ok” answers a retry, and comes from the leader's session table.
+    #[test]
+    fn a_write_acknowledged_on_a_retry_must_survive() {
+        use crate::store::{Command, Operation};
+        let client = ActorId::client(1);
+        let operation = Operation::Put { key: "x".into(), value: "1".into() };
+        let answered = Fact::Answered { text: operation.label().into(), answer: "ok".into(), node: N1 };
+        let payload = Payload::Command(Arc::new(Command { client, sequence: 1, operation }));
+        let mut written = Log::default();
+        written.append(&[Entry { term: Term(1), payload }]);
+        for (reply_arrives, broken) in [(false, vec![]), (true, vec![Invariant::Survives.name()])] {
+            let (mut monitor, mut report) = (monitor(), Report::default());
+            let retry = Fact::Deduplicated { client, late: false };
+            for fact in [leader(1), appended(1, 1, 1), committed(1, 1), retry] {
+                monitor.fact(N1, &fact, Some(&written), &mut report);
+            }
+            if reply_arrives {
+                monitor.fact(client, &answered, None, &mut report);
+            }
+            monitor.started(N1, Some(&Log::default()), &mut report);
+            let names: Vec<_> = report.all_broken().map(|(place, _)| Invariant::ALL[place].name).collect();
+            assert_eq!(names, broken);
+        }
     }
 
     /// A copy that nobody will read again is no survival.

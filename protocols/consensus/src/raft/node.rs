@@ -157,6 +157,9 @@ pub struct Raft {
     syncs: VecDeque<PendingSync>,
     /// Something was written since the last sync was asked for.
     unsynced: bool,
+    /// With `blocking_fsync`, the sync that a leader's messages to its followers wait for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    blocked_on: Option<SyncId>,
 }
 
 impl Raft {
@@ -182,6 +185,7 @@ impl Raft {
             initial,
             syncs: VecDeque::new(),
             unsynced: false,
+            blocked_on: None,
         };
         context.require(!recovery.corrupt, || "a durable record is damaged".to_owned());
         if recovery.starts > 0 {
@@ -194,6 +198,10 @@ impl Raft {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         context.work(context.settings().work);
+        // Like etcd's Ready loop: one event's messages leave in parallel with its fsync, and later events wait for that fsync.
+        if context.settings().blocking_fsync && self.blocked_on.is_none() {
+            self.blocked_on = self.syncs.back().map(|sync| sync.id);
+        }
         self.compact(context);
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
@@ -403,6 +411,7 @@ impl Raft {
     }
 
     fn on_synced(&mut self, id: SyncId, context: &mut Context<'_>) {
+        self.blocked_on.take_if(|sync| *sync <= id);
         while self.syncs.front().is_some_and(|sync| sync.id <= id) {
             if let Some(sync) = self.syncs.pop_front() {
                 self.durable = self.durable.max(sync.upto);
@@ -418,9 +427,16 @@ impl Raft {
 
     // --- sending ---
 
-    /// Sends at once.
+    /// Sends at once, unless this node is a leader that is blocked on an fsync.
     pub(super) fn send(&self, to: ActorId, body: Body, context: &mut Context<'_>) {
-        context.send(to, Message { term: self.term(), body });
+        let message = Message { term: self.term(), body };
+        match self.blocked_on.filter(|_| self.leads()) {
+            Some(sync) => {
+                context.note(|| format!("the message to {to} waits for an fsync that is in progress"));
+                context.send_after(sync, to, message);
+            }
+            None => context.send(to, message),
+        }
     }
 
     /// Sends once all that was written is durable: nobody hears of what a crash could undo.

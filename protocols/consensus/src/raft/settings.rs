@@ -48,6 +48,10 @@ pub struct Settings {
     /// A leader sends entries at once, not with the next heartbeat.
     #[switch(on)]
     pub eager: bool,
+    /// The leader sends nothing to its followers, not even heartbeats, while it waits for an fsync. etcd works this way, so a
+    /// slow disk on its leader causes elections. When off, the leader keeps sending while it writes.
+    #[switch(off)]
+    pub blocking_fsync: bool,
     /// A node takes a snapshot once it has applied this many entries since the last; 0 is never.
     #[count(40, 0..=100_000, "entries")]
     pub snapshot_every: u64,

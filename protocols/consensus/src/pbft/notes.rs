@@ -1,0 +1,42 @@
+//! Notes on settings that other settings override.
+
+use super::settings::Settings;
+use crate::overrides::{changed, changed_span, enabled, note};
+use sim::Parameters;
+
+pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+    let (set, used) = (Settings::read(parameters), Settings::of(parameters));
+    let potholes = set.potholes;
+    let busy_clients =
+        enabled(&[("weak_reads", potholes.weak_reads), ("any_progress_calms", potholes.any_progress_calms)]);
+    let notes = [
+        note(
+            "the longer patience",
+            [changed_span("patience_max", set.patience_max, set.patience_max.max(set.patience))],
+        ),
+        note("the larger checkpoint_every", [changed("window", set.window, used.window)]),
+        note(
+            "old_scheme_accepted=on",
+            [(set.signatures != used.signatures).then(|| "signatures=ml-dsa-44".to_owned())],
+        ),
+        note(
+            &busy_clients,
+            [
+                (set.reads != used.reads).then(|| "reads=direct".to_owned()),
+                changed("reads_share", set.reads_share, used.reads_share),
+                changed_span("think", set.think, used.think),
+            ],
+        ),
+        (set.bandwidth == 0 && used.link > 0).then(|| {
+            format!(
+                "Because of timers_for_small_messages=on, bandwidth=0 is not unlimited: links carry {} bytes per second.",
+                used.link
+            )
+        }),
+        potholes.three_f.then(|| {
+            format!("Because of three_f=on, n{} takes no part, and “suspect” does nothing there.", set.nodes())
+        }),
+        used.habits().note(),
+    ];
+    notes.into_iter().flatten().collect()
+}
