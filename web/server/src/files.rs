@@ -34,6 +34,14 @@ impl Files {
         self.raw(&format!("{name}.br"))
     }
 
+    /// The version with which the page requests its files: what follows `?v=` in `index.html`.
+    pub(crate) fn version(&self) -> Option<String> {
+        let page = String::from_utf8(self.read("index.html")?).ok()?;
+        let version: String =
+            page.split_once("?v=")?.1.chars().take_while(char::is_ascii_alphanumeric).collect();
+        (!version.is_empty()).then_some(version)
+    }
+
     /// A file by its name, as it is.
     pub fn read(&self, name: &str) -> Option<Vec<u8>> {
         self.raw(name).or_else(|| unpacked(&self.small(name)?))

@@ -1,12 +1,17 @@
 //! A small web server for the page: its files ([`Files`]), what its caller makes of a request, and what visitors hand in.
 //!
-//! HTTP/1.1 with one request a connection. Sends a file with brotli or gzip to whoever takes it. What is asked for by
-//! version (`?v=`) may be kept for ever; the rest is asked for anew each time.
+//! It speaks HTTP/1.1 with one request per connection, and sends brotli or gzip to browsers that accept them. A file that is
+//! requested with the page's current version (`?v=`) may be cached forever; everything else is revalidated by its `ETag`.
+//! The number of connections and the time that each may take are limited.
 
+mod connections;
 mod files;
+mod utc;
 
 pub use files::Files;
+pub use utc::Utc;
 
+use std::hash::{DefaultHasher, Hasher};
 use std::io;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
@@ -14,8 +19,9 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{self, JoinHandle};
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
+use connections::{Connections, Limits, Slot};
 use files::{Packed, Takes};
 
 /// The longest request line or header taken, in bytes: links are long, attacks longer.
@@ -24,8 +30,9 @@ const LINE_LIMIT: u64 = 64 * 1024;
 const HEADERS_LIMIT: usize = 100;
 /// The most that may be handed in at once, in bytes.
 pub const POST_LIMIT: usize = 128 * 1024;
-/// How long a connection may dawdle.
-const PATIENCE: Duration = Duration::from_secs(10);
+/// The pause after `accept` fails, as it does while the process is out of file descriptors.
+const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
+const NOT_ALLOWED: Refusal = "405 Method Not Allowed";
 
 /// A request for what may be made rather than read from a file.
 #[derive(Clone, Copy, Debug)]
@@ -102,6 +109,11 @@ impl Server {
     /// # Errors
     /// When the port is taken.
     pub fn start_on(site: Site, at: Ipv4Addr, port: u16) -> io::Result<Self> {
+        Self::start_limited(site, at, port, Limits::DEFAULT)
+    }
+
+    fn start_limited(site: Site, at: Ipv4Addr, port: u16, limits: Limits) -> io::Result<Self> {
+        let connections = Connections::new(limits);
         let listener = TcpListener::bind((at, port))?;
         let address = listener.local_addr()?;
         let stopping = Arc::new(AtomicBool::new(false));
@@ -112,9 +124,14 @@ impl Server {
                 if stop.load(Ordering::SeqCst) {
                     return;
                 }
+                let Ok(stream) = stream else {
+                    thread::sleep(ACCEPT_BACKOFF);
+                    continue;
+                };
+                let Some(slot) = connections.admit(stream, &stop) else { return };
                 let site = Arc::clone(&site);
                 // A visitor who went away in the middle is nobody's error.
-                thread::spawn(move || stream.and_then(|stream| answer(&stream, &site.0, &site.1)));
+                let _ = thread::Builder::new().spawn(move || answer(&slot, &site.0, &site.1));
             }
         });
         Ok(Self { address, stopping, thread: Some(thread) })
@@ -156,65 +173,124 @@ impl Drop for Server {
 /// What a request asks for, as far as we care.
 #[derive(Debug, PartialEq, Eq)]
 struct Request {
-    head_only: bool,
     path: String,
     query: String,
     host: String,
     takes: Takes,
+    /// The value of `If-None-Match`: the entity tags of the copies that the visitor has.
+    cached: String,
     /// How much follows, where something is handed in.
     body: Option<usize>,
-}
-
-impl Request {
-    fn is_versioned(&self) -> bool {
-        self.query.starts_with("v=")
-    }
 }
 
 /// What is wrong with a request: the status it gets.
 type Refusal = &'static str;
 
-fn answer(stream: &TcpStream, site: &Site, packed: &Packed) -> io::Result<()> {
-    stream.set_read_timeout(Some(PATIENCE))?;
-    stream.set_write_timeout(Some(PATIENCE))?;
-    let mut reader = BufReader::new(stream);
-    let mut writer = stream;
-    let request = match read_request(&mut reader, site.taker.is_some()) {
-        Ok(request) => request,
-        Err(refusal) => return refuse(&mut writer, refusal),
-    };
-    let Request { path, query, host, .. } = &request;
-    if let (Some(length), Some(taker)) = (request.body, &site.taker) {
-        let mut body = vec![0; length];
-        if reader.read_exact(&mut body).is_err() {
-            return refuse(&mut writer, "400 Bad Request");
+/// A response, before it is known whether its body is wanted.
+struct Response {
+    status: &'static str,
+    /// Header lines, each ending in CRLF.
+    headers: String,
+    /// `None` for a status that never has a body.
+    body: Option<Arc<[u8]>>,
+}
+
+impl Response {
+    /// A sentence that must not be cached.
+    fn text(status: &'static str, text: &str) -> Response {
+        let headers = "Content-Type: text/plain; charset=utf-8\r\nCache-Control: no-store\r\n".to_owned();
+        Response { status, headers, body: Some(text.as_bytes().into()) }
+    }
+
+    fn refusal(status: Refusal, site: &Site) -> Response {
+        let mut response = Response::text(status, &format!("{status}\n"));
+        if status == NOT_ALLOWED {
+            let post = if site.taker.is_some() { ", POST" } else { "" };
+            response.headers.push_str(&format!("Allow: GET, HEAD{post}\r\n"));
         }
-        let (status, said) = match taker(HandedIn { path, body: &body }) {
-            Ok(said) => ("200 OK", said),
-            Err(said) => ("409 Conflict", said),
-        };
-        return send(&mut writer, &request, status, "said.txt", (said.as_bytes(), None));
+        response
     }
-    if let Some(made) = (site.maker)(Asked { path, query, host }) {
-        return send(&mut writer, &request, "200 OK", &made.name, (&made.bytes, None));
+
+    /// A file, or 304 if the visitor has these very bytes already.
+    fn file(
+        request: &Request,
+        name: &str,
+        (body, coding): (Arc<[u8]>, Option<&str>),
+        immutable: bool,
+    ) -> Response {
+        let mut hasher = DefaultHasher::new();
+        hasher.write(&body);
+        let tag = format!("\"{:016x}\"", hasher.finish());
+        let cache = if immutable { "public, max-age=31536000, immutable" } else { "no-cache" };
+        let caching = format!("Cache-Control: {cache}\r\nETag: {tag}\r\nVary: Accept-Encoding\r\n");
+        let matches = |known: &str| known == "*" || known.trim_start_matches("W/") == tag;
+        if request.cached.split(',').map(str::trim).any(matches) {
+            return Response { status: "304 Not Modified", headers: caching, body: None };
+        }
+        let coding = coding.map(|coding| format!("Content-Encoding: {coding}\r\n")).unwrap_or_default();
+        let headers = format!("Content-Type: {}\r\n{coding}{caching}", media_type(name));
+        Response { status: "200 OK", headers, body: Some(body) }
     }
-    match name(path).and_then(|name| Some((name, packed.form(&site.files, name, request.takes)?))) {
-        Some((name, (bytes, coding))) => send(&mut writer, &request, "200 OK", name, (&bytes, coding)),
-        None => refuse(&mut writer, "404 Not Found"),
+
+    fn send(self, slot: &Slot, head_only: bool) -> io::Result<()> {
+        let Response { status, headers, body } = self;
+        let length =
+            body.as_ref().map(|body| format!("Content-Length: {}\r\n", body.len())).unwrap_or_default();
+        let date = Utc::at(SystemTime::now()).http();
+        let head = format!(
+            "HTTP/1.1 {status}\r\n{headers}{length}Date: {date}\r\nX-Content-Type-Options: nosniff\r\nConnection: close\r\n\r\n"
+        );
+        let body = body.as_deref().filter(|_| !head_only).unwrap_or_default();
+        let mut writer = slot.writer(body.len());
+        writer.write_all(head.as_bytes())?;
+        writer.write_all(body)
     }
 }
 
-fn refuse(writer: &mut impl Write, status: Refusal) -> io::Result<()> {
-    let length = status.len() + 1;
-    write!(
-        writer,
-        "HTTP/1.1 {status}\r\nContent-Type: text/plain\r\nContent-Length: {length}\r\nConnection: close\r\n\r\n{status}\n"
-    )
+fn answer(slot: &Slot, site: &Site, packed: &Packed) -> io::Result<()> {
+    let mut reader = BufReader::new(slot.reader());
+    let line = read_line(&mut reader);
+    let head_only = line.as_ref().is_ok_and(|line| line.starts_with("HEAD "));
+    let response = line.and_then(|line| {
+        let request = read_request(&line, &mut reader, site.taker.is_some())?;
+        let mut body = vec![0; request.body.unwrap_or(0)];
+        reader.read_exact(&mut body).map_err(|error| unread(&error))?;
+        slot.request_arrived();
+        respond(&request, &body, site, packed)
+    });
+    response.unwrap_or_else(|status| Response::refusal(status, site)).send(slot, head_only)
+}
+
+fn respond(request: &Request, body: &[u8], site: &Site, packed: &Packed) -> Result<Response, Refusal> {
+    let Request { path, query, host, .. } = request;
+    if let (Some(_), Some(taker)) = (request.body, &site.taker) {
+        return Ok(match taker(HandedIn { path, body }) {
+            Ok(said) => Response::text("200 OK", &said),
+            Err(said) => Response::text("409 Conflict", &said),
+        });
+    }
+    if let Some(made) = (site.maker)(Asked { path, query, host }) {
+        return Ok(Response::file(request, &made.name, (made.bytes.into(), None), false));
+    }
+    let found = name(path).and_then(|name| Some((name, packed.form(&site.files, name, request.takes)?)));
+    let (name, form) = found.ok_or("404 Not Found")?;
+    // The page itself names the version, so it must always be fetched again.
+    let version = query.strip_prefix("v=").filter(|_| name != "index.html");
+    let immutable = version.is_some_and(|version| site.files.version().as_deref() == Some(version));
+    Ok(Response::file(request, name, form, immutable))
+}
+
+/// The status for a request that could not be read to its end.
+fn unread(error: &io::Error) -> Refusal {
+    match error.kind() {
+        io::ErrorKind::TimedOut | io::ErrorKind::WouldBlock => "408 Request Timeout",
+        _ => "400 Bad Request",
+    }
 }
 
 fn read_line(reader: &mut impl BufRead) -> Result<String, Refusal> {
     let mut line = Vec::new();
-    let read = reader.take(LINE_LIMIT).read_until(b'\n', &mut line).map_err(|_| "408 Request Timeout")?;
+    let read = reader.take(LINE_LIMIT).read_until(b'\n', &mut line).map_err(|error| unread(&error))?;
     if read == 0 || line.pop() != Some(b'\n') {
         return Err("400 Bad Request");
     }
@@ -222,28 +298,26 @@ fn read_line(reader: &mut impl BufRead) -> Result<String, Refusal> {
 }
 
 /// Reads a request; one that hands something in only where that `is_taken`, and only from a page of this very server.
-fn read_request(reader: &mut impl BufRead, is_taken: bool) -> Result<Request, Refusal> {
-    let line = read_line(reader)?;
+fn read_request(line: &str, reader: &mut impl BufRead, is_taken: bool) -> Result<Request, Refusal> {
     let mut words = line.split(' ');
     let (method, target, protocol) = (words.next(), words.next(), words.next());
-    let (head_only, hands_in) = match method {
-        Some("GET") => (false, false),
-        Some("HEAD") => (true, false),
-        Some("POST") if is_taken => (false, true),
-        _ => return Err("405 Method Not Allowed"),
+    let hands_in = match method {
+        Some("GET" | "HEAD") => false,
+        Some("POST") if is_taken => true,
+        _ => return Err(NOT_ALLOWED),
     };
     let Some(target) = target.filter(|target| target.starts_with('/') && protocol.is_some()) else {
         return Err("400 Bad Request");
     };
     let (path, query) = target.split_once('?').unwrap_or((target, ""));
-    let (mut takes, mut host) = (Takes::default(), String::new());
+    let (mut takes, mut host, mut cached) = (Takes::default(), String::new(), String::new());
     let (mut length, mut is_json, mut origin) = (None, false, None);
     for _ in 0..HEADERS_LIMIT {
         let line = read_line(reader)?;
         if line.is_empty() {
             let body = if hands_in { Some(body(length, is_json, origin.as_deref(), &host)?) } else { None };
             let (path, query) = (path.to_owned(), query.to_owned());
-            return Ok(Request { head_only, path, query, host, takes, body });
+            return Ok(Request { path, query, host, takes, cached, body });
         }
         let Some((name, value)) = line.split_once(':') else { continue };
         let value = value.trim();
@@ -251,6 +325,7 @@ fn read_request(reader: &mut impl BufRead, is_taken: bool) -> Result<Request, Re
             "accept-encoding" => takes = Takes::read(value),
             "content-length" => length = value.parse::<usize>().ok(),
             "content-type" => is_json = value.starts_with("application/json"),
+            "if-none-match" => cached = value.to_owned(),
             "origin" => origin = Some(value.to_owned()),
             "host" => {
                 let plain = |c: &char| c.is_ascii_alphanumeric() || ".:-[]".contains(*c);
@@ -298,25 +373,6 @@ fn media_type(name: &str) -> &'static str {
         Some("png") => "image/png",
         _ => "application/octet-stream",
     }
-}
-
-fn send(
-    writer: &mut impl Write,
-    request: &Request,
-    status: &str,
-    name: &str,
-    (body, coding): (&[u8], Option<&str>),
-) -> io::Result<()> {
-    let coding = coding.map(|coding| format!("Content-Encoding: {coding}\r\n")).unwrap_or_default();
-    write!(
-        writer,
-        "HTTP/1.1 {status}\r\nContent-Type: {}\r\nContent-Length: {}\r\nCache-Control: {}\r\n{coding}Vary: Accept-Encoding\r\n\
-         X-Content-Type-Options: nosniff\r\nConnection: close\r\n\r\n",
-        media_type(name),
-        body.len(),
-        if request.is_versioned() { "public, max-age=31536000, immutable" } else { "no-cache" },
-    )?;
-    if request.head_only { Ok(()) } else { writer.write_all(body) }
 }
 
 #[cfg(test)]
@@ -376,10 +432,113 @@ mod tests {
         assert!(answer.ends_with("<p>page"));
         assert!(answer.contains("Cache-Control: no-cache"));
         let wasm = site.get("/a.wasm?v=0123", "");
-        assert!(wasm.contains("application/wasm") && wasm.contains("immutable"), "{wasm}");
+        assert!(wasm.contains("application/wasm"), "{wasm}");
         assert!(wasm.ends_with("plain"));
         let head = site.ask("HEAD / HTTP/1.1\r\n\r\n");
         assert!(head.contains("Content-Length: 7") && head.ends_with("\r\n\r\n"), "{head}");
+    }
+
+    #[test]
+    fn only_the_current_version_is_cached_forever() {
+        let site = Site::new();
+        fs::write(site.base.join("dist/index.html"), "<script src=\"page.js?v=0123\"></script>").unwrap();
+        assert!(site.get("/a.wasm?v=0123", "").contains("immutable"));
+        for target in
+            ["/a.wasm?v=012", "/a.wasm?v=01234", "/a.wasm?v=", "/a.wasm", "/?v=0123", "/index.html?v=0123"]
+        {
+            assert!(site.get(target, "").contains("Cache-Control: no-cache"), "{target}");
+        }
+    }
+
+    #[test]
+    fn an_unchanged_file_is_not_sent_again() {
+        let site = Site::new();
+        let first = site.get("/a.wasm", "");
+        let tag = first.lines().find_map(|line| line.strip_prefix("ETag: ")).unwrap();
+        let condition = format!("If-None-Match: \"other\", W/{tag}\r\n");
+        let again = site.get("/a.wasm", &condition);
+        assert!(again.starts_with("HTTP/1.1 304") && again.ends_with("\r\n\r\n"), "{again}");
+        let other_coding = site.get("/a.wasm", &format!("{condition}Accept-Encoding: br\r\n"));
+        assert!(other_coding.ends_with("small"), "{other_coding}");
+        fs::write(site.base.join("dist/a.wasm"), "newer").unwrap();
+        assert!(site.get("/a.wasm", &condition).ends_with("newer"));
+    }
+
+    #[test]
+    fn refusals_follow_http() {
+        let site = Site::new();
+        for (request, status) in
+            [("HEAD /none HTTP/1.1\r\n\r\n", "404"), ("HEAD none HTTP/1.1\r\n\r\n", "400")]
+        {
+            let answer = site.ask(request);
+            assert!(
+                answer.starts_with(&format!("HTTP/1.1 {status}")) && answer.ends_with("\r\n\r\n"),
+                "{answer}"
+            );
+        }
+        let put = site.ask("PUT / HTTP/1.1\r\n\r\n");
+        assert!(put.contains("\r\nAllow: GET, HEAD\r\n"), "{put}");
+        for answer in [put, site.get("/", ""), site.get("/none", "")] {
+            assert!(
+                answer.lines().any(|line| line.starts_with("Date: ") && line.ends_with(" GMT")),
+                "{answer}"
+            );
+        }
+    }
+
+    fn limited(maker: Box<Maker>, limits: Limits) -> Server {
+        let site = super::Site { maker, ..super::Site::of(Files::within("none")) };
+        Server::start_limited(site, Ipv4Addr::LOCALHOST, 0, limits).unwrap()
+    }
+
+    fn connect(server: &Server, request: &str) -> TcpStream {
+        let mut stream = TcpStream::connect(server.address).unwrap();
+        stream.write_all(request.as_bytes()).unwrap();
+        stream
+    }
+
+    #[test]
+    fn no_more_requests_than_the_limit_are_served_at_once() {
+        static ACTIVE: AtomicU32 = AtomicU32::new(0);
+        static PEAK: AtomicU32 = AtomicU32::new(0);
+        let maker = |_: Asked<'_>| {
+            PEAK.fetch_max(ACTIVE.fetch_add(1, Ordering::SeqCst) + 1, Ordering::SeqCst);
+            thread::sleep(Duration::from_millis(10));
+            ACTIVE.fetch_sub(1, Ordering::SeqCst);
+            None
+        };
+        let server = limited(Box::new(maker), Limits { connections: 2, ..Limits::DEFAULT });
+        let visitors: Vec<_> = (0..8).map(|_| connect(&server, "GET / HTTP/1.1\r\n\r\n")).collect();
+        for visitor in visitors {
+            assert!(
+                io::read_to_string(visitor).unwrap().starts_with("HTTP/1.1 404"),
+                "everyone is served in turn"
+            );
+        }
+        assert!(PEAK.load(Ordering::SeqCst) <= 2);
+    }
+
+    #[test]
+    fn an_idle_connection_gives_way_when_the_server_is_full() {
+        let limits = Limits { connections: 1, request_when_full: Duration::ZERO, ..Limits::DEFAULT };
+        let server = limited(Box::new(|_| None), limits);
+        let idle = connect(&server, "");
+        let visitor = connect(&server, "GET / HTTP/1.1\r\n\r\n");
+        assert!(io::read_to_string(visitor).unwrap().starts_with("HTTP/1.1 404"));
+        assert_eq!(io::read_to_string(idle).unwrap_or_default(), "", "it was closed before its timeout");
+    }
+
+    #[test]
+    fn a_request_that_trickles_in_meets_its_deadline() {
+        let limits = Limits { request: Duration::from_millis(50), ..Limits::DEFAULT };
+        let server = limited(Box::new(|_| None), limits);
+        let mut slow = connect(&server, "GET /");
+        let is_cut_off = (0..1_000).any(|_| {
+            thread::sleep(Duration::from_millis(5));
+            slow.write_all(b"a").is_err()
+        });
+        assert!(is_cut_off);
+        assert!(io::read_to_string(connect(&server, "GET /")).unwrap().starts_with("HTTP/1.1 408"));
     }
 
     #[test]
@@ -499,7 +658,7 @@ mod tests {
         }
         let many = "X: y\r\n".repeat(HEADERS_LIMIT);
         assert!(site.get("/", &many).starts_with("HTTP/1.1 431"));
-        let long = read_request(&mut "G".repeat(100_000).as_bytes(), false).unwrap_err();
+        let long = read_line(&mut "G".repeat(100_000).as_bytes()).unwrap_err();
         assert_eq!(long, "400 Bad Request");
     }
 
