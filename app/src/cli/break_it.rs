@@ -39,8 +39,16 @@ pub(crate) fn break_it(asked: &Break, out: &mut Out<'_, '_>) -> Result<u8, Bad> 
         std::thread::sleep(PATIENCE);
     };
     let wall_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
+    let stopped_early = interrupted.load(Ordering::Relaxed);
+    if stopped_early && status.best.is_none() {
+        out.complain(
+            "potholes: the search was interrupted before its budget was used, so nothing is decided",
+        );
+    }
     if asked.json {
-        out.document(&document(&base, goal, &status, wall_ms))?;
+        let mut document = document(&base, goal, &status, wall_ms);
+        document["interrupted"] = stopped_early.into();
+        out.document(&document)?;
     } else {
         out.line(&told(&base, goal, &status, wall_ms))?;
     }
@@ -51,7 +59,7 @@ pub(crate) fn break_it(asked: &Break, out: &mut Out<'_, '_>) -> Result<u8, Bad> 
     }
     Ok(match &status.best {
         Some(_) => VIOLATION,
-        None if status.tried.0 == 0 => OPEN,
+        None if stopped_early || status.tried.0 == 0 => OPEN,
         None => HELD,
     })
 }
