@@ -19,6 +19,7 @@ mod headline;
 mod icon;
 mod instruments;
 mod pages;
+mod pasted;
 mod released;
 mod saved;
 mod sizes;

@@ -81,7 +81,8 @@ fn what_cannot_be_opened_leaves_the_run_as_it_was() {
     let mut refused = 0;
     let texts = [good.as_str(), "https://example.org/#2AAAA", "potholes 1\nlab raft 1\nseed 7\nfor 30s\n"];
     fuzz::texts(2_000, &texts, |text| {
-        if run::Run::from_link(text, catalog::LABS).is_ok() || text.contains("potholes 1") {
+        let link = run::pasted::link(text).unwrap_or_else(|_| text.to_owned());
+        if run::Run::from_link(&link, catalog::LABS).is_ok() || text.contains("potholes 1") {
             return;
         }
         refused += 1;

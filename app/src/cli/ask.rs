@@ -4,13 +4,14 @@ use std::io::Read;
 use std::path::Path;
 
 use ::run::api::Request;
-use ::run::link::BadLink;
+use ::run::pasted::{self, NoLink};
 use ::run::text::first_word;
 use ::run::{Opened, Run};
 use lessons::{Assignment, Form, Lesson, session};
 use sim::{Code, Lab, Moment, TimedCommand};
 
-use super::args::{How, What};
+use super::args::{How, LessonOrder, Order, What};
+use super::out::Out;
 use super::{Bad, short};
 use crate::state::linked::Linked;
 
@@ -152,9 +153,9 @@ pub(super) fn read(path: &Path) -> Result<String, Bad> {
     lessons::text::read(&bytes).map_err(|wrong| Bad::Said(format!("{}: {wrong}", path.display())))
 }
 
-/// Whether this can only be the name of a file: a link is an address with a # in it, or letters and digits alone.
+/// Whether this can only be the name of a file, because it has a dot or a slash and holds no link.
 pub(super) fn is_a_name(from: &str) -> bool {
-    !from.contains('#') && from.contains(['.', '/', '\\'])
+    !from.contains('#') && from.contains(['.', '/', '\\']) && pasted::link(from) == Err(NoLink::Missing)
 }
 
 /// Whether this names a run rather than a lab: a file, or a link.
@@ -182,15 +183,87 @@ fn of_lessons(path: &Path, text: &str) -> Result<Option<Run>, Bad> {
     })
 }
 
+/// A run's text, or the link that was found in a text.
+pub(super) enum Pasted {
+    Run(Box<Opened>),
+    /// The link, starting with `#`.
+    Link(String),
+}
+
+/// Reads the contents of a file, or an argument that names no file.
+pub(super) fn pasted(text: &str) -> Result<Pasted, String> {
+    let parse = || match Run::parse_saved(text, catalog::LABS) {
+        Ok(opened) => Ok(Pasted::Run(Box::new(opened))),
+        Err(wrong) => Err(wrong.to_string()),
+    };
+    if ::run::text::is_run(text) {
+        return parse();
+    }
+    let trimmed = text.trim();
+    match pasted::link(text) {
+        Ok(link) => Ok(Pasted::Link(link)),
+        Err(NoLink::Missing) if trimmed.is_empty() => Err("it is empty".to_owned()),
+        Err(NoLink::Missing) if trimmed.starts_with("potholes") => parse(),
+        // Opening a single word as a link gives the more precise error.
+        Err(NoLink::Missing) if !trimmed.contains(char::is_whitespace) => {
+            Ok(Pasted::Link(format!("#{}", ::run::link::words(trimmed))))
+        }
+        Err(NoLink::Missing) => Err(format!("{}, and a run begins with “potholes 1”", NoLink::Missing)),
+        Err(wrong) => Err(wrong.to_string()),
+    }
+}
+
 /// What a link opens: its run, or the one that its assignment or lesson begins with.
-fn of_link(text: &str) -> Result<Opened, BadLink> {
-    Run::from_link(text, catalog::LABS).or_else(|wrong| {
-        let Linked { run: None, assignment, text, .. } = Linked::read(text) else { return Err(wrong) };
+fn of_link(link: &str) -> Result<Opened, String> {
+    Run::from_link(link, catalog::LABS).or_else(|wrong| {
+        let Linked { run: None, assignment, text, wrong: damage, .. } = Linked::read(link) else {
+            return Err(wrong.to_string());
+        };
         let lesson = || session::run_of(&Lesson::parse("lesson.md", &text?).ok()?).ok();
         let given = assignment.and_then(|asked| asked.given).map(|given| given.run);
-        let run = given.or_else(lesson).ok_or(wrong)?;
+        let run = given.or_else(lesson).ok_or_else(|| damage.unwrap_or_else(|| wrong.to_string()))?;
         Ok(Opened { run, shown: Moment::START, digest: None, warning: None })
     })
+}
+
+/// What a text opens, and the link to it without `#`.
+fn of_text(text: &str) -> Result<(Opened, String), String> {
+    match pasted(text)? {
+        Pasted::Run(opened) => {
+            let link = opened.run.to_link(opened.shown, opened.digest);
+            Ok((*opened, link))
+        }
+        Pasted::Link(link) => Ok((of_link(&link)?, ::run::link::words(&link).to_owned())),
+    }
+}
+
+/// Prints the warnings of the runs that a command starts from. `replay` and `grade` report their own.
+pub(super) fn warn(order: &Order, out: &mut Out<'_, '_>) {
+    fn with_script<'a>(lab: Option<&'a str>, how: &'a How) -> Vec<&'a str> {
+        let run = lab.filter(|lab| catalog::lab(lab).is_none());
+        run.into_iter().chain(how.script.as_deref().and_then(Path::to_str)).collect()
+    }
+    let sources = match order {
+        Order::Run { what, .. } => with_script(Some(&what.lab), &what.how),
+        Order::Sweep(sweep) => with_script(Some(&sweep.what.lab), &sweep.what.how),
+        Order::Break(search) => with_script(Some(&search.what.lab), &search.what.how),
+        Order::Picture(picture) => {
+            with_script(picture.lab.as_deref().or(picture.open.as_deref()), &picture.how)
+        }
+        Order::Lesson { order: LessonOrder::New { from, .. } } => vec![from.as_str()],
+        Order::Serve(serve) => Vec::from_iter(serve.open.as_deref()),
+        _ => Vec::new(),
+    };
+    sources.into_iter().for_each(|from| warn_of(from, out));
+}
+
+/// Prints the warning of the run in a file or a link, if it has one.
+pub(super) fn warn_of(from: &str, out: &mut Out<'_, '_>) {
+    // A pipe can be read only once, and the command needs it.
+    let is_pipe = std::fs::metadata(from).is_ok_and(|found| !found.is_file());
+    if !is_pipe && let Ok(Opened { warning: Some(warning), .. }) = opened(from) {
+        out.complain(&format!("potholes: {warning}"));
+    }
 }
 
 /// What a file or a link opens.
@@ -201,7 +274,6 @@ pub(super) fn opened(from: &str) -> Result<Opened, Bad> {
 /// What a file or a link opens, and the link to it, without `#`: with all that it says beside its run.
 pub(super) fn linked(from: &str) -> Result<(Opened, String), Bad> {
     let path = Path::new(from);
-    let as_written = |text: &str, opened: Opened| (opened, ::run::link::words(text).to_owned());
     // A pipe is a file as well: `potholes replay <(…)`.
     if std::fs::metadata(path).is_ok_and(|found| !found.is_dir()) {
         let text = read(path)?;
@@ -209,24 +281,14 @@ pub(super) fn linked(from: &str) -> Result<(Opened, String), Bad> {
             let link = run.to_link(Moment::START, None);
             return Ok((Opened { run, shown: Moment::START, digest: None, warning: None }, link));
         }
-        let words = text.trim();
-        let is_run = words.starts_with("potholes") || words.starts_with('#') && words.lines().count() > 1;
-        // A link has no blanks, but for what is said behind it.
-        let is_link = words.contains(['#', '&']) || !words.is_empty() && !words.contains(char::is_whitespace);
-        let opened = if is_run || !is_link {
-            let with_link = |opened: Opened| {
-                let link = opened.run.to_link(opened.shown, opened.digest);
-                (opened, link)
-            };
-            Run::parse(&text, catalog::LABS).map(with_link).map_err(|wrong| wrong.to_string())
-        } else {
-            of_link(words).map(|opened| as_written(words, opened)).map_err(|wrong| {
-                format!("neither a run (which begins with “potholes 1”) nor a link: {wrong}")
-            })
-        };
-        return opened.map_err(|wrong| Bad::Said(format!("{}: {wrong}", path.display())));
+        return of_text(&text).map_err(|wrong| {
+            let is_run = ::run::text::is_run(&text) || wrong.contains("potholes 1");
+            let what =
+                if is_run { "" } else { "neither a run (which begins with “potholes 1”) nor a link: " };
+            Bad::Said(format!("{}: {what}{wrong}", path.display()))
+        });
     }
-    of_link(from).map(|opened| as_written(from, opened)).map_err(|wrong| {
+    of_text(from).map_err(|wrong| {
         let shown = short(from);
         if path.is_dir() {
             return Bad::Said(format!("“{shown}” is a folder, and no file"));

@@ -1,21 +1,22 @@
 //! What a class hands in to `potholes serve --collect`: a file each in one folder, for `potholes grade` to read.
 //!
 //! Only a link to a run is taken. It is read and written down; nothing in it is run. Names lose whatever could lead out of
-//! the folder, and nobody's file is ever written over.
+//! the folder, and nobody's file is ever written over. Each file ends with a [`Receipt`] that says when it arrived.
 
 use std::collections::VecDeque;
-use std::fs;
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::Sender;
 use std::sync::{Mutex, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime};
 
 use ::run::Run;
 use serde::Deserialize;
 use server::{HandedIn, Taken};
 
 use super::Bad;
-use crate::files;
+use super::receipt::Receipt;
 
 /// Where the page sends it.
 const PATH: &str = "/hand-in";
@@ -40,19 +41,19 @@ pub(super) struct Collector {
     folder: PathBuf,
     /// When the last ones came.
     recent: Mutex<VecDeque<Instant>>,
-    /// Told of each file.
-    told: Sender<String>,
+    /// Lines for the teacher: `Ok` for a saved file, `Err` for a hand-in that could not be saved.
+    told: Sender<Result<String, String>>,
 }
 
 impl Collector {
     /// Keeps them in this folder, which is made where it is not there.
-    pub(super) fn new(folder: &Path, told: Sender<String>) -> Result<Collector, Bad> {
+    pub(super) fn new(folder: &Path, told: Sender<Result<String, String>>) -> Result<Collector, Bad> {
         let wrong = |error| Bad::file(folder, error);
         fs::create_dir_all(folder).map_err(wrong)?;
         let folder = folder.canonicalize().map_err(wrong)?;
-        if folder.to_str().is_none() {
-            return Err(Bad::Said(format!("--collect {}: name the folder in UTF-8", folder.display())));
-        }
+        // The teacher must learn of a read-only folder before the class does.
+        let probe = folder.join(format!(".probe-{}", std::process::id()));
+        File::create(&probe).and_then(|_| fs::remove_file(&probe)).map_err(wrong)?;
         Ok(Collector { folder, recent: Mutex::default(), told })
     }
 
@@ -71,31 +72,74 @@ impl Collector {
         while recent.front().is_some_and(|at| at.elapsed() > Duration::from_secs(60)) {
             recent.pop_front();
         }
-        if recent.len() >= MOST_A_MINUTE {
-            return Err("Very many hand in at this moment: try again in a minute".to_owned());
+        let saved = if recent.len() >= MOST_A_MINUTE {
+            Err(format!("more than {MOST_A_MINUTE} hand-ins arrived at once. Try again in a minute"))
+        } else {
+            self.save(&name, sent.link.trim()).map_err(|error| error.to_string())
+        };
+        // Sending fails only when the server is shutting down.
+        match saved {
+            Ok((path, receipt)) => {
+                recent.push_back(Instant::now());
+                let _ = self.told.send(Ok(format!("Saved as {} ({receipt})", path.display())));
+                Ok(format!("Handed in as {name}. Your teacher has it"))
+            }
+            Err(why) => {
+                let folder = self.folder.display();
+                let _ =
+                    self.told.send(Err(format!("the hand-in from {name} was not saved in {folder}: {why}")));
+                Err(format!("Not handed in, because your teacher's computer could not save it: {why}"))
+            }
         }
-        let there = fs::read_dir(&self.folder).map_err(|error| cannot(&error))?.count();
-        if there >= MOST_FILES {
-            return Err("Your teacher's folder is full: tell them".to_owned());
+    }
+
+    /// Saves a link as `NAME.txt`, or as `NAME-2.txt` and so on if the name was used before.
+    fn save(&self, name: &str, link: &str) -> io::Result<(PathBuf, Receipt)> {
+        if fs::read_dir(&self.folder)?.count() >= MOST_FILES {
+            return Err(io::Error::other(format!("the folder is full, with {MOST_FILES} files")));
         }
-        let path = self.folder.join(format!("{name}.txt"));
-        let saved = files::save(&path.to_string_lossy(), format!("{}\n", sent.link.trim()).as_bytes());
-        let saved = saved.map_err(|error| cannot(&error))?;
-        recent.push_back(Instant::now());
-        // Nobody listens any more when the server ends.
-        let _ = self.told.send(saved);
-        Ok(format!("Handed in as {name}. Your teacher has it"))
+        let mut number = 1;
+        loop {
+            let suffix = if number == 1 { String::new() } else { format!("-{number}") };
+            let path = self.folder.join(format!("{name}{suffix}.txt"));
+            let receipt = Receipt::new(name, number, SystemTime::now());
+            match create(&path, |file| file.write_all(format!("{link}\n\n{receipt}\n").as_bytes())) {
+                Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
+                written => return written.map(|()| (path, receipt)),
+            }
+        }
     }
 }
 
-fn cannot(error: &dyn std::fmt::Display) -> String {
-    format!("Your teacher's machine cannot keep it: {error}")
+/// Creates a file that does not exist yet. If it cannot be written completely, it is removed.
+fn create(path: &Path, fill: impl FnOnce(&mut File) -> io::Result<()>) -> io::Result<()> {
+    let mut file = File::create_new(path)?;
+    let written = fill(&mut file).and_then(|()| file.sync_all());
+    if written.is_err() {
+        drop(file);
+        // The error of the write is the one to report.
+        let _ = fs::remove_file(path);
+    }
+    written
 }
 
-/// A person's name as the name of a file, without ending: letters, figures, and what stands between them.
+/// Whether a character may be part of a file's name. Many scripts need combining marks and joiners, so outside ASCII only
+/// what is invisible or changes the direction of text is excluded.
+fn is_allowed(c: char) -> bool {
+    let is_invisible = matches!(
+        c,
+        '\u{ad}' | '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}'
+    );
+    if c.is_ascii() {
+        c.is_ascii_alphanumeric() || " -_'".contains(c)
+    } else {
+        !c.is_control() && !is_invisible
+    }
+}
+
+/// A person's name as a file name without an extension. Returns `None` if it has no letter or digit.
 fn file_name(name: &str) -> Option<String> {
-    let plain = |c: char| c.is_alphanumeric() || " -_'".contains(c);
-    let name: String = name.chars().map(|c| if plain(c) { c } else { ' ' }).collect();
+    let name: String = name.chars().map(|c| if is_allowed(c) { c } else { ' ' }).collect();
     let name = name.split_whitespace().collect::<Vec<_>>().join(" ");
     let name: String = name.trim_start_matches(['-', ' ', '\'']).chars().take(LONGEST_NAME).collect();
     let name = name.trim_end().to_owned();
@@ -130,6 +174,29 @@ mod tests {
     }
 
     #[test]
+    fn names_in_any_script_are_kept() {
+        for name in [
+            "लक्ष्मी शर्मा",
+            "น้ำผึ้ง",
+            "தமிழ்ச்செல்வன்",
+            "Zoe\u{308} Mu\u{308}ller",
+            "علی\u{200c}رضا",
+            "O’Brien",
+            "李 明",
+        ] {
+            assert_eq!(file_name(name).as_deref(), Some(name));
+        }
+        assert_eq!(file_name("Ada\u{202e}txt\u{85}\u{a0}x").as_deref(), Some("Ada txt x"));
+    }
+
+    #[test]
+    fn a_failed_write_leaves_no_file() {
+        let path = std::env::temp_dir().join(format!("potholes-collect-full-{}.txt", std::process::id()));
+        assert!(create(&path, |_| Err(ErrorKind::StorageFull.into())).is_err());
+        assert!(!path.exists());
+    }
+
+    #[test]
     fn limits_are_kept_and_nothing_is_written_over() {
         let folder = std::env::temp_dir().join(format!("potholes-collect-{}", std::process::id()));
         let (told, heard) = std::sync::mpsc::channel();
@@ -159,5 +226,9 @@ mod tests {
         }
         assert!(take("Bob", &link).unwrap_err().contains("full"));
         fs::remove_dir_all(&folder).unwrap();
+        assert!(take("Bob", &link).unwrap_err().starts_with("Not handed in"));
+        let failures: Vec<String> = heard.try_iter().map(Result::unwrap_err).collect();
+        assert_eq!(failures.len(), 3, "the teacher hears of every hand-in that was not saved");
+        assert!(failures.iter().all(|line| line.contains("from Bob was not saved")), "{failures:?}");
     }
 }

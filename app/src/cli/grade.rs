@@ -16,16 +16,15 @@ use rayon::prelude::*;
 use serde_json::json;
 
 use super::args::Grade;
+use super::ask::Pasted;
 use super::out::Out;
-use super::{BAD, Bad, HELD, OPEN, VIOLATION, ask, short};
+use super::{BAD, Bad, HELD, OPEN, VIOLATION, ask, receipt, short};
 use crate::state::linked::Linked;
 
 /// A hand-in that was read: a run at a moment, and what its link asks for itself, or why that cannot be read.
 struct HandIn {
     opened: Opened,
     own: Result<Option<Assignment>, String>,
-    /// A file says at its end which moment is meant: one that does not may have been cut short.
-    has_end: bool,
 }
 
 /// What became of one.
@@ -67,10 +66,14 @@ pub(crate) fn grade(asked: &Grade, out: &mut Out<'_, '_>) -> Result<u8, Bad> {
     let named: Vec<(&String, String)> = all.iter().zip(names(&all)).collect();
     let mut seen: Vec<(String, Substance)> = Vec::new();
     let mut codes = Vec::new();
+    let resubmitted = receipt::resubmissions(&all);
     // In their order, and yet as they are done: a class may take minutes.
     for some in named.chunks(2 * rayon::current_num_threads()) {
         let graded = some.par_iter().map(|(from, name)| one(from, name, assignment.as_ref()));
-        for ((from, _), graded) in some.iter().zip(graded.collect::<Vec<Graded>>()) {
+        for ((from, _), mut graded) in some.iter().zip(graded.collect::<Vec<Graded>>()) {
+            if let Ok(mark) = &mut graded.mark {
+                mark.remarks.extend(resubmitted.get(from.as_str()).cloned());
+            }
             codes.push(graded.code());
             let is_read = graded.mark.is_ok();
             let like = like(&graded, &seen, all.len()).filter(|_| is_read);
@@ -184,40 +187,34 @@ fn marked(
     is_file: bool,
     teachers: Option<&Assignment>,
 ) -> Result<(String, Mark, Substance), String> {
-    let handed_in = if is_file { of_file(Path::new(from))? } else { of_link(from)? };
-    let HandIn { opened: Opened { run, shown, warning, .. }, own, has_end } = handed_in;
+    let handed_in = if is_file { of_file(Path::new(from))? } else { of_argument(from)? };
+    let HandIn { opened: Opened { run, shown, warning, .. }, own } = handed_in;
     let own = if teachers.is_some() { None } else { own? };
     let assignment = teachers.or(own.as_ref());
     let assignment = assignment.ok_or("no assignment stands in this link: say --assignment FILE")?;
     let mut mark = Judging::new(assignment, &run, shown).judge();
     mark.remarks.extend(warning);
-    if !has_end {
-        mark.remarks.push("no line “shown”: was the file copied to its end?".to_owned());
-    }
     Ok((assignment.title.clone(), mark, Substance::of(assignment, &run)))
 }
 
-fn of_link(link: &str) -> Result<HandIn, String> {
-    if ask::is_a_name(link) {
+fn of_argument(from: &str) -> Result<HandIn, String> {
+    if ask::is_a_name(from) {
         return Err("there is no such file".to_owned());
     }
-    let linked = Linked::read(link);
-    if link.contains("#assignment=") {
-        return Err("this is the link of the assignment: “Hand in” gives the one of your run".to_owned());
-    }
-    let opened = Run::from_link(link, catalog::LABS).map_err(|wrong| wrong.to_string())?;
-    Ok(HandIn { opened, own: linked.wrong.map_or(Ok(linked.assignment), Err), has_end: true })
+    of_text(from)
 }
 
-/// A word without what a sentence puts behind it.
-fn bare(word: &str) -> &str {
-    let mut word = word.trim_end_matches(['.', ',', ';']);
-    while word.ends_with([')', ']'])
-        && word.matches('(').count() < word.matches(')').count() + word.matches(']').count()
-    {
-        word = &word[..word.len() - 1];
+fn of_text(text: &str) -> Result<HandIn, String> {
+    let link = match ask::pasted(text)? {
+        Pasted::Run(opened) => return Ok(HandIn { opened: *opened, own: Ok(None) }),
+        Pasted::Link(link) => link,
+    };
+    let linked = Linked::read(&link);
+    if linked.run.is_none() && link.starts_with("#assignment=") {
+        return Err("this is the link of the assignment: “Hand in” gives the one of your run".to_owned());
     }
-    word
+    let opened = Run::from_link(&link, catalog::LABS).map_err(|wrong| wrong.to_string())?;
+    Ok(HandIn { opened, own: linked.wrong.map_or(Ok(linked.assignment), Err) })
 }
 
 /// The run in a file: as such, or as a link, which may stand among other words.
@@ -228,35 +225,7 @@ fn of_file(path: &Path) -> Result<HandIn, String> {
         Bad::File { error, .. } => error.to_string(),
         other => other.to_string(),
     })?;
-    let text = text.trim();
-    if text.starts_with("potholes ") {
-        let opened = Run::parse(text, catalog::LABS).map_err(|wrong| wrong.to_string())?;
-        let has_end = text.lines().any(|line| line.trim_start().starts_with("shown "));
-        return Ok(HandIn { opened, own: Ok(None), has_end });
-    }
-    if text.is_empty() {
-        return Err("it is empty".to_owned());
-    }
-    let mut found: Vec<HandIn> = Vec::new();
-    let mut wrong = None;
-    let around = |c: char| c.is_whitespace() || "\"'<>".contains(c);
-    for word in text.split(around).map(bare) {
-        let is_link = word.contains('#') || word.contains("?r=") || word.starts_with(['1', '2']);
-        if !is_link || word.len() < 20 {
-            continue;
-        }
-        match of_link(word) {
-            Ok(read) if found.iter().all(|known| known.opened != read.opened) => found.push(read),
-            Ok(_) => {}
-            Err(why) => wrong = Some(why),
-        }
-    }
-    match (found.len(), wrong) {
-        (1, _) => found.pop().ok_or_else(String::new),
-        (0, Some(wrong)) => Err(wrong),
-        (0, None) => Err("there is no link in it: “Hand in” gives one".to_owned()),
-        (many, _) => Err(format!("there are {many} links in it: leave the one that counts")),
-    }
+    of_text(&text)
 }
 
 impl Graded {

@@ -34,6 +34,7 @@ mod node;
 mod out;
 mod overwrite;
 mod picture;
+mod receipt;
 mod run;
 mod serve;
 mod sweep;
@@ -160,6 +161,7 @@ pub fn main_with(args: impl IntoIterator<Item = OsString>, surroundings: &mut Su
 
 fn obey(order: Order, out: &mut Out<'_, '_>) -> Result<u8, Bad> {
     overwrite::refuse(&order)?;
+    ask::warn(&order, out);
     match order {
         Order::Labs { json } => labs::all(json, out),
         Order::Lab { id, json } => labs::one(&id, json, out),

@@ -42,12 +42,13 @@ impl<'s, 'a> Out<'s, 'a> {
         self.line(&text)
     }
 
-    /// One row of a table, as spreadsheets read it.
+    /// One row of a CSV table. Semicolons and tabs are quoted too, because spreadsheets in many locales split cells there.
     pub(super) fn cells(&mut self, cells: &[&str]) -> Result<(), Bad> {
-        let mut row = csv::Writer::from_writer(Vec::new());
-        row.write_record(cells).map_err(Bad::said)?;
-        let bytes = row.into_inner().map_err(Bad::said)?;
-        self.line(String::from_utf8_lossy(&bytes).trim_end_matches('\n'))
+        let quoted = |cell: &&str| match cell.contains([',', ';', '\t', '"', '\n', '\r']) {
+            true => format!("\"{}\"", cell.replace('"', "\"\"")),
+            false => (*cell).to_owned(),
+        };
+        self.line(&cells.iter().map(quoted).collect::<Vec<_>>().join(","))
     }
 
     /// Whether nobody reads the answer any more.

@@ -65,12 +65,23 @@ pub(crate) fn serve(asked: &Serve, out: &mut Out<'_, '_>) -> Result<u8, Bad> {
     })?;
     let interrupted = out.interrupted();
     while !interrupted.load(Ordering::Relaxed) && !out.closed() {
-        while let Ok(saved) = heard.try_recv() {
-            out.line(&saved)?;
-        }
+        report(&heard, out)?;
         std::thread::sleep(PATIENCE);
     }
+    drop(server);
+    report(&heard, out)?;
     Ok(HELD)
+}
+
+/// Tells the teacher which hand-ins were saved since the last call, and which were not.
+fn report(heard: &mpsc::Receiver<Result<String, String>>, out: &mut Out<'_, '_>) -> Result<(), Bad> {
+    for outcome in heard.try_iter() {
+        match outcome {
+            Ok(saved) => out.line(&saved)?,
+            Err(failure) => out.complain(&format!("potholes: {failure}")),
+        }
+    }
+    Ok(())
 }
 
 /// What the address opens, and the files that it needs beside the page: name and text.

@@ -35,6 +35,9 @@ pub enum Opens {
 /// Shows the window, on this file or link where one is given.
 pub(crate) fn show(from: Option<&str>, out: &mut Out<'_, '_>) -> Result<u8, Bad> {
     let opened = from.map(opens).transpose()?;
+    if let (Some(from), Some(Opens::Run(_))) = (from, &opened) {
+        ask::warn_of(from, out);
+    }
     out.window(opened).map_err(|wrong| Bad::Said(format!("{wrong}\n{OTHER_WAYS}")))?;
     Ok(HELD)
 }

@@ -406,7 +406,10 @@ fn door(place: &str) -> Option<(String, Action)> {
     }
     // What is set tells one door from another: it comes before what the lab is.
     let about = if set.is_empty() { lab.about().subtitle.to_owned() } else { set.join(", ") };
-    Some((format!("{}: {about}", lab.about().title), Action::OpenText(run.write(None, None))))
+    Some((
+        format!("{}: {about}", lab.about().title),
+        Action::OpenText(run.write(Some(sim::Moment::START), None)),
+    ))
 }
 
 /// The ways back, out and past.

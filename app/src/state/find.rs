@@ -184,7 +184,8 @@ fn of_lab(lab: &'static dyn Lab, here: bool, all: &mut Vec<Entry>) {
         let set = Action::Edit(Edit::Parameter(pothole.set.to_owned()));
         let mut actions = open(vec![set, Action::ShowTab(Tab::Break)]);
         if runs_code && !here {
-            actions[0] = Action::OpenText(format!("potholes 1\nlab {} {}\n", about.id, about.revision));
+            actions[0] =
+                Action::OpenText(format!("potholes 1\nlab {} {}\nshown 0s\n", about.id, about.revision));
         }
         let entry = Entry::new(Kind::Mistake, capital(pothole.title), actions);
         all.push(Entry { of, ..entry }.told(format!("Breaks: {}", pothole.breaks.join(", "))));
@@ -257,7 +258,8 @@ pub fn found(state: &State, query: &str, all: &[Entry]) -> Vec<Entry> {
 }
 
 fn looks_like_a_link(text: &str) -> bool {
-    text.starts_with('#') || text.starts_with("http") || text.starts_with("potholes ")
+    let holds_a_link = || run::pasted::link(text) != Err(run::pasted::NoLink::Missing);
+    text.starts_with('#') || text.starts_with("http") || text.starts_with("potholes ") || holds_a_link()
 }
 
 /// How well an entry answers, the best first.

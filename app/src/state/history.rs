@@ -422,12 +422,15 @@ impl State {
                 Err(wrong) => self.toasts.say(wrong),
             };
         }
-        let text = std::str::from_utf8(bytes.get(..64).unwrap_or(bytes)).unwrap_or_default();
-        let is_run = text.trim_start_matches('\u{feff}').trim_start().starts_with("potholes ");
+        // Longer files can only be histories.
+        let text =
+            if bytes.len() <= 2 * run::link::LONGEST_LINK { lessons::text::read(bytes).ok() } else { None };
+        let text = text.unwrap_or_default();
+        let is_run = run::text::is_run(&text);
         let opened = if name.to_lowercase().ends_with(".rhai") && !is_run {
             self.open_program(bytes).map_err(|wrong| format!("{name}: {wrong}"))
-        } else if is_run {
-            self.open_text(&String::from_utf8_lossy(bytes)).map_err(|wrong| format!("{name}: {wrong}"))
+        } else if is_run || run::pasted::link(&text) != Err(run::pasted::NoLink::Missing) {
+            self.open_text(&text).map_err(|wrong| format!("{name}: {wrong}"))
         } else {
             History::open(name, bytes).map(|history| self.show_history(history))
         };

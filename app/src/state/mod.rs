@@ -38,6 +38,7 @@ pub mod toast;
 use sim::ordered::SortedSet;
 use std::cell::RefCell;
 
+use run::pasted::NoLink;
 use run::{LiveVerdict, Playback, Progress, Run};
 use sim::{ActorId, Command, EventId, Lab, Moment, Time};
 
@@ -295,10 +296,17 @@ impl State {
     pub fn open_text(&mut self, text: &str) -> Result<(), String> {
         // Some editors begin a file with a mark of its encoding.
         let text = text.trim_start_matches(|c: char| c.is_whitespace() || c == '\u{feff}');
-        if text.starts_with("potholes ") {
-            self.show_opened(Run::parse(text, catalog::LABS).map_err(|error| error.to_string())?);
-            return Ok(());
-        }
+        let link = if run::text::is_run(text) { Err(NoLink::Missing) } else { run::pasted::link(text) };
+        let text = match &link {
+            Ok(link) => link.as_str(),
+            Err(NoLink::Missing) if run::text::is_run(text) || text.starts_with("potholes ") => {
+                self.show_opened(Run::parse_saved(text, catalog::LABS).map_err(|error| error.to_string())?);
+                return Ok(());
+            }
+            // A link may consist of options alone, such as `#present`.
+            Err(NoLink::Missing) => text,
+            Err(wrong) => return Err(wrong.to_string()),
+        };
         let linked = linked::Linked::read(text);
         match &linked.run {
             Some(run) => {

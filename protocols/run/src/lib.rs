@@ -21,6 +21,7 @@
 //! | [`cone`] | all that an event depended on, and all that depended on it |
 //! | [`fate`] | the point of no return: at which step a run's end was decided |
 //! | [`compare`] | the first difference between two ways a run went |
+//! | [`pasted`] | finds the link in text pasted from a mail or a chat |
 //! | [`idle`] | commands that found nothing to do |
 //! | [`export`] | a run as a drawing, and as files of other tools |
 //! | [`report`], [`api`] | a whole run executed, and the JSON of it |
@@ -44,6 +45,7 @@ pub mod judge;
 pub mod link;
 mod lost;
 mod measures;
+pub mod pasted;
 pub mod playback;
 pub mod plot;
 mod progress;

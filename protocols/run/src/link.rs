@@ -60,12 +60,14 @@ impl Run {
     }
 
     /// Opens a link to a run of one of these labs, in any form that [`words`] takes; what it says beside the run
-    /// (`&present`) is for the window.
+    /// (`&present`) is for the window. Text that a person pasted goes through [`crate::pasted::link`] first.
     ///
     /// # Errors
     /// Says what is wrong with it.
     pub fn from_link(text: &str, labs: &Labs) -> Result<Opened, BadLink> {
-        Ok(Run::parse(&unpack(text)?, labs)?)
+        // A deflated text that was cut short does not unpack, but a plain one does.
+        let parse = if body(text).starts_with(PLAIN) { Run::parse_saved } else { Run::parse };
+        Ok(parse(&unpack(text)?, labs)?)
     }
 }
 
@@ -82,14 +84,18 @@ pub fn words(link: &str) -> &str {
     }
 }
 
+/// The packed text of a link, without the options beside it, as in `#2…&present`.
+fn body(link: &str) -> &str {
+    let is_run = |word: &&str| !word.contains('=') && !matches!(*word, "" | "embed" | "present" | "play");
+    words(link).split('&').find(is_run).unwrap_or_default()
+}
+
 /// The text of a link.
 ///
 /// # Errors
 /// When it is damaged or too long.
 pub fn unpack(link: &str) -> Result<String, BadLink> {
-    // Beside the run a link may say how it is to be shown: `#2…&present`.
-    let is_run = |word: &&str| !word.contains('=') && !matches!(*word, "" | "embed" | "present" | "play");
-    let body = words(link).split('&').find(is_run).unwrap_or_default();
+    let body = body(link);
     if body.len() > LONGEST_LINK {
         return Err(BadLink::TooLong);
     }

@@ -17,6 +17,8 @@
 //!
 //! Tabs are as good as blanks. Empty lines and lines that begin with `#` say nothing. Everything has a limit, so that a text
 //! from anywhere can neither fill memory nor stand for a run that never ends; what is wrong is told with its line.
+//!
+//! Potholes ends every file and link with the `shown` line. [`Run::parse_saved`] warns when that line is missing.
 
 use crate::run::{LONGEST, MOST_COMMANDS, Opened, Run, SEED_LIMIT, short_digest};
 use sim::code::{self, Code};
@@ -155,6 +157,31 @@ pub fn length(text: &str) -> Result<Time, Cause> {
     let time: Time = text.parse()?;
     if time == Time::ZERO || time > LONGEST { Err(Cause::Length(piece(text))) } else { Ok(time) }
 }
+
+/// Whether `text` starts like a run file: its first line that is not empty or a comment is `potholes` and a number.
+pub fn is_run(text: &str) -> bool {
+    let mut lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
+    let first = lines.find(|line| !line.is_empty() && !line.starts_with('#')).unwrap_or_default();
+    matches!(first_word(first), ("potholes", format) if format.bytes().all(|byte| byte.is_ascii_digit()))
+}
+
+/// Whether the text of a run has the `shown` line with which Potholes ends every file and link.
+pub(crate) fn has_shown_line(text: &str) -> bool {
+    text.lines().any(|line| first_word(line.trim()).0 == "shown")
+}
+
+/// Whether `text` could be the beginning of a run that Potholes saved. Potholes always writes the lab's revision, so a run
+/// that goes on after a `lab` line without one was written by hand, and has no reason to end with `shown`.
+fn may_be_truncated(text: &str) -> bool {
+    let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+    let lab = lines.find(|line| first_word(line).0 == "lab").unwrap_or_default();
+    let by_hand = lab.split_whitespace().count() == 2 && lines.next().is_some();
+    !by_hand && !has_shown_line(text)
+}
+
+/// The warning for a run that lacks its last line.
+const TRUNCATED: &str = "this run may have been cut short: a saved run ends with a “shown” line, and this one has none. Copy it again, or add \
+     “shown 0s” if you wrote it by hand";
 
 /// The statements read so far.
 struct Reader {
@@ -332,6 +359,22 @@ impl Run {
     /// Says which line is wrong, and why.
     pub fn parse(text: &str, labs: &Labs) -> Result<Opened, BadRun> {
         parse(text, labs)
+    }
+
+    /// Like [`Run::parse`], for a text that was saved or sent: [`Opened::warning`] also says if it may have been cut short.
+    /// Most prefixes of a run's text are valid texts of other runs.
+    ///
+    /// # Errors
+    /// Says which line is wrong, and why.
+    pub fn parse_saved(text: &str, labs: &Labs) -> Result<Opened, BadRun> {
+        let mut opened = parse(text, labs)?;
+        if may_be_truncated(text) {
+            opened.warning = Some(match opened.warning {
+                Some(other) => format!("{TRUNCATED}; {other}"),
+                None => TRUNCATED.to_owned(),
+            });
+        }
+        Ok(opened)
     }
 
     /// Whether a file or a link can hold it, also with a command more whose words take so many bytes. What is read can
