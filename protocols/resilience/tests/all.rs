@@ -5,6 +5,7 @@
 mod calls;
 mod functions;
 mod jobs;
+mod notes;
 mod scale;
 mod scripts;
 mod stories;

@@ -71,3 +71,21 @@ fn several_parameters_may_stand_at_their_ends() {
         sound(&LAB, 1, set);
     }
 }
+
+/// Without the deadline, the services cannot know that the requests in their queues are stale.
+#[test]
+fn serving_a_device_that_has_given_up_is_seen_even_if_the_deadline_is_not_passed_on() {
+    let serves_the_departed = |set: &[&str]| {
+        let slow = ["1s slow n2 20x for 2s", "1s slow n3 20x for 2s"];
+        let played = play(&LAB, setup(&LAB, 1, Level::None, Time::millis(5_000), set, &slow));
+        played.broken().iter().any(|(name, _)| *name == Invariant::Gone.name())
+    };
+    assert!(serves_the_departed(&["deadline_not_passed=on"]));
+    assert!(!serves_the_departed(&[]));
+}
+
+#[test]
+fn nothing_is_promised_of_a_breaker_that_does_not_exist() {
+    let claims = LAB.claims(&parameters(&LAB, &["guard=off"]));
+    assert!(claims.iter().all(|claim| claim.guarantee != Invariant::Open.name()));
+}

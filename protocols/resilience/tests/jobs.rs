@@ -4,8 +4,9 @@ use resilience::jobs::LAB;
 use resilience::jobs::invariants::Invariant;
 use sim::Time;
 use sim::chaos::Level;
+use sim::story::Outcome;
 use tests::conformance::scan_finds;
-use tests::play::{broken, chaotic, play, setup, sound};
+use tests::play::{Played, broken, chaotic, play, setup, sound};
 
 tests::conformance!(LAB);
 
@@ -18,7 +19,11 @@ fn nothing_breaks_with_many_clients_and_with_few_workers() {
 #[test]
 fn a_scan_finds_what_is_broken() {
     scan_finds(&LAB, &["key_per_try=on"], &[Invariant::PaidOnce.name()]);
-    scan_finds(&LAB, &["map_order=on"], &[Invariant::Replay.name()]);
+    scan_finds(
+        &LAB,
+        &["map_order=on", "on_mismatch=fail"],
+        &[Invariant::Replay.name(), Invariant::Mailed.name()],
+    );
 }
 
 /// The invariants that break in so many seconds.
@@ -61,4 +66,64 @@ fn a_flood_of_blank_orders_holds_nobody_up_for_long() {
     run.chaos = Level::None;
     run.commands = vec![sim::command::parse_timed("2s blank n1").unwrap(); 300];
     assert!(broken(&run, 1).is_empty());
+}
+
+/// Plays one order with one mail for 20 s.
+fn one_order(set: &[&str], commands: &[&str]) -> Played {
+    let set = [&["load=off", "later=0", "mails=1"], set].concat();
+    let commands = [&["100ms order c1"], commands].concat();
+    play(&LAB, setup(&LAB, 1, Level::None, Time::millis(20_000), &set, &commands))
+}
+
+/// Returns the order's outcome, the number of payments and of mails, and the invariants that broke.
+fn result(played: &Played) -> (Outcome, usize, usize, Vec<&'static str>) {
+    let count = |name| played.trace.facts.iter().filter(|fact| fact.name == name).count();
+    let broken = played.broken().into_iter().map(|(name, _)| name).collect();
+    (played.trace.story.operations[0].outcome, count("pays"), count("mails"), broken)
+}
+
+/// Crashes whichever worker has the mail step, three times in a row.
+const THREE_CRASHES: &[&str] = &[
+    "350ms crash n2",
+    "400ms restart n2",
+    "840ms crash n3",
+    "900ms restart n3",
+    "1340ms crash n2",
+    "1400ms restart n2",
+];
+
+#[test]
+fn a_paid_job_is_retried_until_its_mail_is_sent() {
+    assert_eq!(result(&one_order(&[], THREE_CRASHES)), (Outcome::Ok, 1, 1, vec![]));
+}
+
+#[test]
+fn a_paid_job_that_runs_out_of_retries_is_neither_ok_nor_mailed() {
+    let played = one_order(&["retries=limited"], THREE_CRASHES);
+    assert_eq!(result(&played), (Outcome::Unknown, 1, 0, vec![Invariant::Mailed.name()]));
+}
+
+#[test]
+fn a_paid_job_that_is_forgotten_is_not_mailed() {
+    let (_, payments, mails, broken) = result(&one_order(&["ack_first=on"], &THREE_CRASHES[..2]));
+    assert_eq!((payments, mails, broken), (1, 0, vec![Invariant::Ends.name(), Invariant::Mailed.name()]));
+}
+
+#[test]
+fn a_rollback_rescues_a_job_whose_replay_does_not_match() {
+    let (replay, mailed) = (Invariant::Replay.name(), Invariant::Mailed.name());
+    let deploy_and_roll_back = ["270ms deploy n1", "2s deploy n1"];
+    let retried = one_order(&["deploy_over=on"], &deploy_and_roll_back);
+    assert_eq!(result(&retried), (Outcome::Ok, 1, 1, vec![replay]));
+    let failed = one_order(&["deploy_over=on", "on_mismatch=fail"], &deploy_and_roll_back);
+    assert_eq!(result(&failed), (Outcome::Unknown, 1, 0, vec![replay, mailed]));
+}
+
+#[test]
+fn open_jobs_do_not_pile_up_while_a_tool_is_down() {
+    let set = ["clients=12", "give_up=100ms", "think=10ms", "reads_share=0"];
+    let played = play(&LAB, setup(&LAB, 1, Level::None, Time::millis(3_000), &set, &["1ms crash n5"]));
+    let jobs = played.trace.facts.iter().filter(|fact| fact.name == "begins").count();
+    assert!(played.trace.story.operations.len() > 200);
+    assert_eq!(jobs, 100);
 }

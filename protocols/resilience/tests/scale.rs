@@ -2,10 +2,12 @@
 
 use resilience::scale::LAB;
 use resilience::scale::invariants::Invariant;
+use sim::Time;
+use sim::chaos::Level;
 use std::path::Path;
 use testkit::by_depth;
 use tests::conformance::scan_finds;
-use tests::play::{chaotic, kept, sound};
+use tests::play::{chaotic, kept, play, setup, sound};
 use tests::script::{Stage, hold};
 
 tests::conformance!(LAB);
@@ -36,6 +38,24 @@ fn reads_from_any_server_are_not_linearizable() {
 #[test]
 fn a_scan_finds_what_is_broken() {
     scan_finds(&LAB, &["half_deployed=on"], &[Invariant::Once.name()]);
+}
+
+#[test]
+fn a_scan_finds_an_order_whose_payment_was_wiped() {
+    let commands = ["100ms buy c1 3 milk", "1s crash n4", "1.1s disk n4 wipe"];
+    let played =
+        play(&LAB, setup(&LAB, 1, Level::None, Time::millis(2_000), &["load=off", "shape=five"], &commands));
+    let found: Vec<_> = played.running.scan().into_iter().map(|(name, _)| name).collect();
+    assert_eq!(found, [Invariant::Whole.name()]);
+}
+
+#[test]
+fn servers_that_disagree_after_a_single_order_are_seen() {
+    let set = ["load=off", "half_deployed=on"];
+    let played =
+        play(&LAB, setup(&LAB, 1, Level::None, Time::millis(2_000), &set, &["100ms buy c1 3 milk gift"]));
+    let broken: Vec<_> = played.broken().into_iter().map(|(name, _)| name).collect();
+    assert_eq!(broken, [Invariant::Once.name(), Invariant::Agree.name()]);
 }
 
 /// `cluster 3` begins with so many servers.

@@ -65,6 +65,8 @@ pub struct Done {
 pub struct Caller {
     /// The number of the next call. Those of an earlier life are all smaller, so that no old answer fits a new call.
     next: u64,
+    /// The number of the first call since the last restart.
+    first: u64,
     open: SortedMap<u64, Call>,
     budget: Budget,
     gates: SortedMap<ActorId, Gate>,
@@ -73,12 +75,17 @@ pub struct Caller {
 impl Caller {
     pub fn new(recovery: Recovery) -> Self {
         let next = recovery.first_number();
-        Self { next, open: SortedMap::new(), budget: Budget::default(), gates: SortedMap::new() }
+        Self { next, first: next, open: SortedMap::new(), budget: Budget::default(), gates: SortedMap::new() }
     }
 
     /// How many calls are not over.
     pub fn open(&self) -> u32 {
         u32::try_from(self.open.len()).unwrap_or(u32::MAX)
+    }
+
+    /// How many calls it has begun since it last started.
+    pub fn calls(&self) -> u64 {
+        self.next - self.first
     }
 
     /// The oldest call that is not over: what is asked for, and how many attempts were made.

@@ -18,7 +18,8 @@ pub enum Invariant {
     /// A caller retries and hedges no more often than its budget lets it.
     #[always("retries stay in their budget")]
     Budget,
-    /// No work is begun on a request of which the node knows that its time is up.
+    /// Neither the front nor a service starts work on a request whose time is up, or that has waited there for longer than a
+    /// device's deadline.
     #[always("nobody serves who has gone")]
     Gone,
     /// A breaker that has opened lets nobody through for as long as `open_for` says, and closes after that at the earliest.

@@ -1,7 +1,7 @@
 //! What the lab says about itself: what it is, its verbs, its words, what it promises.
 
 use super::invariants::Invariant;
-use super::settings::{FRONT, Potholes, Settings};
+use super::settings::{FRONT, Guard, Potholes, Settings};
 use super::{Timer, figures, measure};
 use sim::lab::{About, Arrangement, Claim, FaultClass, Verb};
 use sim::{ActorId, LabInfo};
@@ -123,7 +123,10 @@ pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
         claims.push(Claim::progress(settings.recovery_of_each(), false, FAULTS));
         claims.push(always(Invariant::Goodput));
     }
-    claims.extend([Invariant::Budget, Invariant::Gone, Invariant::Open].map(always));
+    claims.extend([Invariant::Budget, Invariant::Gone].map(always));
+    if settings.guard == Guard::Breaker {
+        claims.push(always(Invariant::Open));
+    }
     claims
 }
 

@@ -41,6 +41,7 @@ mod measure;
 pub mod message;
 pub mod monitor;
 pub mod node;
+mod notes;
 mod scan;
 pub mod server;
 pub mod settings;
@@ -125,6 +126,10 @@ impl Protocol for Calls {
 
     fn faults(_: &Parameters) -> Vec<FaultClass> {
         lab::FAULTS.to_vec()
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

@@ -7,7 +7,7 @@
 use super::fact::Fact;
 use super::invariants::Invariant;
 use super::node::Part;
-use super::settings::Settings;
+use super::settings::{BURST, Settings};
 use super::{Actor, Calls};
 use crate::owed::{Calm, Window};
 use sim::ordered::{SortedMap, SortedSet};
@@ -22,6 +22,9 @@ pub struct Monitor {
     limits: Limits,
     recovery: Span,
     open_for: Span,
+    deadline: Span,
+    /// The retries allowed per hundred calls.
+    budget: u64,
     /// When a breaker opened, by the clock of whose it is: before whom.
     opened: SortedMap<(ActorId, ActorId), Time>,
     calm: Calm,
@@ -38,19 +41,19 @@ pub struct Monitor {
 
 /// What may not be exceeded.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Limits {
+struct Limits {
     front: u32,
     service: u32,
 }
 
 impl Limits {
-    pub fn of(settings: &Settings) -> Self {
+    fn of(settings: &Settings) -> Self {
         let limit = |part: Part| part.manners(settings).limit;
         Self { front: limit(Part::Front), service: limit(Part::Service) }
     }
 
     /// Whether so many may wait at a node of this part.
-    pub fn allow(self, part: Part, waiting: u32) -> bool {
+    fn allow(self, part: Part, waiting: u32) -> bool {
         match part {
             Part::Front => waiting <= self.front,
             Part::Service => waiting <= self.service,
@@ -65,6 +68,8 @@ impl sim::Monitor<Calls> for Monitor {
             limits: Limits::of(settings),
             recovery: settings.recovery(),
             open_for: settings.open_for,
+            deadline: settings.deadline,
+            budget: settings.budget,
             opened: SortedMap::new(),
             calm: Calm::default(),
             troubled: Time::ZERO,
@@ -103,10 +108,19 @@ impl Monitor {
             Fact::GaveUp { took, .. } => self.ended(at, *took, false, report),
             Fact::Queue { waiting, held } => {
                 let count = waiting + held;
-                if let Some(Actor::Node(node)) = state
-                    && !self.limits.allow(node.part(), count)
-                {
+                let Some(Actor::Node(node)) = state else { return };
+                if !self.limits.allow(node.part(), count) {
                     report.broken(Invariant::Queue, format!("{count} wait at {who}"));
+                }
+                // No device waits longer than its deadline, whether or not the node was told of that deadline.
+                if let Some((whom, waited)) = node.server().current()
+                    && waited > self.deadline
+                    && node.part() != Part::Store
+                {
+                    let sentence = format!(
+                        "{who} serves a request of {whom} after {waited}, when its device has given up"
+                    );
+                    report.broken(Invariant::Gone, sentence);
                 }
             }
             Fact::Fetches { .. } => {
@@ -116,7 +130,7 @@ impl Monitor {
             }
             Fact::Shares { .. } => report.reached(Invariant::Shared),
             Fact::Retries { .. } | Fact::Hedges => {
-                if let Some(sentence) = state.and_then(|actor| of_budget(who, actor)) {
+                if let Some(sentence) = state.and_then(|actor| of_budget(who, actor, self.budget)) {
                     report.broken(Invariant::Budget, sentence);
                 }
             }
@@ -201,7 +215,7 @@ impl Monitor {
 }
 
 /// What is wrong with the reads that a service has on their way.
-pub(super) fn of_reads(who: ActorId, actor: &Actor) -> Vec<(Invariant, String)> {
+fn of_reads(who: ActorId, actor: &Actor) -> Vec<(Invariant, String)> {
     let Actor::Node(node) = actor else { return Vec::new() };
     if node.part() != Part::Service {
         return Vec::new();
@@ -217,8 +231,9 @@ pub(super) fn of_reads(who: ActorId, actor: &Actor) -> Vec<(Invariant, String)> 
     wrong
 }
 
-/// What is wrong with a caller's budget.
-pub(super) fn of_budget(who: ActorId, actor: &Actor) -> Option<String> {
-    let budget = actor.caller().budget();
-    (!budget.kept()).then(|| format!("{who} made {} retries, more than its budget", budget.retries()))
+/// Compares a caller's retries with what its calls allow, at `percent` retries per hundred calls.
+fn of_budget(who: ActorId, actor: &Actor, percent: u64) -> Option<String> {
+    let (calls, retries) = (actor.caller().calls(), actor.caller().budget().retries());
+    (retries > BURST + calls * percent / 100)
+        .then(|| format!("{who} made {retries} retries, more than its budget"))
 }

@@ -185,6 +185,8 @@ impl Node {
         if self.part == Part::Service {
             self.cache.flush();
             context.fact(Fact::Cold);
+        } else {
+            context.note(|| "flush does nothing: only services have a cache".to_owned());
         }
     }
 
@@ -272,5 +274,14 @@ impl Node {
         let until = context.monotonic() + life;
         self.cache.keep(key, until);
         context.fact(Fact::Keeps { key, size: self.cache.kept() });
+    }
+}
+
+#[cfg(test)]
+impl Node {
+    /// An idle node with `count` requests in its queue.
+    pub(super) fn with_queue(part: Part, count: usize) -> Self {
+        let (server, caller) = (Server::with_queue(count), Caller::new(Recovery::default()));
+        Self { part, server, caller, cache: Cache::default(), bulkhead: 1 }
     }
 }

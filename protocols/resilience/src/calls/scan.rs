@@ -1,23 +1,65 @@
-//! What is broken now, by looking at everything: slow, and the differential test of the monitor.
+//! Checks the invariants from the nodes' states alone. The monitor is tested against this, so the two share no code.
 
 use super::invariants::Invariant;
-use super::monitor::{Limits, of_budget, of_reads};
+use super::node::{Node, Part};
+use super::settings::Settings;
 use super::{Actor, Calls};
+use sim::ActorId;
 use sim::protocol::Cluster;
 
 pub(super) fn scan(cluster: &Cluster<'_, Calls>) -> Vec<(Invariant, String)> {
-    let limits = Limits::of(cluster.settings);
     let mut broken = Vec::new();
     for (who, actor, _) in &cluster.actors {
         let Some(actor) = actor else { continue };
         if let Actor::Node(node) = actor {
-            let waiting = node.server().waiting() + node.held();
-            if !limits.allow(node.part(), waiting) {
-                broken.push((Invariant::Queue, format!("{waiting} wait at {who}")));
-            }
+            broken.extend(scan_node(*who, node, cluster.settings));
         }
-        broken.extend(of_reads(*who, actor));
-        broken.extend(of_budget(*who, actor).map(|told| (Invariant::Budget, told)));
+        if !actor.caller().budget().kept() {
+            broken.push((Invariant::Budget, format!("{who} has spent more retries than it earned")));
+        }
     }
     broken
+}
+
+fn scan_node(who: ActorId, node: &Node, settings: &Settings) -> Vec<(Invariant, String)> {
+    let mut broken = Vec::new();
+    let limit = match node.part() {
+        Part::Front => settings.queue * 4,
+        Part::Service => settings.queue,
+        Part::Store => return broken,
+    };
+    let waiting = node.server().waiting() + node.held();
+    if waiting > limit {
+        broken.push((Invariant::Queue, format!("{waiting} requests wait at {who}")));
+    }
+    if node.part() == Part::Service {
+        let mut reads: Vec<_> = node.caller().keys().collect();
+        reads.sort_unstable();
+        if let Some(pair) = reads.windows(2).find(|pair| pair[0] == pair[1]) {
+            broken.push((Invariant::Single, format!("{who} has two reads of {} in flight", pair[0])));
+        }
+        if reads.len() as u64 > u64::from(node.bulkhead()) {
+            broken.push((Invariant::Bulkhead, format!("{who} has {} reads in flight", reads.len())));
+        }
+    }
+    broken
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use sim::Parameters;
+
+    #[test]
+    fn a_queue_beyond_its_limit_is_found() {
+        let settings = Settings { queue: 2, ..Settings::read(&Parameters::defaults(Settings::PARAMETERS)) };
+        let found = |part, count| -> Vec<Invariant> {
+            let broken = scan_node(ActorId::node(1), &Node::with_queue(part, count), &settings);
+            broken.into_iter().map(|(invariant, _)| invariant).collect()
+        };
+        for (part, limit) in [(Part::Service, 2), (Part::Front, 8)] {
+            assert!(found(part, limit).is_empty());
+            assert_eq!(found(part, limit + 1), [Invariant::Queue]);
+        }
+    }
 }

@@ -19,6 +19,8 @@ pub struct Job {
     pub key: Key,
     /// Until when (by this node's clock) an answer is of use.
     pub due: Time,
+    /// When the request arrived, by the same clock.
+    pub arrived: Time,
 }
 
 impl Job {
@@ -55,6 +57,8 @@ pub struct Server {
     waiting: VecDeque<Job>,
     /// What is being served, and how much of the work on it is left after this slice.
     serving: Option<(Job, Span)>,
+    /// How long the request that is being served had waited in the queue.
+    waited: Span,
     /// The length of the queue as it was told last.
     told: u32,
     /// Whether it was told last that it works.
@@ -68,6 +72,11 @@ impl Server {
 
     pub fn busy(&self) -> bool {
         self.serving.is_some()
+    }
+
+    /// The sender of the request that is being served, and how long that request had waited in the queue.
+    pub fn current(&self) -> Option<(ActorId, Span)> {
+        self.serving.map(|(job, _)| (job.from, self.waited))
     }
 
     /// A request arrives: it waits, or is turned away. `held` are those that were served so far as to wait for others.
@@ -114,6 +123,7 @@ impl Server {
             if manners.looks && job.left(context) == Span::ZERO {
                 context.fact(Fact::ServedLate { whom: job.from });
             }
+            self.waited = context.monotonic().since(job.arrived);
             self.slice(job, manners.work, context);
         }
     }
@@ -178,5 +188,16 @@ pub fn job(
     left: Option<Span>,
     context: &Context<'_>,
 ) -> Job {
-    Job { from, call, attempt, key, due: context.monotonic() + left.unwrap_or(UNTOLD) }
+    let arrived = context.monotonic();
+    Job { from, call, attempt, key, due: arrived + left.unwrap_or(UNTOLD), arrived }
+}
+
+#[cfg(test)]
+impl Server {
+    /// An idle server with `count` requests in its queue.
+    pub(super) fn with_queue(count: usize) -> Self {
+        let (from, key) = (ActorId::client(1), Key(0));
+        let job = Job { from, call: 0, attempt: 1, key, due: Time::MAX, arrived: Time::ZERO };
+        Self { waiting: vec![job; count].into(), ..Self::default() }
+    }
 }

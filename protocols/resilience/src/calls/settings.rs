@@ -135,7 +135,7 @@ pub struct Potholes {
     #[breaks("no jitter", Invariant::Goodput, "progress")]
     pub no_jitter: bool,
     /// Who calls does not say how much time is left: whoever is called takes its own time.
-    #[breaks("the deadline is not passed on", Invariant::Goodput, "progress")]
+    #[breaks("the deadline is not passed on", Invariant::Goodput, "progress", Invariant::Gone)]
     pub deadline_not_passed: bool,
     /// Who is called does not look at how much time is left: it serves also those who have gone.
     #[breaks("stale work is still served", Invariant::Goodput, "progress", Invariant::Gone)]

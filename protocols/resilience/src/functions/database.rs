@@ -6,7 +6,7 @@
 
 use super::fact::Fact;
 use super::message::{Answer, Ask, Message};
-use super::settings::{DATABASE, OWN, Settings};
+use super::settings::OWN;
 use super::store::{Disk, Store, Write};
 use super::{Context, Event, Timer};
 use serde::Serialize;
@@ -172,12 +172,4 @@ impl Database {
 
 fn number(count: usize) -> u32 {
     u32::try_from(count).unwrap_or(u32::MAX)
-}
-
-/// What is wrong with who has the connections.
-pub(super) fn leaves_none(database: &Database, settings: &Settings) -> Option<String> {
-    let (functions, _) = database.taken();
-    (functions >= settings.slots).then(|| {
-        format!("{DATABASE} has no connection left for others: functions have all {}", settings.slots)
-    })
 }

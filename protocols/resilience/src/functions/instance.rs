@@ -2,7 +2,7 @@
 
 use super::fact::{Fact, Life};
 use super::message::{Answer, Ask, Message, Order, Outcome, Task, is_good};
-use super::settings::{DATABASE, PLATFORM};
+use super::settings::{DATABASE, PLATFORM, Queue};
 use super::store::OrderId;
 use super::{Context, Event, Timer};
 use serde::Serialize;
@@ -170,7 +170,8 @@ impl Instance {
         let Some(order) = work.order().map(|order| order.id) else {
             return self.over(Outcome::Error, context);
         };
-        if potholes.whole_batch {
+        // Without partial batch responses, the only way to report a failure is to fail the whole call.
+        if potholes.whole_batch || (context.settings().queue == Queue::Sqs && !potholes.swallowed_error) {
             return self.over(Outcome::Error, context);
         }
         if potholes.swallowed_error {
@@ -182,11 +183,12 @@ impl Instance {
         self.go_on(context);
     }
 
-    /// The platform stops the function, which can report nothing any more: all that it was given has failed.
+    /// The platform stops the function, which can no longer report anything, so all its orders return to the queue.
     fn too_long(&mut self, context: &mut Context<'_>) {
         if self.work.is_some() {
             context.note(|| "the function took too long, and is stopped".to_owned());
-            self.over(Outcome::Error, context);
+            let counts = context.settings().timeouts_count();
+            self.over(if counts { Outcome::Error } else { Outcome::TimedOut }, context);
         }
     }
 

@@ -5,8 +5,8 @@ pub enum Invariant {
     /// Functions never have all connections that the database allows: who is no function gets one.
     #[always("others get a connection")]
     SlotLeft,
-    /// An order that functions can read is not set aside while all is well.
-    #[always("good orders are not set aside", once_mended)]
+    /// An order that functions can read is never set aside, even during an outage.
+    #[always("good orders are not set aside")]
     GoodOnes,
     /// Nobody gives an order up that no function was given.
     #[always("set aside only after a run")]

@@ -30,8 +30,9 @@ const ABOUT: About = About {
              asynchronous invocation”, “Handling errors for an SQS event source”; Kubernetes documentation, “Horizontal Pod \
              Autoscaling”",
     summary: "A platform starts a copy of the program for each request that finds none free, and repeats what failed. Behind \
-              them stands one database, which does not grow.",
-    revision: 1,
+              them stands one database, which does not grow. By default only the orders that failed are retried; AWS \
+              Lambda with SQS retries the whole batch (queue=sqs).",
+    revision: 2,
     lesson: "ten-each",
     model: "kv",
     version: "",
@@ -100,21 +101,22 @@ pub(super) const FAULTS: &[FaultClass] = &[
 
 /// What is promised.
 ///
-/// Whatever happens: what was accepted is not lost, it is in the queue, set aside, or done, and whoever looks for it finds it; it is
-/// not set aside without a run; others get a connection; an autoscaler follows the load. That good orders are not set aside is
-/// promised while all is well, and where functions have time enough ([`Settings::suffices`]): one that waits in vain for a database
-/// that is down has failed, and its orders with it.
+/// An accepted order is never lost: it is queued, set aside or done, and a client that looks for it finds it. Clients other than
+/// functions get a connection, and an autoscaler follows the load. SQS counts deliveries that no function ran, so it can set an
+/// order aside without a run. Good orders stay out of the dead-letter queue only if timeouts do not count as failures.
 pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
     let always = |name| Claim::always(name, FAULTS);
-    let mut claims = vec![always("linearizable"), always("no-lost-write")];
-    claims.extend(
-        [Invariant::SlotLeft, Invariant::OnlyAfterRun, Invariant::FollowsLoad].map(|it| always(it.name())),
-    );
-    if settings.suffices() {
+    let mut claims =
+        vec![always("linearizable"), always("no-lost-write"), always(Invariant::SlotLeft.name())];
+    if !settings.uses_sqs() {
+        claims.push(always(Invariant::OnlyAfterRun.name()));
+    }
+    claims.push(always(Invariant::FollowsLoad.name()));
+    if !settings.timeouts_count() {
         claims.push(always(Invariant::GoodOnes.name()));
-        if settings.is_patient() {
-            claims.push(Claim::progress(settings.recovery(), false, FAULTS));
-        }
+    }
+    if settings.suffices() && settings.is_patient() {
+        claims.push(Claim::progress(settings.recovery(), false, FAULTS));
     }
     claims
 }

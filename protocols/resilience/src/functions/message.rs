@@ -57,6 +57,9 @@ pub enum Outcome {
     /// The function has failed as a whole.
     #[says("error")]
     Error,
+    /// The function exceeded its time limit, and the run does not count as a failure of its orders.
+    #[says("timed out")]
+    TimedOut,
 }
 
 fn found(word: &Option<Word>) -> &str {

@@ -10,9 +10,12 @@
 //!
 //! # Orders (“How Lambda handles errors and retries”, “Handling errors for an SQS event source”)      [`platform`]
 //! An order is accepted as soon as it is in the queue. From there several are handed to a function at once. It says which of them
-//! have failed: these are run again, after a pause that grows, and set aside after some runs. Where no instance is free, or nothing
-//! is heard of one any more, an order is tried again as well, and that is not counted. So an order may run twice, and is written
-//! into the database by its number, once.
+//! have failed: these are run again, after a pause that grows, and set aside after some runs. An order is also retried if no instance
+//! is free, or if its instance times out or goes silent, but those attempts do not count. So an order may run twice; the database
+//! deduplicates it by its number.
+//!
+//! AWS's defaults differ, and `queue=sqs` selects them: one failure returns the whole batch after the visibility timeout, and every
+//! delivery counts towards the dead-letter queue.
 //!
 //! # The database      [`database`]
 //! It allows so many connections. Functions share a few, each for as long as a query takes; the office has one of its own.
@@ -27,8 +30,8 @@
 //! # Left out
 //! How quickly the number of instances may grow: 1,000 in ten seconds, which here are all there may be. That an order becomes too
 //! old, after six hours. That a report which names an unknown order has all of them run again. A platform that starts anew takes
-//! new instances, where the real one is many machines. AWS's queue counts each delivery, also where no instance was free or nothing
-//! was heard of it: whoever allows few of them makes the mistake `throttled_is_tried`.
+//! new instances, where the real one is many machines. With SQS, an order is not redelivered while its function is still
+//! running, and a platform that restarts redelivers at once.
 
 pub mod client;
 pub mod database;
@@ -40,6 +43,7 @@ mod lab;
 mod measure;
 pub mod message;
 pub mod monitor;
+mod notes;
 pub mod platform;
 pub mod scaler;
 mod scan;
@@ -129,6 +133,10 @@ impl Protocol for Functions {
 
     fn faults(_: &Parameters) -> Vec<FaultClass> {
         lab::FAULTS.to_vec()
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

@@ -1,77 +1,61 @@
 //! Watches the invariants as things happen.
 
-use super::database::leaves_none;
 use super::fact::{Fact, Life};
 use super::invariants::Invariant;
 use super::message::is_good;
 use super::settings::Settings;
 use super::store::OrderId;
 use super::{Actor, Functions};
-use sim::ordered::SortedMap;
+use sim::ordered::SortedSet;
 use sim::protocol::{Happening, Report};
-use sim::{ActorId, Parameters, Span, Time};
-
-/// After all was mended, what had piled up is worked off within this.
-const WORKED_OFF: Span = Span::millis(500);
+use sim::{ActorId, Parameters, Time};
 
 #[derive(Clone, Debug)]
 pub struct Monitor {
     settings: Settings,
-    /// Since when all is well.
-    calm: Option<Time>,
-    /// Orders that some function was given, and that are in the queue: when they ran last.
-    ran: SortedMap<OrderId, Time>,
+    /// The queued orders that some function has been given.
+    ran: SortedSet<OrderId>,
 }
 
 impl sim::Monitor<Functions> for Monitor {
     fn new(settings: &Settings, _: &Parameters) -> Self {
-        Self { settings: settings.clone(), calm: Some(Time::ZERO), ran: SortedMap::new() }
+        Self { settings: settings.clone(), ran: SortedSet::new() }
     }
 
     fn observe(
         &mut self,
-        at: Time,
+        _at: Time,
         who: ActorId,
         happening: &Happening<'_, Functions>,
-        state: Option<&Actor>,
+        _state: Option<&Actor>,
         report: &mut Report,
     ) {
-        if self.calm.is_none() && report.whole() {
-            // What was broken for a while only is so no longer, and nobody had to mend it.
-            self.calm = Some(at);
+        if let Happening::Fact(fact) = happening {
+            self.fact(who, fact, report);
         }
-        match happening {
-            Happening::Fact(fact) => self.fact(at, who, fact, state, report),
-            Happening::Healed => self.calm = Some(at),
-            Happening::Disturbed | Happening::Crashed => self.calm = None,
-            Happening::Started => {}
-        }
-    }
-
-    fn looks_around(&self) -> bool {
-        self.calm.is_none()
     }
 }
 
 impl Monitor {
-    fn fact(&mut self, at: Time, who: ActorId, fact: &Fact, state: Option<&Actor>, report: &mut Report) {
+    fn fact(&mut self, who: ActorId, fact: &Fact, report: &mut Report) {
         match fact {
-            Fact::Slots { .. } => {
-                if let Some(Actor::Database(database)) = state
-                    && let Some(sentence) = leaves_none(database, &self.settings)
-                {
-                    report.broken(Invariant::SlotLeft, sentence);
-                }
+            Fact::Slots { functions, .. } if *functions >= self.settings.slots => {
+                let sentence =
+                    format!("{who} has no connection left for others: functions have all {functions}");
+                report.broken(Invariant::SlotLeft, sentence);
+            }
+            Fact::Refuses { whom } if whom.is_client() => {
+                report.broken(Invariant::SlotLeft, format!("{who} has no connection left for {whom}"));
             }
             Fact::Runs { orders, .. } => {
                 for order in orders.iter() {
-                    if self.ran.insert(order.id, at).is_some() {
+                    if !self.ran.insert(order.id) {
                         report.reached(Invariant::Twice);
                     }
                 }
             }
             Fact::Handled { order } => _ = self.ran.remove(order),
-            Fact::SetAside { order, word } => self.set_aside(at, who, *order, word, report),
+            Fact::SetAside { order, word } => self.set_aside(who, *order, word, report),
             Fact::Scales { wanted, load, most } => {
                 if let Some(sentence) = self.misses(who, (*wanted).into(), *load, *most) {
                     report.broken(Invariant::FollowsLoad, sentence);
@@ -86,17 +70,15 @@ impl Monitor {
         }
     }
 
-    fn set_aside(&mut self, at: Time, who: ActorId, order: OrderId, word: &str, report: &mut Report) {
-        let ran = self.ran.remove(&order);
-        if ran.is_none() {
+    fn set_aside(&mut self, who: ActorId, order: OrderId, word: &str, report: &mut Report) {
+        if !self.ran.remove(&order) {
             let sentence =
                 format!("{who} sets order {order} aside ({word}), which no function was ever given");
             report.broken(Invariant::OnlyAfterRun, sentence);
         }
-        let ran = ran.unwrap_or(at);
         if !is_good(word) {
             report.reached(Invariant::Aside);
-        } else if self.calm.is_some_and(|calm| calm == Time::ZERO || calm + WORKED_OFF <= ran) {
+        } else {
             let sentence = format!("{who} sets order {order} aside ({word}), with which nothing is wrong");
             report.broken(Invariant::GoodOnes, sentence);
         }
@@ -143,6 +125,12 @@ mod tests {
         assert!(after(&[runs("bad"), aside("bad")]).is_empty());
         assert_eq!(after(&[aside("bad")]), [Invariant::OnlyAfterRun.name()]);
         assert_eq!(after(&[runs("milk"), aside("milk")]), [Invariant::GoodOnes.name()]);
+    }
+
+    #[test]
+    fn a_client_that_is_refused_a_connection_is_seen() {
+        assert!(after(&[Fact::Refuses { whom: ActorId::node(3) }]).is_empty());
+        assert_eq!(after(&[Fact::Refuses { whom: ActorId::client(1) }]), [Invariant::SlotLeft.name()]);
     }
 
     #[test]

@@ -33,6 +33,8 @@ pub enum Seat {
 struct Running {
     seat: u16,
     task: Task,
+    /// When the instance was called.
+    since: Time,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -206,7 +208,7 @@ impl Platform {
         }
         context.cancel_timer(Timer::Idle(seat));
         context.set_timer(Timer::Silence(number), context.settings().silence());
-        self.running.insert(number, Running { seat, task: task.clone() });
+        self.running.insert(number, Running { seat, task: task.clone(), since: context.monotonic() });
         self.disk.send(instance(seat), Message::Call { number, task }, context);
     }
 
@@ -248,7 +250,7 @@ impl Platform {
     }
 
     fn returned(&mut self, number: u64, outcome: Outcome, computed: Span, context: &mut Context<'_>) {
-        let Some(Running { seat, task }) = self.running.remove(&number) else {
+        let Some(Running { seat, task, since }) = self.running.remove(&number) else {
             context.note(|| format!("what comes of call {number} means nothing any more"));
             return;
         };
@@ -270,7 +272,10 @@ impl Platform {
                 for Order { id, .. } in orders.iter() {
                     match &outcome {
                         Outcome::Done { failed } if !failed.contains(id) => self.handled(*id, context),
-                        _ => self.failed(*id, context),
+                        Outcome::TimedOut => {
+                            self.due.insert((context.monotonic() + context.settings().again, *id), 0);
+                        }
+                        _ => self.failed(*id, since, context),
                     }
                 }
             }
@@ -280,7 +285,7 @@ impl Platform {
 
     /// Nothing was heard of an instance for longer than a function may run.
     fn silent(&mut self, number: u64, context: &mut Context<'_>) {
-        let Some(Running { seat, task }) = self.running.remove(&number) else { return };
+        let Some(Running { seat, task, since }) = self.running.remove(&number) else { return };
         context.fact(Fact::Silent { instance: instance(seat) });
         context.set_timer(Timer::Idle(seat), LONGEST);
         if let Some(seat) = self.seat(seat) {
@@ -290,6 +295,9 @@ impl Platform {
             Task::Start => {}
             Task::Find { client, request, .. } => {
                 context.send(client, Message::Refused { request, full: false });
+            }
+            Task::Orders(orders) if context.settings().uses_sqs() => {
+                orders.iter().for_each(|order| self.failed(order.id, since, context));
             }
             Task::Orders(orders) => orders.iter().for_each(|order| self.put_off(order.id, 0, context)),
         }
@@ -303,8 +311,8 @@ impl Platform {
         context.fact(Fact::Handled { order });
     }
 
-    /// A run of it has failed: again after a while, or never.
-    fn failed(&mut self, order: OrderId, context: &mut Context<'_>) {
+    /// Counts the delivery made at `delivered` as a failed run, then schedules a retry or sets the order aside.
+    fn failed(&mut self, order: OrderId, delivered: Time, context: &mut Context<'_>) {
         self.disk.write(Write::Failed(order), context);
         let Some(letter) = self.store().queue.get(&order) else { return };
         let (runs, word) = (letter.runs, letter.word.clone());
@@ -313,8 +321,13 @@ impl Platform {
             return context.fact(Fact::SetAside { order, word });
         }
         context.fact(Fact::Returns { order, runs });
-        let wait = context.settings().again * (1 << (runs - 1).min(20));
-        self.due.insert((context.monotonic() + wait, order), 0);
+        let settings = context.settings();
+        let due = if settings.uses_sqs() {
+            delivered + settings.visibility
+        } else {
+            context.monotonic() + settings.again * (1 << (runs - 1).min(20))
+        };
+        self.due.insert((due, order), 0);
     }
 
     /// It is tried again after a while, and that does not count.
@@ -346,8 +359,8 @@ impl Platform {
             self.rests = now + PAUSE;
             context.fact(Fact::Throttled { orders: number(taken.len()) });
             for (order, before) in taken {
-                if context.settings().potholes.throttled_is_tried {
-                    self.failed(order, context);
+                if context.settings().potholes.throttled_is_tried || context.settings().uses_sqs() {
+                    self.failed(order, now, context);
                 } else {
                     self.put_off(order, before, context);
                 }

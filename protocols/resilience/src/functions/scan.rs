@@ -1,15 +1,25 @@
-//! What is broken now, by looking at everything: slow, and the differential test of the monitor.
+//! Checks the invariants from the nodes' states alone. The monitor, which reads facts, is tested against this.
 
-use super::database::leaves_none;
 use super::invariants::Invariant;
+use super::message::is_good;
+use super::settings::{DATABASE, PLATFORM};
 use super::{Actor, Functions};
 use sim::protocol::Cluster;
 
 pub(super) fn scan(cluster: &Cluster<'_, Functions>) -> Vec<(Invariant, String)> {
-    let databases = cluster.actors.iter().filter_map(|(_, actor, _)| match actor {
-        Some(Actor::Database(database)) => Some(database),
-        _ => None,
-    });
-    let taken = databases.filter_map(|database| leaves_none(database, cluster.settings));
-    taken.map(|sentence| (Invariant::SlotLeft, sentence)).collect()
+    let mut broken = Vec::new();
+    if let Some(Actor::Database(database)) = cluster.state(DATABASE) {
+        let held: u32 = cluster.settings.seats().map(|instance| database.held(instance)).sum();
+        if held >= cluster.settings.slots {
+            broken.push((Invariant::SlotLeft, format!("instances hold all {held} connections")));
+        }
+    }
+    if let Some(Actor::Platform(platform)) = cluster.state(PLATFORM) {
+        for (order, letter) in &platform.store().queue {
+            if letter.aside && is_good(&letter.word) {
+                broken.push((Invariant::GoodOnes, format!("order {order} is readable, but was set aside")));
+            }
+        }
+    }
+    broken
 }

@@ -1,7 +1,7 @@
 //! The parameters, the mistakes that can be put in, and what follows from them.
 
 use super::invariants::Invariant;
-use sim::{ActorId, Span};
+use sim::{ActorId, ParameterValue, Span};
 
 /// A lab run's parameters.
 #[derive(Clone, Debug, sim::Settings)]
@@ -52,6 +52,19 @@ pub struct Settings {
     /// Before an order that failed is run again; twice as long each time.
     #[span(1s, 10ms..=60s)]
     pub again: Span,
+    /// Whether a run that exceeds its time limit counts as a failed run. If it does, an outage of the database sets good orders
+    /// aside. With SQS it always counts.
+    #[switch(off)]
+    #[once(&[(2, ParameterValue::Switch(true))])]
+    pub count_timeouts: bool,
+    /// How the queue retries. “backoff” retries only the orders that failed. “sqs” is AWS's default for Lambda with SQS: one
+    /// failure returns the whole batch after the visibility timeout, and every delivery counts. “sqs-partial” adds partial batch
+    /// responses (ReportBatchItemFailures).
+    #[choice]
+    pub queue: Queue,
+    /// How long SQS hides an order after delivering it: the visibility timeout (AWS: 30 s).
+    #[span(4s, 10ms..=600s)]
+    pub visibility: Span,
     /// How many connections the database allows.
     #[count(60, 20..=400, "connections")]
     pub slots: u32,
@@ -86,6 +99,17 @@ pub enum Scaling {
     Requests,
     /// As many as were measured to be needed; requests wait.
     Autoscaler,
+}
+
+/// How the queue retries orders.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
+pub enum Queue {
+    /// Each failed order is retried with exponential backoff. A delivery that no function answered does not count.
+    Backoff,
+    /// A failure returns the whole batch after the visibility timeout. Every delivery counts.
+    Sqs,
+    /// As [`Queue::Sqs`], but the function reports which orders failed.
+    SqsPartial,
 }
 
 /// The mistakes that can be put in.
@@ -140,6 +164,16 @@ impl Settings {
     /// Whether an autoscaler starts instances: the mistakes that one can make with it bring it along.
     pub fn is_scaled(&self) -> bool {
         self.scaling == Scaling::Autoscaler || self.potholes.scale_on_cpu || self.potholes.count_starting
+    }
+
+    /// Whether the queue retries as SQS does.
+    pub fn uses_sqs(&self) -> bool {
+        self.queue != Queue::Backoff
+    }
+
+    /// Whether a run that exceeds its time limit counts towards setting its orders aside.
+    pub fn timeouts_count(&self) -> bool {
+        self.count_timeouts || self.uses_sqs()
     }
 
     /// What the database computes when a query comes, and when it goes: a tenth of the time that it takes.

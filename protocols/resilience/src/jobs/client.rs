@@ -104,9 +104,10 @@ impl Requests for Customer {
         let (number, outcome, output) = match message {
             Message::Reply { number, end, paid } => {
                 let outcome = match (end, paid) {
-                    (End::Done, _) | (_, Some(true)) => Outcome::Ok,
+                    (End::Done, _) => Outcome::Ok,
                     (_, None) => Outcome::Failed,
-                    (_, Some(false)) => Outcome::Unknown,
+                    // The job may have been paid for, so it has neither succeeded nor failed cleanly.
+                    (_, Some(_)) => Outcome::Unknown,
                 };
                 context.note(|| told(end, paid));
                 // An answer it is, and there is no line in the books.

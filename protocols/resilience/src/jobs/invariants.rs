@@ -18,7 +18,8 @@ pub enum Invariant {
     /// Nobody gets a mail twice while nothing is broken.
     #[always("no repeat without a fault", only_claimed)]
     NoRepeat,
-    /// Whoever is to be told of a job that is done has had a mail, or several.
+    /// Every job that is done or paid for sends each of its mails at least once. A paid job that is set aside or gets stuck before
+    /// that breaks this guarantee.
     #[always("mailed at least once")]
     Mailed,
     /// Its money was taken, and the worker could not say so. Another tries again, and the tool knows the key.

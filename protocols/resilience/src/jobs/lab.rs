@@ -1,7 +1,7 @@
 //! What the lab says about itself: what it is, its verbs, its words, what it promises.
 
 use super::invariants::Invariant;
-use super::settings::{Potholes, SERVICE, Settings};
+use super::settings::{Potholes, Retries, SERVICE, Settings};
 use super::{Timer, figures, measure};
 use sim::lab::{About, Arrangement, Claim, FaultClass, Verb};
 use sim::{ActorId, LabInfo};
@@ -32,8 +32,9 @@ const ABOUT: About = About {
              Workflow and Activity Definition, Detecting Activity failures, Retry Policies",
     summary: "An agent buys something: it asks a model, pays, and tells everybody by mail. A service keeps on record what is done, \
               so that another worker can go on when one dies. \
-              But nobody knows whether a step was done whose worker has said nothing: it is done again.",
-    revision: 2,
+              But nobody knows whether a step was done whose worker has said nothing: it is done again. \
+              Unlike Temporal, this service sets a job aside if its very first task keeps going unanswered.",
+    revision: 3,
     lesson: "agent-ran-twice",
     model: "log",
     version: "",
@@ -54,7 +55,8 @@ const VERBS: &[Verb] = &[
     Verb::order(
         "deploy",
         "deploy n1",
-        "Another version of the code goes live: jobs that begin from now on run it.",
+        "Another version of the code goes live: jobs that begin from now on run it. Two versions alternate, so a second \
+         deploy is a rollback.",
     ),
 ];
 
@@ -121,7 +123,12 @@ pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
     let always = |guarantee| Claim::always(guarantee, FAULTS);
     let of = |invariant: Invariant| always(invariant.name());
     let mut claims = vec![always("linearizable")];
-    claims.extend([Invariant::PaidOnce, Invariant::Mailed, Invariant::Replay].map(of));
+    claims.push(of(Invariant::PaidOnce));
+    // A limit on retries can abandon a job between its payment and its mails.
+    if settings.retries == Retries::Unlimited {
+        claims.push(of(Invariant::Mailed));
+    }
+    claims.push(of(Invariant::Replay));
     if settings.is_timely() {
         claims.extend([Invariant::Ends, Invariant::OthersGoOn, Invariant::NoRepeat].map(of));
         // Whoever has just given up thinks before it asks anew.

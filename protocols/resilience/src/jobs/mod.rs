@@ -17,7 +17,9 @@
 //! # Tasks, and who has them (§ 5.1; [`service`], [`worker`])
 //! A task that is taken is hidden from others, and returns when nobody has said anything of it (Amazon SQS calls that a visibility
 //! timeout, Temporal a heartbeat timeout). The first answer counts. A worker whom a tool does not answer gives its task back: another
-//! may reach that tool. A task of which nobody said anything too often is set aside with its job: it may be what kills the workers.
+//! may reach that tool. As in Temporal, a job that has started is retried without limit, and a replay that does not match the
+//! history fails only that task (see the settings `retries` and `on_mismatch`). Unlike in Temporal, a job whose first task goes
+//! unanswered too often is set aside, because it may be what crashes the workers.
 //!
 //! # Tools ([`tool`])
 //! Who takes money keeps a key for each payment and knows repeats. Who sends mails does not.
@@ -39,6 +41,7 @@ mod lab;
 mod measure;
 pub mod message;
 pub mod monitor;
+mod notes;
 pub mod program;
 mod scan;
 pub mod service;
@@ -115,6 +118,10 @@ impl Protocol for Jobs {
 
     fn faults(_: &Parameters) -> Vec<FaultClass> {
         lab::FAULTS.to_vec()
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

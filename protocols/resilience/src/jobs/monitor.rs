@@ -27,14 +27,26 @@ struct Open {
     step: Option<(u32, ActorId)>,
 }
 
+/// What the tools have done for a job.
+#[derive(Clone, Copy, Debug, Default)]
+struct Effects {
+    paid: bool,
+    /// One bit for each recipient that has had a mail.
+    mailed: u8,
+    set_aside: bool,
+    /// How many jobs had ended when this job was last mentioned.
+    last_seen: u64,
+}
+
 #[derive(Clone, Debug)]
 pub struct Monitor {
+    /// Whether the settings let every job end within `recovery`.
+    is_timely: bool,
     recovery: Span,
     deliveries: u32,
     mails: u8,
     open: SortedMap<JobId, Open>,
-    /// Who was mailed about a job, a bit each; and how many jobs had ended when it was last heard of.
-    mailed: SortedMap<JobId, (u8, u64)>,
+    effects: SortedMap<JobId, Effects>,
     ended: u64,
     /// When it last looked for jobs that are overdue.
     looked: Time,
@@ -45,23 +57,19 @@ pub struct Monitor {
 }
 
 /// The bit of somebody who is told by mail.
-pub(super) fn bit(call: Call) -> u8 {
+fn bit(call: Call) -> u8 {
     if let Call::Mail(whom) = call { 1 << whom.min(7) } else { 0 }
-}
-
-/// The bits of all whom a job has to tell.
-pub(super) fn all(mails: u8) -> u8 {
-    (0..mails).map(|whom| bit(Call::Mail(whom))).sum()
 }
 
 impl sim::Monitor<Jobs> for Monitor {
     fn new(settings: &Settings, _: &Parameters) -> Self {
         Self {
+            is_timely: settings.is_timely(),
             recovery: settings.recovery(),
             deliveries: settings.deliveries,
             mails: settings.mails,
             open: SortedMap::new(),
-            mailed: SortedMap::new(),
+            effects: SortedMap::new(),
             ended: 0,
             looked: Time::ZERO,
             mended: Some(Time::ZERO),
@@ -101,6 +109,7 @@ impl sim::Monitor<Jobs> for Monitor {
 
     /// What is on its way may have begun under the settings before.
     fn set(&mut self, settings: &Settings) {
+        self.is_timely &= settings.is_timely();
         self.recovery = self.recovery.max(settings.recovery());
         self.deliveries = self.deliveries.max(settings.deliveries);
     }
@@ -122,6 +131,7 @@ impl Monitor {
                     self.deadly = at;
                 }
                 self.open.insert(*job, Open { since: at, given: 0, step: None });
+                self.reopen(*job);
             }
             Fact::Gives { job, times, .. } => {
                 if let Some(open) = self.open.get_mut(job) {
@@ -146,8 +156,15 @@ impl Monitor {
                 let often = if *times == 2 { "twice".to_owned() } else { format!("{times} times") };
                 report.broken(Invariant::PaidOnce, format!("{job} is paid for {often}"));
             }
+            Fact::Pays { job, .. } => {
+                let effects = self.effects(*job);
+                effects.paid = true;
+                if effects.set_aside {
+                    self.require_mails(*job, "is paid for after it was set aside", report);
+                }
+            }
             Fact::Mails { job, whom, times } => {
-                *self.told(*job) |= bit(*whom);
+                self.effects(*job).mailed |= bit(*whom);
                 if *times > 1 {
                     report.reached(Invariant::Twice);
                     self.repeats(at, *job, *whom, report);
@@ -179,24 +196,43 @@ impl Monitor {
 
     fn ends(&mut self, job: JobId, end: End, report: &mut Report) {
         self.open.remove(&job);
-        let told = *self.told(job);
+        let effects = self.effects(job);
+        effects.set_aside = end != End::Done;
+        let paid = effects.paid;
         self.ended += 1;
         if self.ended.is_multiple_of(MOST) {
-            let Self { mailed, open, ended, .. } = self;
-            mailed.retain(|job, (_, heard)| *heard + MOST >= *ended || open.contains_key(job));
+            let Self { effects, open, ended, .. } = self;
+            effects.retain(|job, effects| effects.last_seen + MOST >= *ended || open.contains_key(job));
         }
-        if end != End::Done {
-            report.reached(Invariant::Aside);
-        } else if told != all(self.mails) {
-            report.broken(Invariant::Mailed, format!("{job} is done, and somebody has had no mail about it"));
+        if end == End::Done {
+            return self.require_mails(job, "is done", report);
+        }
+        report.reached(Invariant::Aside);
+        if paid {
+            self.require_mails(job, "is paid for and set aside", report);
         }
     }
 
-    /// Who was mailed about a job that has just been heard of.
-    fn told(&mut self, job: JobId) -> &mut u8 {
-        let (told, heard) = self.mailed.entry(job).or_default();
-        *heard = self.ended;
-        told
+    /// Returns the effects of a job, and marks the job as recently mentioned.
+    fn effects(&mut self, job: JobId) -> &mut Effects {
+        let effects = self.effects.entry(job).or_default();
+        effects.last_seen = self.ended;
+        effects
+    }
+
+    /// Forgets that a job was set aside, because a crash of the service has erased that decision.
+    fn reopen(&mut self, job: JobId) {
+        if let Some(effects) = self.effects.get_mut(&job) {
+            effects.set_aside = false;
+        }
+    }
+
+    /// Reports the first mail that a job still owes. `status` says why the mail is due.
+    fn require_mails(&self, job: JobId, status: &str, report: &mut Report) {
+        let mailed = self.effects.get(&job).map_or(0, |effects| effects.mailed);
+        if let Some(missing) = (0..self.mails).map(Call::Mail).find(|call| mailed & bit(*call) == 0) {
+            report.broken(Invariant::Mailed, format!("{job} {status}, but the step “{missing}” has not run"));
+        }
     }
 
     /// A mail that was sent before: why, where nothing has happened since that job began?
@@ -245,6 +281,9 @@ impl Monitor {
                 report.broken(Invariant::Ends, sentence);
             }
         }
+        if self.is_timely && self.effects(job).paid {
+            self.require_mails(job, "is paid for and overdue", report);
+        }
         self.open.remove(&job);
     }
 
@@ -257,11 +296,18 @@ impl Monitor {
                 self.open = left
                     .map(|(id, job)| (id, self.open.get(&id).copied().unwrap_or_else(|| new(job))))
                     .collect();
+                for job in self.open.keys().copied().collect::<Vec<_>>() {
+                    self.reopen(job);
+                }
             }
-            Some(Actor::Tool(tool)) if !tool.pays() => {
-                for (job, (told, _)) in self.mailed.iter_mut() {
-                    let lines = tool.store().page(job.page()).iter().filter(|line| line.key.job == *job);
-                    *told = lines.fold(0, |told, line| told | bit(line.call));
+            Some(Actor::Tool(tool)) => {
+                for (job, effects) in self.effects.iter_mut() {
+                    let mut lines = tool.store().page(job.page()).iter().filter(|line| line.key.job == *job);
+                    if tool.pays() {
+                        effects.paid = lines.next().is_some();
+                    } else {
+                        effects.mailed = lines.fold(0, |mailed, line| mailed | bit(line.call));
+                    }
                 }
             }
             _ => {}
@@ -304,6 +350,16 @@ mod tests {
         let told = [&begun[..], &[(1, mail(Call::Mail(1), 1)), (1, ends())]].concat();
         assert!(after(&told).is_empty());
         assert_eq!(after(&[&begun[..], &[(1, ends())]].concat()), [Invariant::Mailed.name()]);
+    }
+
+    #[test]
+    fn a_job_that_is_set_aside_owes_mails_only_if_it_is_paid_for() {
+        let begun = (0, Fact::Begins { job: MILK });
+        let pays = (1, Fact::Pays { job: MILK, times: 1 });
+        let aside = (1, Fact::Ends { job: MILK, end: End::Silent, events: 9 });
+        assert!(after(&[begun.clone(), aside.clone()]).is_empty());
+        assert_eq!(after(&[begun.clone(), pays.clone(), aside.clone()]), [Invariant::Mailed.name()]);
+        assert_eq!(after(&[begun, aside, pays]), [Invariant::Mailed.name()]);
     }
 
     #[test]

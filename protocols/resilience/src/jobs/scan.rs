@@ -2,7 +2,6 @@
 
 use super::invariants::Invariant;
 use super::job::{Call, End};
-use super::monitor::{all, bit};
 use super::store::Store;
 use super::{Actor, Jobs};
 use sim::protocol::Cluster;
@@ -28,13 +27,11 @@ pub(super) fn scan(cluster: &Cluster<'_, Jobs>) -> Vec<(Invariant, String)> {
         if job.end() == Some(End::Misfit) {
             broken.push((Invariant::Replay, format!("{id} was stopped by its own code")));
         }
-        let Some(mails) = tool(false).filter(|_| job.end() == Some(End::Done)) else { continue };
-        let lines = mails.page(id.page()).iter().filter(|line| line.key.job == id);
-        let told = lines.fold(0, |told, line| told | bit(line.call));
-        if told != all(cluster.settings.mails) {
-            let missing = (0..cluster.settings.mails).map(Call::Mail).find(|call| told & bit(*call) == 0);
-            let missing = missing.map_or_else(String::new, |call| call.to_string());
-            broken.push((Invariant::Mailed, format!("{id} is done without “{missing}”")));
+        let owes_mails = job.end().is_some_and(|end| end == End::Done || job.paid() == Some(true));
+        let Some(mails) = tool(false).filter(|_| owes_mails) else { continue };
+        let mut calls = (0..cluster.settings.mails).map(Call::Mail);
+        if let Some(missing) = calls.find(|call| mails.times(id, *call) == 0) {
+            broken.push((Invariant::Mailed, format!("{id} has ended without “{missing}”")));
         }
     }
     broken

@@ -8,6 +8,7 @@ use super::fact::Fact;
 use super::job::{Call, End, Job, JobId, Pending};
 use super::message::Message;
 use super::program::Next;
+use super::settings::{OnMismatch, Retries};
 use super::store::{Store, Write};
 use super::{Context, Event, Timer};
 use serde::Serialize;
@@ -19,6 +20,8 @@ use std::sync::Arc;
 
 /// So many blank orders may be open at once. Each kills workers several times: behind hundreds nobody would be served.
 const BLANKS: usize = 16;
+/// The service ignores new orders while this many jobs are open. Otherwise retries would grow without bound during an outage.
+const MAX_OPEN_JOBS: usize = 100;
 
 /// Where the pending task of a job is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -145,6 +148,9 @@ impl Service {
                 // The answer comes when the job is over.
                 Some(_) => {}
                 None if self.store.is_old(from, job) => {}
+                None if self.places.len() >= MAX_OPEN_JOBS => {
+                    context.note(|| format!("{job} is not accepted: {MAX_OPEN_JOBS} jobs are open"));
+                }
                 None => self.begin(job, Some((from, number)), context),
             },
             Message::Here { tasks, free } => {
@@ -241,7 +247,15 @@ impl Service {
                 self.enqueue(job, context);
             }
             Next::End => self.end(job, End::Done, context),
-            Next::Stop { .. } => self.end(job, End::Misfit, context),
+            Next::Stop { .. } if context.settings().on_mismatch == OnMismatch::Fail => {
+                self.end(job, End::Misfit, context);
+            }
+            Next::Stop { .. } => {
+                context.note(|| format!("{job} stays open: a later replay may match its history"));
+                self.write(Write::GiveBack(job), context);
+                let backoff = context.settings().rest_most.max(context.settings().hide);
+                self.put(job, Place::Rests, backoff, context);
+            }
         }
     }
 
@@ -285,15 +299,17 @@ impl Service {
         }
     }
 
-    /// A worker's time is up. Its task rests, each time twice as long, and after so many times the job is set aside: it may be
-    /// the job that kills them.
+    /// A worker's visibility timeout has expired, so its task is retried with exponential backoff. A job that may be crashing its
+    /// workers is set aside after too many deliveries, unless it has started and retries are unlimited.
     fn on_silence(&mut self, job: JobId, from: ActorId, context: &mut Context<'_>) {
         let given = self.store.job(job).map_or(0, |job| job.given);
+        let is_first_task = self.is_pending(job, 0, |task| task == Pending::Code);
+        let is_limited = is_first_task || context.settings().retries == Retries::Limited;
         context.fact(Fact::Silent { job, from });
         if context.settings().potholes.poison {
             self.places.insert(job, Place::Queued);
             self.queue.push_front(job);
-        } else if given >= context.settings().deliveries {
+        } else if is_limited && given >= context.settings().deliveries {
             self.end(job, End::Silent, context);
         } else {
             let rest = context.settings().rest(given);

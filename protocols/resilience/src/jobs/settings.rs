@@ -1,7 +1,7 @@
 //! The parameters, the mistakes that can be put in, and what follows from them.
 
 use super::invariants::Invariant;
-use sim::{ActorId, Span};
+use sim::{ActorId, ParameterValue, Span};
 
 /// The node that keeps jobs.
 pub const SERVICE: ActorId = ActorId::node(1);
@@ -41,9 +41,21 @@ pub struct Settings {
     #[span(50ms, 0s..=60s)]
     pub rest: Span,
     /// The longest such rest (Temporal: 100 s).
-    #[span(2s, 0s..=600s)]
+    #[span(400ms, 0s..=600s)]
+    #[once(&[(3, ParameterValue::Span(Span::secs(2)))])]
     pub rest_most: Span,
-    /// How often a task is given out without a word from anybody, until its job is set aside.
+    /// Whether the tasks of a job that has started are retried without limit, as Temporal does by default, or only “deliveries”
+    /// times. With a limit, a job can be set aside after it has been paid for.
+    #[choice]
+    #[once(&[(3, ParameterValue::Choice(Retries::Limited as u8))])]
+    pub retries: Retries,
+    /// What happens when a replay does not match the job's history. With “retry” only the task fails, as in Temporal, so a
+    /// rollback of the code rescues the job. With “fail” the job is set aside.
+    #[choice]
+    #[once(&[(3, ParameterValue::Choice(OnMismatch::Fail as u8))])]
+    pub on_mismatch: OnMismatch,
+    /// How many unanswered deliveries of a task set its job aside. With unlimited retries this applies only to a job's first
+    /// task, before anything is paid. Temporal has no such limit.
     #[count(3, 1..=1000, "times")]
     #[live]
     pub deliveries: u32,
@@ -78,6 +90,20 @@ pub struct Settings {
     pub potholes: Potholes,
 }
 
+/// How often the tasks of a job that has started are retried.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
+pub enum Retries {
+    Unlimited,
+    Limited,
+}
+
+/// What the service does with a job whose replay does not match its history.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
+pub enum OnMismatch {
+    Retry,
+    Fail,
+}
+
 /// The mistakes that can be put in.
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
@@ -85,19 +111,31 @@ pub struct Potholes {
     #[breaks("a new key with each try", Invariant::PaidOnce, "linearizable")]
     pub key_per_try: bool,
     /// A worker acknowledges a task when it gets it, and not when it has done it.
-    #[breaks("acknowledged before the work", Invariant::Ends, "progress")]
+    #[breaks("acknowledged before the work", Invariant::Ends, Invariant::Mailed, "progress")]
     pub ack_first: bool,
     /// A task is hidden for half as long as the model takes, and a worker that is still at it cannot keep it.
     #[breaks("given out again during the work", Invariant::NoRepeat)]
     pub short_visibility: bool,
     /// Whom a job tells by mail stands in a hash map, which has another order each time.
-    #[breaks("steps in the order of a hash map", Invariant::Replay)]
+    #[breaks(
+        "steps in the order of a hash map",
+        Invariant::Replay,
+        Invariant::Ends,
+        Invariant::Mailed,
+        "progress"
+    )]
     pub map_order: bool,
     /// Jobs that are on their way get the new code, too.
-    #[breaks("new code for running jobs", Invariant::Replay)]
+    #[breaks("new code for running jobs", Invariant::Replay, Invariant::Ends, Invariant::Mailed, "progress")]
     pub deploy_over: bool,
     /// A task is given out again at once, and for ever, however many workers it has killed.
-    #[breaks("a deadly task is given out for ever", Invariant::OthersGoOn, Invariant::Ends, "progress")]
+    #[breaks(
+        "a deadly task is given out for ever",
+        Invariant::OthersGoOn,
+        Invariant::Ends,
+        Invariant::Mailed,
+        "progress"
+    )]
     pub poison: bool,
 }
 
@@ -156,7 +194,9 @@ impl Settings {
     fn silent(&self) -> Span {
         // It rests once even where nothing is given out twice: who cannot do a task gives it back.
         let rests = (1..self.deliveries.max(2)).map(|given| self.rest(given).0).sum();
-        (self.hide + self.restart) * u64::from(self.deliveries) + Span(rests)
+        // Without a limit on retries, a long outage can leave a task with the longest backoff.
+        let backoff = if self.retries == Retries::Unlimited { self.rest(u32::MAX) } else { Span::ZERO };
+        (self.hide + self.restart) * u64::from(self.deliveries) + Span(rests) + backoff
     }
 
     /// Within how long after all is mended a client is answered: what was on its way to those who are gone comes back first. What a

@@ -116,9 +116,11 @@ pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
     if settings.shape == Shape::Five || settings.reads == Reads::Leader {
         claims.push(always("linearizable"));
     }
-    claims.extend(
-        [Invariant::Forward, Invariant::Once, Invariant::Whole, Invariant::Agree].map(|it| always(it.name())),
-    );
+    claims.extend([Invariant::Forward, Invariant::Once, Invariant::Whole].map(|it| always(it.name())));
+    // Five services are not replicas of each other, so there is nothing to compare.
+    if settings.shape == Shape::One {
+        claims.push(always(Invariant::Agree.name()));
+    }
     if settings.is_timely() {
         if settings.answers_all() {
             // Whoever has just given up thinks before it asks anew.

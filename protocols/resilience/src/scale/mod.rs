@@ -40,6 +40,7 @@ mod measure;
 pub mod message;
 pub mod meter;
 pub mod monitor;
+mod notes;
 pub mod order;
 mod scan;
 pub mod server;
@@ -139,6 +140,10 @@ impl Protocol for Scale {
 
     fn faults(parameters: &Parameters) -> Vec<FaultClass> {
         lab::faults(&Settings::of(parameters))
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

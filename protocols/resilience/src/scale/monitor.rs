@@ -1,4 +1,4 @@
-//! Watches the invariants as things happen, from facts alone.
+//! Watches the invariants as things happen.
 
 use super::fact::Fact;
 use super::invariants::Invariant;
@@ -59,7 +59,7 @@ impl sim::Monitor<Scale> for Monitor {
         at: Time,
         actor: ActorId,
         happening: &Happening<'_, Scale>,
-        _: Option<&Actor>,
+        state: Option<&Actor>,
         report: &mut Report,
     ) {
         if self.calm.observe(at, happening, report) {
@@ -69,6 +69,10 @@ impl sim::Monitor<Scale> for Monitor {
         }
         if let Happening::Fact(fact) = happening {
             self.fact(at, actor, fact, report);
+        }
+        // Servers announce a checksum only every few entries, which would miss a difference in the last entries of a run.
+        if let (Happening::Fact(Fact::Busy { .. }), Some(Actor::Server(server))) = (happening, state) {
+            self.compare_books(actor, server.applied(), server.books().sum(), report);
         }
     }
 
@@ -84,14 +88,7 @@ impl Monitor {
                 let sentence = format!("{who} took {coins} coins from {client} for what costs {owed}");
                 report.broken(Invariant::Once, sentence);
             }
-            Fact::Sums { upto, sum } => {
-                let (other, known) = *self.sums.entry(*upto).or_insert((who, *sum));
-                if known != *sum {
-                    let sentence =
-                        format!("after the same {upto} entries the books of {who} and {other} differ");
-                    report.broken(Invariant::Agree, sentence);
-                }
-            }
+            Fact::Sums { upto, sum } => self.compare_books(who, *upto, *sum, report),
             Fact::Did { client, number, step, pieces, .. } => {
                 self.steps.insert((*client, *step), (*number, *pieces));
                 self.whole(*client, report);
@@ -129,6 +126,15 @@ impl Monitor {
             Fact::Returns { .. } => report.reached(Invariant::Returns),
             Fact::Drops { .. } => report.reached(Invariant::Drops),
             _ => {}
+        }
+    }
+
+    /// Compares a server's checksum with the first checksum seen after the same number of entries.
+    fn compare_books(&mut self, who: ActorId, entries: u64, sum: u32, report: &mut Report) {
+        let (other, known) = *self.sums.entry(entries).or_insert((who, sum));
+        if known != sum {
+            let sentence = format!("after the same {entries} entries the books of {who} and {other} differ");
+            report.broken(Invariant::Agree, sentence);
         }
     }
 

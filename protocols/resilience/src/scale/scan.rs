@@ -2,7 +2,7 @@
 
 use super::front::Stage;
 use super::invariants::Invariant;
-use super::order::{Id, Step};
+use super::order::Step;
 use super::settings::Settings;
 use super::{Actor, Scale};
 use sim::protocol::Cluster;
@@ -10,12 +10,14 @@ use sim::protocol::Cluster;
 pub(super) fn scan(cluster: &Cluster<'_, Scale>) -> Vec<(Invariant, String)> {
     let mut broken = Vec::new();
     for (who, actor, _) in &cluster.actors {
-        let Some(books) = actor.and_then(Actor::books) else { continue };
+        let Some(Actor::Server(server)) = actor else { continue };
         for client in (1..=cluster.settings.clients).map(sim::ActorId::client) {
-            let order = books.newest(client).filter(|_| matches!(actor, Some(Actor::Server(_))));
-            if let Some((coins, owed)) = order
-                .and_then(|order| books.overcharged(Id { client, number: books.recorded(client) }, order))
-            {
+            let books = server.books();
+            let Some((order, charge)) = books.newest(client).zip(books.mark(client, Step::Charge)) else {
+                continue;
+            };
+            let (coins, owed) = (charge.coins, order.price() * u64::from(order.pieces));
+            if coins != owed {
                 broken.push((Invariant::Once, format!("{who} took {coins} coins from {client}, not {owed}")));
             }
         }

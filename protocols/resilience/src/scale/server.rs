@@ -129,6 +129,11 @@ impl Server {
         self.leads.is_some()
     }
 
+    /// How many log entries it has applied to its books.
+    pub fn applied(&self) -> u64 {
+        self.applied
+    }
+
     /// How long its log is, and how much of that is committed as far as it knows.
     pub fn progress(&self) -> (u64, u64) {
         (self.log.last(), self.committed)

@@ -1,0 +1,33 @@
+//! Notes on settings that contradict each other or are overruled.
+
+use super::settings::{Settings, Shape};
+use sim::Parameters;
+
+/// Returns one sentence per conflict, which says what the run does instead.
+pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+    let (asked, settings) = (Settings::read(parameters), Settings::of(parameters));
+    let potholes = settings.potholes;
+    let mut notes = Vec::new();
+    if asked.shape != settings.shape {
+        let pothole = if potholes.call_per_item { "call_per_item" } else { "one_queue" };
+        notes.push(format!("{pothole}=on overrules shape=one: the shop runs as five services."));
+    }
+    if settings.shape == Shape::One && potholes.sync_each && settings.batch > 1 {
+        notes.push(format!(
+            "sync_each=on overrules batch={}: each message carries one order.",
+            settings.batch
+        ));
+    }
+    let (shape, unused): (&str, &[&str]) = match settings.shape {
+        Shape::One => ("one", &["deadline", "partner"]),
+        Shape::Five => {
+            ("five", &["nodes", "spares", "reads", "batch", "window", "beat", "threads", "thread_per_peer"])
+        }
+    };
+    for assignment in parameters.changed() {
+        if assignment.split_once('=').is_some_and(|(id, _)| unused.contains(&id)) {
+            notes.push(format!("{assignment} is ignored with shape={shape}."));
+        }
+    }
+    notes
+}
