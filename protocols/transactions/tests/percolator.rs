@@ -5,6 +5,7 @@ use sim::command::parse_timed;
 use sim::story::{Operation, Outcome};
 use sim::{Lab, Parameters, Time};
 use testkit::by_depth;
+use tests::conformance::scan_finds;
 use tests::play::{chaotic, kept, play, setup, sound};
 use transactions::percolator::LAB;
 
@@ -106,4 +107,18 @@ fn a_pace_that_changes_on_the_way_costs_no_answer() {
             assert_eq!(outcomes, [Outcome::Ok], "{first}, and {then} from {at} ms on");
         }
     }
+}
+
+#[test]
+fn a_scan_finds_write_skew() {
+    scan_finds(&LAB, &["isolation=snapshot", "think=50ms"], &["no household is overdrawn"]);
+}
+
+#[test]
+fn the_title_names_the_default_isolation_level() {
+    let claims = LAB.claims(&Parameters::defaults(LAB.parameters()));
+    assert!(claims.iter().any(|claim| claim.guarantee == "serializable"));
+    assert!(
+        LAB.about().title.starts_with("Serializable") && LAB.about().summary.contains("isolation=snapshot")
+    );
 }

@@ -1,11 +1,11 @@
 //! Transactions on TrueTime under every fault that they claim to stand.
 
-use sim::Time;
 use sim::chaos::Level;
 use sim::command::parse_timed;
+use sim::{ActorId, Time};
 use std::collections::BTreeSet;
 use testkit::by_depth;
-use tests::play::{broken, chaotic, sound};
+use tests::play::{broken, chaotic, play, setup, sound};
 use transactions::spanner::LAB;
 
 tests::conformance!(LAB);
@@ -55,4 +55,46 @@ fn times_fall_where_the_old_lease_is_not_waited_for() {
     let mistake = [&set[..], &["old_lease_ignored=on"]].concat();
     assert!((0..5).any(|seed| broken_by(seed, &mistake, &cut).contains("times rise")));
     assert!((0..by_depth(1, 5)).all(|seed| broken_by(seed, &set, &cut).is_empty()));
+}
+
+#[test]
+fn a_scan_finds_timestamps_that_fall() {
+    let set = [
+        "groups=1",
+        "clients=8",
+        "think=20ms",
+        "reads_share=0",
+        "doubt=400ms",
+        "lease=4s",
+        "old_lease_ignored=on",
+    ];
+    let finds = |seed| {
+        let played =
+            play(&LAB, setup(&LAB, seed, Level::None, Time::millis(12_000), &set, &["500ms cut n1 | n2"]));
+        played.running.scan().iter().any(|(name, _)| *name == "times rise")
+    };
+    assert!((0..5).any(finds));
+}
+
+/// One group with a log that grows by dozens of records per second.
+const BUSY: &[&str] =
+    &["groups=1", "think=1ms", "reads_share=0", "doubt=1ms", "households=8", "opening=10000"];
+
+#[test]
+fn heartbeats_to_a_crashed_replica_stop_carrying_the_log() {
+    let played = play(&LAB, setup(&LAB, 1, Level::None, Time::millis(4_000), BUSY, &["100ms crash n3"]));
+    // A message is routine only if it has no records. There are 20 heartbeats in the last second.
+    let late = played.trace.story.arrows.iter().filter(|arrow| arrow.sent > Time::millis(3_000));
+    assert!(late.filter(|arrow| arrow.to == ActorId::node(3) && arrow.routine).count() >= 19);
+}
+
+/// n3 misses far more records than a heartbeat resends. After n2 crashes, nothing commits unless n3 has caught up.
+#[test]
+fn a_replica_that_lags_far_behind_catches_up() {
+    let commands = ["100ms crash n3", "3s restart n3", "3.5s crash n2"];
+    let played = play(&LAB, setup(&LAB, 1, Level::None, Time::millis(4_000), BUSY, &commands));
+    let commits = || played.trace.facts.iter().filter(|fact| fact.name == "released");
+    assert!(commits().filter(|fact| fact.at < Time::millis(3_000)).count() > 100);
+    assert!(commits().any(|fact| fact.at > Time::millis(3_700)));
+    assert!(played.broken().is_empty());
 }

@@ -1,9 +1,9 @@
 //! Two-phase commit under every fault it claims to stand.
 
 use sim::chaos::Level;
-use sim::{ActorId, Time};
+use sim::{ActorId, Lab, Time};
 use tests::conformance::scan_finds;
-use tests::play::{play, setup, sound};
+use tests::play::{parameters, play, setup, sound};
 use transactions::two_phase::LAB;
 
 tests::conformance!(LAB);
@@ -65,4 +65,11 @@ fn a_lock_that_is_found_after_a_crash_is_as_old_as_it_was() {
     let set = ["shards=2", "accounts=2", "decide=2s"];
     assert!(happened(3, 2, &set, &commands, "died", 3).is_empty());
     assert!(!happened(3, 2, &set, &commands, "waits", 3).is_empty());
+}
+
+#[test]
+fn overloaded_nodes_do_not_promise_that_doubt_ends() {
+    let promised =
+        |set: &[&str]| LAB.claims(&parameters(&LAB, set)).iter().any(|claim| claim.guarantee == "doubt ends");
+    assert!(promised(&[]) && !promised(&["work=50ms", "resend=5ms", "ask=5ms"]));
 }

@@ -24,14 +24,14 @@ pub(super) const INFO: LabInfo = LabInfo {
 
 const ABOUT: About = About {
     id: "percolator",
-    title: "Snapshot isolation",
+    title: "Serializable snapshot isolation",
     subtitle: "who misses whose write",
     family: "transactions",
     source: "Peng and Dabek, “Large-scale Incremental Processing Using Distributed Transactions and Notifications”, OSDI 2010; \
              Cahill, Röhm and Fekete, “Serializable Isolation for Snapshot Databases”, SIGMOD 2008",
-    summary: "Every transaction reads the store as it was when it began, and one cell decides whether it has happened: \
-              so anybody can finish or undo what a dead one left. \
-              But two that look at the same and write beside each other may both miss what the other does.",
+    summary: "Each transaction reads a snapshot and commits atomically at its primary lock. \
+              Percolator offers only snapshot isolation, which allows write skew: set isolation=snapshot to see that. \
+              By default this lab adds a conflict check that refuses write skew.",
     revision: 2,
     lesson: "write-skew",
     model: "list-append",

@@ -44,6 +44,7 @@ mod lab;
 mod measure;
 pub mod message;
 pub mod monitor;
+mod notes;
 pub mod oracle;
 mod scan;
 pub mod settings;
@@ -117,6 +118,10 @@ impl Protocol for Percolator {
 
     fn faults(_: &Parameters) -> Vec<FaultClass> {
         lab::FAULTS.to_vec()
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

@@ -18,17 +18,20 @@ pub(super) fn scan(cluster: &Cluster<'_, Percolator>) -> Vec<(Invariant, String)
     if shards.count() < usize::from(cluster.settings.shards) {
         return Vec::new();
     }
+    scan_rows(&rows, cluster.settings.opening)
+}
+
+fn scan_rows(rows: &SortedMap<Account, &Row>, opening: Coins) -> Vec<(Invariant, String)> {
     let mut broken = Vec::new();
     let versions = rows.values().flat_map(|row| &row.versions);
     let committed: SortedSet<_> = versions.map(|version| version.start).collect();
-    for (account, row) in &rows {
+    for (account, row) in rows {
         if let Some(start) = row.rolled_back.iter().find(|start| committed.contains(start)) {
             let sentence =
                 format!("{account} has rolled back what began at {start}, and another has committed it");
             broken.push((Invariant::Atomic, sentence));
         }
     }
-    let opening = cluster.settings.opening;
     let holds = |account: Account| {
         let Some(row) = rows.get(&account) else { return opening };
         let lock = row.lock.as_ref().filter(|lock| committed.contains(&lock.start));
@@ -43,4 +46,40 @@ pub(super) fn scan(cluster: &Cluster<'_, Percolator>) -> Vec<(Invariant, String)
         }
     }
     broken
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::stamp::Stamp;
+    use super::super::store::Version;
+    use super::*;
+    use crate::household::Booking;
+
+    /// A row in which the transaction that began at `start` has withdrawn `amount`.
+    fn withdrawn(start: u64, amount: i64) -> Row {
+        let cell = [Booking { what: "milk".into(), amount: Coins(-amount) }].into();
+        let version = Version { what: "milk".into(), start: Stamp(start), at: Stamp(start + 1), cell };
+        Row { versions: vec![version], ..Row::default() }
+    }
+
+    fn found(ann: &Row, bob: &Row) -> Vec<Invariant> {
+        let rows = [(Account(0), ann), (Account(1), bob)].into_iter().collect();
+        let mut found: Vec<_> =
+            scan_rows(&rows, Coins(100)).into_iter().map(|(invariant, _)| invariant).collect();
+        found.dedup();
+        found
+    }
+
+    #[test]
+    fn a_transaction_that_is_both_committed_and_rolled_back_is_found() {
+        let rolled_back = |start| Row { rolled_back: vec![Stamp(start)], ..Row::default() };
+        assert!(found(&withdrawn(1, 10), &rolled_back(3)).is_empty());
+        assert_eq!(found(&withdrawn(1, 10), &rolled_back(1)), [Invariant::Atomic]);
+    }
+
+    #[test]
+    fn an_overdrawn_household_is_found() {
+        assert!(found(&withdrawn(1, 150), &withdrawn(3, 50)).is_empty());
+        assert_eq!(found(&withdrawn(1, 150), &withdrawn(3, 51)), [Invariant::Covered]);
+    }
 }

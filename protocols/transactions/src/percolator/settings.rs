@@ -47,7 +47,8 @@ pub struct Settings {
     /// What is in each account at first. A household has two, and may spend what both have together.
     #[count(100, 0..=100_000, "coins")]
     pub opening: Coins,
-    /// What may commit: only what is serializable, or whatever read a snapshot and wrote what nobody else did.
+    /// The isolation level. “snapshot” is what Percolator and TiDB offer, and allows write skew. “serializable” also aborts
+    /// transactions with dangerous read-write conflicts, as PostgreSQL's serializable level does.
     #[choice]
     #[live]
     pub isolation: Isolation,

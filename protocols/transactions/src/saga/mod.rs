@@ -34,6 +34,7 @@ pub mod log;
 mod measure;
 pub mod message;
 pub mod monitor;
+mod notes;
 pub mod orchestrator;
 pub mod order;
 pub mod outbox;
@@ -119,6 +120,10 @@ impl Protocol for Saga {
 
     fn faults(_: &Parameters) -> Vec<FaultClass> {
         lab::FAULTS.to_vec()
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

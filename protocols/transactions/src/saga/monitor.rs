@@ -66,6 +66,9 @@ struct Held {
     seats: u64,
 }
 
+/// How often deadlines are checked while no fact arrives.
+const CHECK_INTERVAL: Span = Span::millis(250);
+
 #[derive(Clone, Debug)]
 pub struct Monitor {
     branches: Branches,
@@ -73,6 +76,8 @@ pub struct Monitor {
     ending: Span,
     /// Since when all is mended.
     calm: Option<Time>,
+    /// When deadlines were last checked.
+    checked: Time,
     /// Orders on their way, and the newest that are over.
     orders: Arc<SortedMap<OrderId, Seen>>,
     /// Seats sold by orders that are no longer remembered.
@@ -99,7 +104,8 @@ impl sim::Monitor<Saga> for Monitor {
         Self {
             branches,
             ending: settings.ending(),
-            calm: None,
+            calm: Some(Time::ZERO),
+            checked: Time::ZERO,
             orders: Arc::default(),
             sold: 0,
             all_seats: u64::from(settings.shows) * settings.seats,
@@ -137,6 +143,14 @@ impl sim::Monitor<Saga> for Monitor {
         if let Some(written) = state.and_then(Actor::log).map(|(log, _)| log.records().len()) {
             self.records.insert(actor, written);
         }
+    }
+
+    fn due(&self) -> Option<Time> {
+        self.calm.map(|_| self.checked + CHECK_INTERVAL)
+    }
+
+    fn on_due(&mut self, at: Time, report: &mut Report) {
+        self.check_deadlines(at, report);
     }
 }
 
@@ -260,6 +274,12 @@ impl Monitor {
             let sentence = format!("{free} seats are free and {taken} are taken, of {all}");
             report.broken(Invariant::Conservation, sentence);
         }
+        self.check_deadlines(at, report);
+    }
+
+    /// Reports orders that have been open for too long since the last fault ended.
+    fn check_deadlines(&mut self, at: Time, report: &mut Report) {
+        self.checked = at;
         let Some(calm) = self.calm else { return };
         for (order, seen) in self.orders.iter().filter(|(_, seen)| seen.ending.is_none()) {
             if at > calm.max(seen.since) + self.ending {
@@ -298,9 +318,14 @@ mod tests {
     const ITEM: Item = Item { show: Show(0), account: Account(0), price: Coins(15) };
     const ORDER: OrderId = OrderId(1);
 
-    fn watch() -> Monitor {
+    fn new_monitor() -> Monitor {
         let parameters = Parameters::defaults(Settings::PARAMETERS);
         Monitor::new(&Settings::of(&parameters), &parameters)
+    }
+
+    /// A monitor during a fault, when no deadline applies.
+    fn watch() -> Monitor {
+        Monitor { calm: None, ..new_monitor() }
     }
 
     /// What is said to be broken after these facts, a second apart. Sums are moved as the facts say.
@@ -373,6 +398,16 @@ mod tests {
         assert!(after(&mut watch, &[begun()]).is_empty());
         watch.held.get_mut(&N2).unwrap().seats += 1;
         assert_eq!(after(&mut watch, &[begun()]), ["conservation"]);
+    }
+
+    #[test]
+    fn a_deadline_is_judged_without_any_fault_or_further_fact() {
+        let (mut monitor, mut report) = (new_monitor(), Report::default());
+        assert!(after(&mut monitor, &[begun()]).is_empty());
+        let later = Time::millis(20_000);
+        assert!(monitor.due().is_some_and(|due| due <= later));
+        monitor.on_due(later, &mut report);
+        assert_eq!(all_broken(&report, Invariant::ALL), ["every order ends"]);
     }
 
     #[test]

@@ -107,3 +107,51 @@ pub(super) fn scan(cluster: &Cluster<'_, Saga>) -> Vec<(Invariant, String)> {
     }
     broken
 }
+
+#[cfg(test)]
+mod tests {
+    use super::super::log::{Change, Entry, Record};
+    use super::super::message::Outcome;
+    use super::super::order::Key;
+    use super::super::shard::Shard;
+    use super::*;
+    use crate::bank::{Account, Fold};
+    use sim::{Parameters, Time};
+
+    /// Scans a cluster in which order 1 is over and these steps of it each left `balance` in an account. Returns whether the
+    /// scan reports `invariant`.
+    fn finds(invariant: Invariant, steps: &[(Step, bool)], balance: i64) -> bool {
+        let settings = &Settings::of(&Parameters::defaults(Settings::PARAMETERS));
+        let (mut log, mut other_log) = (Log::default(), Log::default());
+        for &(step, undo) in steps {
+            let key = Key { order: OrderId(1), step, undo };
+            let change = Some(Change::Balance(Account(0), Coins(balance)));
+            let record = Record::Step { key, outcome: Outcome::Done, change, settled: OrderId(0) };
+            log.apply(&Entry { record, parcel: None });
+        }
+        other_log.settled = OrderId(2);
+        let (n2, n3) = (ActorId::node(2), ActorId::node(3));
+        let shard = |id, log| Actor::Shard(Box::new(Shard::of_log(id, settings, log)));
+        let (one, other) = (shard(n2, &log), shard(n3, &other_log));
+        let actors = vec![(n2, Some(&one), &log), (n3, Some(&other), &other_log)];
+        let cluster = Cluster { now: Time::ZERO, settings, actors, clocks: Vec::new(), backlog: Vec::new() };
+        scan(&cluster).iter().any(|(found, _)| found.name() == invariant.name())
+    }
+
+    #[test]
+    fn an_overdrawn_account_is_found() {
+        assert!(!finds(Invariant::Overdrawn, &[(Step::Charge, false)], 0));
+        assert!(finds(Invariant::Overdrawn, &[(Step::Charge, false)], -1));
+    }
+
+    #[test]
+    fn an_order_that_is_both_paid_and_compensated_is_found() {
+        let done = STEPS.map(|step| (step, false));
+        assert!(!finds(Invariant::Atomic, &done, 0));
+        assert!(finds(
+            Invariant::Atomic,
+            &[&done[..], &[(Step::Book, true), (Step::Charge, true)]].concat(),
+            0
+        ));
+    }
+}

@@ -30,7 +30,7 @@ const ABOUT: About = About {
     summary: "Every transaction has a time, given by clocks that know how wrong they may be. \
               Who gives one waits until it has surely passed, and only then says ok: \
               so what comes later has the later time, on whichever machines it ran.",
-    revision: 2,
+    revision: 3,
     lesson: "only-the-second",
     model: "list-append",
     version: "",

@@ -11,6 +11,10 @@ use sim::ordered::SortedMap;
 use sim::{ActorId, SyncId, Time};
 use std::collections::VecDeque;
 
+/// The most unacknowledged records that a heartbeat resends. A replica that lags further gets an empty heartbeat instead, and asks
+/// for what it lacks. Otherwise every heartbeat to a crashed replica would copy a log that keeps growing.
+const MAX_RESENT: u64 = 64;
+
 /// A replica, as its leader knows it.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 struct Peer {
@@ -107,7 +111,8 @@ impl Leader {
             if *node == me {
                 peer.until = peer.until.max(own);
             } else {
-                peer.next = peer.known;
+                let length = base.disk.log.len();
+                peer.next = if length.saturating_sub(peer.known) <= MAX_RESENT { peer.known } else { length };
             }
         }
         self.send(true, base, context);

@@ -43,6 +43,7 @@ pub mod manager;
 mod measure;
 pub mod message;
 pub mod monitor;
+mod notes;
 pub mod replica;
 mod scan;
 pub mod settings;
@@ -123,6 +124,10 @@ impl Protocol for Spanner {
 
     fn faults(_: &Parameters) -> Vec<FaultClass> {
         lab::FAULTS.to_vec()
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

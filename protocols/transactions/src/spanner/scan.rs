@@ -1,7 +1,7 @@
 //! The same by looking at all logs, written without a glance at the monitor. What readers were told stands in none.
 
 use super::invariants::Invariant;
-use super::log::Record;
+use super::log::{Disk, Record};
 use super::{Actor, Spanner};
 use sim::ordered::SortedMap;
 use sim::protocol::Cluster;
@@ -11,6 +11,10 @@ pub(super) fn scan(cluster: &Cluster<'_, Spanner>) -> Vec<(Invariant, String)> {
         Some(Actor::Replica(replica)) => Some(&replica.base().disk),
         _ => None,
     });
+    scan_disks(disks)
+}
+
+fn scan_disks<'a>(disks: impl Iterator<Item = &'a Disk> + Clone) -> Vec<(Invariant, String)> {
     let mut broken = Vec::new();
     let mut committed = SortedMap::new();
     for (account, versions) in disks.clone().flat_map(|disk| disk.store.rows()) {
@@ -36,4 +40,52 @@ pub(super) fn scan(cluster: &Cluster<'_, Spanner>) -> Vec<(Invariant, String)> {
         }
     }
     broken
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::log::{Ballot, Write};
+    use super::super::txn::Txn;
+    use super::*;
+    use crate::bank::Coins;
+    use crate::household::Account;
+    use sim::{ActorId, Time};
+
+    fn txn(number: u64) -> Txn {
+        Txn { since: Time::ZERO, client: ActorId::client(1), number, what: "milk".into() }
+    }
+
+    fn commit(number: u64, account: u32, millis: u64) -> Record {
+        Record::Commit {
+            txn: txn(number),
+            books: [(Account(account), Coins(1))].into(),
+            at: Time::millis(millis),
+        }
+    }
+
+    /// Scans one replica for each log, with all its records applied.
+    fn found(logs: &[&[Record]]) -> Vec<Invariant> {
+        let disk = |records: &&[Record]| {
+            let mut disk = Disk::default();
+            disk.apply(&Write::Append { ballot: Ballot::default(), from: 0, records: (*records).into() });
+            disk.apply(&Write::Apply(disk.log.len()));
+            disk
+        };
+        let disks: Vec<Disk> = logs.iter().map(disk).collect();
+        scan_disks(disks.iter()).into_iter().map(|(invariant, _)| invariant).collect()
+    }
+
+    #[test]
+    fn timestamps_that_do_not_rise_are_found() {
+        assert!(found(&[&[commit(1, 0, 10), commit(2, 0, 11)]]).is_empty());
+        assert_eq!(found(&[&[commit(1, 0, 10), commit(2, 0, 10)]]), [Invariant::Rise]);
+    }
+
+    #[test]
+    fn groups_that_disagree_about_a_transaction_are_found() {
+        assert!(found(&[&[commit(1, 0, 10)], &[commit(1, 1, 10)]]).is_empty());
+        assert_eq!(found(&[&[commit(1, 0, 10)], &[commit(1, 1, 11)]]), [Invariant::Atomic]);
+        let abort = Record::Settle { txn: txn(1), at: None };
+        assert_eq!(found(&[&[commit(1, 0, 10)], &[abort]]), [Invariant::Atomic]);
+    }
 }

@@ -3,7 +3,7 @@
 
 #[derive(Clone, Copy, Debug, sim::Invariants)]
 pub enum Invariant {
-    /// No transaction is committed at one shard and aborted at another (AC1).
+    /// No transaction is committed at one shard and aborted or lost at another (AC1).
     #[always("atomic")]
     Atomic,
     /// All money in accounts, and all that a commit has on its way to some, is what there was at the start.
@@ -16,7 +16,7 @@ pub enum Invariant {
     /// A shard that has voted yes neither forgets it nor aborts by itself: the others may have committed.
     #[always("a yes is kept")]
     Yes,
-    /// A transfer for which a client was told ok is never aborted anywhere.
+    /// A transfer for which a client was told ok is never aborted or lost anywhere.
     #[always("an ok is kept")]
     Ok,
     /// No account holds less than nothing: what is there is looked at under a lock.

@@ -122,6 +122,9 @@ pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
     let safe = [Invariant::Atomic, Invariant::Conservation, Invariant::Strict];
     let mut claims: Vec<Claim> =
         safe.into_iter().map(|invariant| Claim::always(invariant.name(), FAULTS)).collect();
+    if settings.keeps_up() {
+        claims.push(Claim::always(Invariant::Ends.name(), FAULTS));
+    }
     // A client asks again; work is waited for, and then votes. Who gives up before that may never hear an answer.
     let within = settings.timeout + settings.decide * 2 + settings.exchange();
     // And a coordinator that does not wait for as long as votes take aborts everything.

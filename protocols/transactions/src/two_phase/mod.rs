@@ -42,6 +42,7 @@ pub mod log;
 mod measure;
 pub mod message;
 pub mod monitor;
+mod notes;
 mod scan;
 pub mod settings;
 pub mod shard;
@@ -130,6 +131,10 @@ impl Protocol for TwoPhase {
 
     fn faults(_: &Parameters) -> Vec<FaultClass> {
         lab::FAULTS.to_vec()
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

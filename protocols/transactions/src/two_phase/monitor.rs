@@ -33,6 +33,17 @@ enum State {
     Lost,
 }
 
+impl State {
+    /// Says how the shard gave the transaction up, if it did.
+    fn dropped(self) -> Option<&'static str> {
+        match self {
+            State::Aborted => Some("aborted"),
+            State::Lost => Some("lost"),
+            State::Prepared(_) | State::Committed => None,
+        }
+    }
+}
+
 #[derive(Clone, Debug)]
 struct Side {
     state: State,
@@ -53,12 +64,25 @@ struct Seen {
     begun: u64,
     /// It is decided to commit: durably, or somebody has done so.
     committed: bool,
+    /// Audits must see it from here on: it is committed, or its client was told ok.
+    visible: bool,
     /// Its coordinator has aborted it, or has forgotten it in a crash.
     abandoned: bool,
     /// Its client was told ok.
     told: bool,
     sides: SortedMap<ActorId, Side>,
 }
+
+/// The newest transaction that a coordinator began for a client. This outlives [`Seen`], because a reply can be delayed.
+#[derive(Clone, Copy, Debug)]
+struct Newest {
+    id: TransactionId,
+    /// A shard that aborted the transaction or lost it in a crash, and which of the two happened.
+    dropped: Option<(ActorId, &'static str)>,
+}
+
+/// How often deadlines are checked while no fact arrives.
+const CHECK_INTERVAL: Span = Span::millis(250);
 
 #[derive(Clone, Debug)]
 pub struct Monitor {
@@ -67,11 +91,13 @@ pub struct Monitor {
     doubt: Span,
     /// Since when all is mended.
     calm: Option<Time>,
+    /// When deadlines were last checked.
+    checked: Time,
     open: Arc<SortedMap<TransactionId, Seen>>,
     /// The newest that their coordinators have forgotten: nobody should ever speak of them again.
     ended: Arc<VecDeque<(TransactionId, Seen)>>,
-    /// The newest transaction begun for each client.
-    newest: SortedMap<ActorId, TransactionId>,
+    /// By client and coordinator.
+    newest: SortedMap<(ActorId, ActorId), Newest>,
     /// What is in each account by the decisions alone.
     balances: Vec<Coins>,
     /// What each decision changed, in order.
@@ -90,7 +116,8 @@ impl sim::Monitor<TwoPhase> for Monitor {
         Self {
             branches,
             doubt: settings.doubt(),
-            calm: None,
+            calm: Some(Time::ZERO),
+            checked: Time::ZERO,
             open: Arc::default(),
             ended: Arc::default(),
             newest: SortedMap::new(),
@@ -130,6 +157,14 @@ impl sim::Monitor<TwoPhase> for Monitor {
             self.records.insert(actor, written);
         }
     }
+
+    fn due(&self) -> Option<Time> {
+        self.calm.map(|_| self.checked + CHECK_INTERVAL)
+    }
+
+    fn on_due(&mut self, at: Time, report: &mut Report) {
+        self.check_doubt(at, report);
+    }
 }
 
 /// Forgotten transactions that are remembered here.
@@ -146,15 +181,19 @@ impl Monitor {
     fn client(&mut self, client: ActorId, fact: &ClientFact, report: &mut Report) {
         match fact {
             ClientFact::GaveUp { .. } => report.reached(Invariant::GaveUp),
-            ClientFact::Answered { answer, .. } if &**answer == "ok" => {
-                let Some(id) = self.newest.get(&client).copied() else { return };
-                let Some(seen) = self.seen(id) else { return };
-                seen.told = true;
-                if let Some((shard, _)) = seen.sides.iter().find(|(_, side)| side.state == State::Aborted) {
-                    report.broken(
-                        Invariant::Ok,
-                        format!("{client} was told ok for {id}, which {shard} aborted"),
-                    );
+            ClientFact::Answered { answer, node, .. } if &**answer == "ok" => {
+                let Some(Newest { id, dropped }) = self.newest.get(&(client, *node)).copied() else { return };
+                if let Some((shard, how)) = dropped {
+                    report
+                        .broken(Invariant::Ok, format!("{client} was told ok for {id}, which {shard} {how}"));
+                }
+                self.make_visible(id);
+                if let Some(seen) = self.seen(id) {
+                    seen.told = true;
+                } else if let Some((_, seen)) =
+                    Arc::make_mut(&mut self.ended).iter_mut().find(|(ended, _)| *ended == id)
+                {
+                    seen.told = true;
                 }
             }
             _ => {}
@@ -207,12 +246,13 @@ impl Monitor {
             client,
             begun: self.moments.len(),
             committed: false,
+            visible: false,
             abandoned: false,
             told: false,
             sides: SortedMap::new(),
         };
         Arc::make_mut(&mut self.open).insert(id, seen);
-        self.newest.insert(client, id);
+        self.newest.insert((client, id.coordinator), Newest { id, dropped: None });
     }
 
     fn prepared(&mut self, at: Time, who: ActorId, id: TransactionId, changes: &Arc<[Change]>) {
@@ -221,10 +261,17 @@ impl Monitor {
         }
     }
 
-    /// From here on the bank is another.
     fn decided(&mut self, id: TransactionId) {
-        let Some(seen) = self.seen(id).filter(|seen| !seen.committed) else { return };
-        seen.committed = true;
+        if let Some(seen) = self.seen(id) {
+            seen.committed = true;
+        }
+        self.make_visible(id);
+    }
+
+    /// Applies a transaction, once, to the balances that audits are compared with.
+    fn make_visible(&mut self, id: TransactionId) {
+        let Some(seen) = self.seen(id).filter(|seen| !seen.visible) else { return };
+        seen.visible = true;
         let mut moment: SmallVec<[(Account, Coins); 2]> = SmallVec::new();
         for change in seen.sides.values().flat_map(|side| side.changes.iter()) {
             moment.push((change.account, change.after - change.before));
@@ -243,30 +290,43 @@ impl Monitor {
         if let Some(side) = seen.sides.get_mut(&who) {
             side.state = State::Committed;
         }
-        if let Some((other, _)) = seen.sides.iter().find(|(_, side)| side.state == State::Aborted) {
-            report.broken(Invariant::Atomic, format!("{who} committed {id}, and {other} aborted it"));
+        if let Some((other, how)) =
+            seen.sides.iter().find_map(|(other, side)| Some((other, side.state.dropped()?)))
+        {
+            report.broken(Invariant::Atomic, format!("{who} committed {id}, and {other} {how} it"));
         }
     }
 
     fn aborted(&mut self, who: ActorId, id: TransactionId, report: &mut Report) {
         self.revive(id);
         let Some(seen) = self.seen(id) else { return };
-        let abandoned = seen.abandoned;
         let before = seen.sides.get(&who).map(|side| side.state);
         let changes = seen.sides.get(&who).map_or_else(|| Arc::from([]), |side| Arc::clone(&side.changes));
         seen.sides.insert(who, Side { state: State::Aborted, changes });
-        if let Some((other, _)) = seen.sides.iter().find(|(_, side)| side.state == State::Committed) {
-            report.broken(Invariant::Atomic, format!("{who} aborted {id}, and {other} committed it"));
-        }
-        if matches!(before, Some(State::Prepared(_))) && !abandoned {
+        let is_unilateral = matches!(before, Some(State::Prepared(_))) && !seen.abandoned;
+        self.dropped(who, id, report);
+        if is_unilateral {
             let sentence = format!("{who} voted yes on {id} and aborted it, though nobody had decided so");
             report.broken(Invariant::Yes, sentence);
         }
-        if seen.told {
-            let client = seen.client;
-            report.broken(Invariant::Ok, format!("{client} was told ok for {id}, and {who} aborted it"));
-        }
         self.clear(id);
+    }
+
+    /// A shard has aborted or lost a transaction, so no shard may have committed it and no client may be told ok.
+    fn dropped(&mut self, who: ActorId, id: TransactionId, report: &mut Report) {
+        let Some(seen) = self.open.get(&id) else { return };
+        let Some(how) = seen.sides.get(&who).and_then(|side| side.state.dropped()) else { return };
+        if let Some((other, _)) = seen.sides.iter().find(|(_, side)| side.state == State::Committed) {
+            report.broken(Invariant::Atomic, format!("{who} {how} {id}, and {other} committed it"));
+        }
+        let client = seen.client;
+        if seen.told {
+            report.broken(Invariant::Ok, format!("{client} was told ok for {id}, and {who} {how} it"));
+        }
+        if let Some(newest) = self.newest.get_mut(&(client, id.coordinator)).filter(|newest| newest.id == id)
+        {
+            newest.dropped.get_or_insert((who, how));
+        }
     }
 
     /// Its coordinator will never commit it.
@@ -373,6 +433,7 @@ impl Monitor {
         let Some(Actor::Shard(shard)) = state else { return };
         let log = shard.log();
         log.prepared.keys().for_each(|id| self.revive(*id));
+        let mut lost = Vec::new();
         for (id, seen) in Arc::make_mut(&mut self.open) {
             let Some(side) = seen.sides.get_mut(&who) else { continue };
             let before = side.state;
@@ -385,10 +446,14 @@ impl Monitor {
                 State::Committed
             } else if matches!(before, State::Prepared(_) | State::Committed) {
                 report.broken(Invariant::Yes, format!("{who} voted yes on {id}, and no longer stands by it"));
+                lost.push(*id);
                 State::Lost
             } else {
                 before
             };
+        }
+        for id in lost {
+            self.dropped(who, id, report);
         }
         self.look(who, shard, report);
     }
@@ -410,23 +475,29 @@ impl Monitor {
         }
     }
 
-    fn count(&mut self, at: Time, report: &mut Report) {
-        let in_accounts: Coins = self.sums.values().copied().sum();
-        let mut on_its_way = Coins(0);
+    /// Reports shards that have been in doubt for too long since the last fault ended.
+    fn check_doubt(&mut self, at: Time, report: &mut Report) {
+        self.checked = at;
+        let Some(calm) = self.calm else { return };
         for (id, seen) in self.open.iter() {
             for (shard, side) in &seen.sides {
-                let State::Prepared(since) = side.state else { continue };
-                if seen.committed {
-                    on_its_way += side.sum();
-                }
-                let due = self.calm.map(|calm| calm.max(since) + self.doubt);
-                if due.is_some_and(|due| at > due) {
+                if let State::Prepared(since) = side.state
+                    && at > calm.max(since) + self.doubt
+                {
                     let sentence =
                         format!("{shard} has been in doubt about {id} since {since}, and all is mended");
                     report.broken(Invariant::Ends, sentence);
                 }
             }
         }
+    }
+
+    fn count(&mut self, at: Time, report: &mut Report) {
+        self.check_doubt(at, report);
+        let in_accounts: Coins = self.sums.values().copied().sum();
+        let committed = self.open.values().filter(|seen| seen.committed).flat_map(|seen| seen.sides.values());
+        let on_its_way: Coins =
+            committed.filter(|side| matches!(side.state, State::Prepared(_))).map(Side::sum).sum();
         let (found, total) = (in_accounts + on_its_way, self.branches.total());
         if found != total {
             let sentence = format!(
@@ -453,9 +524,14 @@ mod tests {
     const RENT: Account = Account(0);
     const FOOD: Account = Account(1);
 
-    fn watch() -> Monitor {
+    fn new_monitor() -> Monitor {
         let parameters = Parameters::defaults(Settings::PARAMETERS);
         Monitor::new(&Settings::of(&parameters), &parameters)
+    }
+
+    /// A monitor during a fault, when no deadline applies.
+    fn watch() -> Monitor {
+        Monitor { calm: None, ..new_monitor() }
     }
 
     /// What is said to be broken after these facts, a second apart.
@@ -518,8 +594,7 @@ mod tests {
 
     #[test]
     fn an_ok_that_is_taken_back_is_seen() {
-        let ok = ClientFact::Answered { text: "rent→food 20".into(), answer: "ok".into(), node: N1 };
-        let told = (C1, Fact::Client(ok));
+        let told = ok();
         let found = broken([both_yes(), vec![told.clone(), aborted(N3)]].concat());
         assert!(found.contains(&"an ok is kept"), "{found:?}");
         let found = broken([both_yes(), vec![aborted(N3), told]].concat());
@@ -542,6 +617,16 @@ mod tests {
         // What was so before it began is too old.
         let late = [both_yes(), vec![LOGGED, begun, read(100, 100)]].concat();
         assert_eq!(broken(late), ["strict-serializable"]);
+    }
+
+    #[test]
+    fn a_deadline_is_judged_without_any_fault_or_further_fact() {
+        let (mut monitor, mut report) = (new_monitor(), Report::default());
+        assert!(after(&mut monitor, &both_yes()).is_empty());
+        let later = Time::millis(20_000);
+        assert!(monitor.due().is_some_and(|due| due <= later));
+        monitor.on_due(later, &mut report);
+        assert_eq!(all_broken(&report, Invariant::ALL), ["doubt ends"]);
     }
 
     #[test]
@@ -594,6 +679,51 @@ mod tests {
             let branches = watch.branches;
             assert_eq!(started(&mut watch, Shard::of_log(N3, branches, &log(&records))), expected);
         }
+    }
+
+    fn ok() -> (ActorId, Fact) {
+        (
+            C1,
+            Fact::Client(ClientFact::Answered {
+                text: "rent→food 20".into(), answer: "ok".into(), node: N1
+            }),
+        )
+    }
+
+    #[test]
+    fn a_part_that_is_lost_in_a_crash_breaks_atomicity_and_the_ok() {
+        let empty = |watch: &Monitor| Shard::of_log(N3, watch.branches, &Log::default());
+        let commit = vec![LOGGED, committed(N4), ok()];
+
+        let mut crashes_last = watch();
+        after(&mut crashes_last, &[both_yes(), commit.clone()].concat());
+        let shard = empty(&crashes_last);
+        let found = started(&mut crashes_last, shard.clone());
+        assert!(found.contains(&"atomic") && found.contains(&"an ok is kept"), "{found:?}");
+
+        let mut crashes_first = watch();
+        after(&mut crashes_first, &both_yes());
+        started(&mut crashes_first, shard);
+        let found = after(&mut crashes_first, &commit);
+        assert!(found.contains(&"atomic") && found.contains(&"an ok is kept"), "{found:?}");
+    }
+
+    #[test]
+    fn an_ok_that_arrives_after_every_shard_has_aborted_is_seen() {
+        let abort = (N1, Fact::Decided { id: ID, commit: false, reason: Some(Reason::Late) });
+        assert_eq!(
+            broken([both_yes(), vec![abort, aborted(N3), aborted(N4), ok()]].concat()),
+            ["an ok is kept"]
+        );
+    }
+
+    #[test]
+    fn an_audit_must_see_a_transfer_that_was_acknowledged_but_never_logged() {
+        let id = TransactionId { number: 2, ..ID };
+        let begun = (N1, Fact::Begun { id, client: C1, text: "audit".into(), reads: true });
+        let read = (N1, Fact::Read { id, balances: (0..6).map(|n| (Account(n), Coins(100))).collect() });
+        assert!(broken([both_yes(), vec![begun.clone(), read.clone()]].concat()).is_empty());
+        assert_eq!(broken([both_yes(), vec![ok(), begun, read]].concat()), ["strict-serializable"]);
     }
 
     #[test]

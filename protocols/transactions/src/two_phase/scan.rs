@@ -73,9 +73,55 @@ pub(super) fn scan(cluster: &Cluster<'_, TwoPhase>) -> Vec<(Invariant, String)> 
     }
     for (node, actor, _) in &cluster.actors {
         let Some(Actor::Shard(shard)) = actor else { continue };
-        if let Some((account, id)) = shard.orphaned_lock() {
-            broken.push((Invariant::Locks, format!("{id} holds {account} at {node}")));
+        for (account, lock) in shard.locks().iter() {
+            for id in lock.holders.iter().map(|claim| claim.age.id) {
+                if !shard.tasks().contains_key(&id) {
+                    broken.push((Invariant::Locks, format!("{id} holds {account} at {node}")));
+                }
+            }
         }
     }
     broken
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::log::{Change, Log};
+    use super::super::settings::Settings;
+    use super::super::shard::Shard;
+    use super::super::transaction::Age;
+    use super::*;
+    use crate::bank::{Account, Fold};
+    use sim::{Parameters, Time};
+
+    const N3: ActorId = ActorId::node(3);
+    const ID: TransactionId = TransactionId { coordinator: ActorId::node(1), life: 1, number: 1 };
+    const RENT: Account = Account(0);
+
+    /// Scans a cluster in which one shard has this log, and returns whether the scan reports `invariant`.
+    fn finds(invariant: Invariant, log: &Log, change: impl Fn(Shard) -> Shard) -> bool {
+        let settings = &Settings::of(&Parameters::defaults(Settings::PARAMETERS));
+        let shard = Actor::Shard(Box::new(change(Shard::of_log(N3, settings.branches(), log))));
+        let actors = vec![(N3, Some(&shard), log)];
+        let cluster = Cluster { now: Time::ZERO, settings, actors, clocks: Vec::new(), backlog: Vec::new() };
+        scan(&cluster).iter().any(|(found, _)| found.name() == invariant.name())
+    }
+
+    #[test]
+    fn an_overdrawn_account_is_found() {
+        for (balance, overdrawn) in [(0, false), (-1, true)] {
+            let mut log = Log::default();
+            let changes = [Change { account: RENT, before: Coins(100), after: Coins(balance) }].into();
+            let age = Age { began: Time::ZERO, id: ID };
+            log.apply(&Record::Prepare { id: ID, age, writers: [N3].into(), changes, settled: ID });
+            log.apply(&Record::Committed(ID));
+            assert_eq!(finds(Invariant::Overdrawn, &log, |shard| shard), overdrawn);
+        }
+    }
+
+    #[test]
+    fn a_lock_without_a_transaction_is_found() {
+        assert!(!finds(Invariant::Locks, &Log::default(), |shard| shard));
+        assert!(finds(Invariant::Locks, &Log::default(), |shard| shard.with_lock(RENT, ID)));
+    }
 }

@@ -106,6 +106,7 @@ pub struct Potholes {
         Invariant::Atomic,
         Invariant::Conservation,
         Invariant::Strict,
+        Invariant::Yes,
         Invariant::Ok
     )]
     pub tell_before_logging: bool,
@@ -176,6 +177,11 @@ impl Settings {
     pub fn exchange(&self) -> Span {
         let busy = self.work * (4 * u64::from(self.clients) + 4);
         self.latency_max * 4 + self.sync_max * 4 + busy + Span::millis(500).max(self.sync_max * 100)
+    }
+
+    /// Whether nodes handle messages faster than they are resent. If not, queues grow and a shard can stay in doubt indefinitely.
+    pub fn keeps_up(&self) -> bool {
+        self.work * (8 * u64::from(self.clients) + 8) <= self.ask.min(self.resend)
     }
 
     /// How long after all is mended a shard may still be in doubt: it asks, is answered, and once more, for the first

@@ -1,0 +1,23 @@
+//! Notes on settings that contradict each other or are overruled.
+
+use super::settings::Settings;
+use sim::Parameters;
+
+/// Returns one sentence per conflict, which says what the run does instead.
+pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+    let (asked, settings) = (Settings::read(parameters), Settings::of(parameters));
+    let mut notes = Vec::new();
+    if asked.ask != settings.ask {
+        notes.push(format!(
+            "presume_while_deciding=on overrules ask={}: a shard in doubt asks after {}.",
+            asked.ask, settings.ask
+        ));
+    }
+    let (shards, accounts) = (settings.shards, settings.accounts);
+    if shards > u16::from(accounts) {
+        notes.push(format!(
+            "shards={shards} exceeds accounts={accounts}, so only {accounts} shards hold an account."
+        ));
+    }
+    notes
+}

@@ -1,0 +1,41 @@
+//! Settings that contradict each other or are overruled get a note.
+
+use sim::Lab;
+use tests::play::parameters;
+use transactions::{percolator, saga, spanner, two_phase};
+
+/// Asserts that the defaults get no note, and that each list of settings gets a note that names all of them.
+fn assert_notes(lab: &dyn Lab, conflicts: &[&[&str]]) {
+    assert_eq!(lab.setting_notes(&parameters(lab, &[])), [""; 0]);
+    for set in conflicts {
+        let notes = lab.setting_notes(&parameters(lab, set));
+        let names_all = |note: &String| set.iter().all(|one| note.contains(one.split('=').next().unwrap()));
+        assert!(notes.iter().any(names_all), "{set:?}: {notes:?}");
+    }
+}
+
+#[test]
+fn conflicts_in_two_phase_get_a_note() {
+    assert_notes(&two_phase::LAB, &[&["presume_while_deciding=on", "ask=1s"], &["shards=5", "accounts=2"]]);
+}
+
+#[test]
+fn conflicts_in_saga_get_a_note() {
+    assert_notes(&saga::LAB, &[&["forgets_undo=on", "patience=2s"], &["price=50", "opening=10"]]);
+}
+
+#[test]
+fn conflicts_in_percolator_get_a_note() {
+    assert_notes(
+        &percolator::LAB,
+        &[&["missed_reads=on", "isolation=snapshot"], &["stale_for=5s", "looks=fresh"]],
+    );
+}
+
+#[test]
+fn conflicts_in_spanner_get_a_note() {
+    assert_notes(
+        &spanner::LAB,
+        &[&["lease=1s", "doubt=600ms"], &["heartbeat=2s", "lease=1s"], &["ago=5s", "looks=now"]],
+    );
+}
