@@ -4,5 +4,6 @@
 
 mod board;
 mod lock;
+mod notes;
 mod scripts;
 mod snapshot;

@@ -37,3 +37,35 @@ fn tokens_stand_clients_who_claim_more_than_they_were_given() {
     };
     assert!(answered("store=token") > 10 * answered("store=numbers"));
 }
+
+#[test]
+fn nothing_breaks_with_durable_leases() {
+    sound(&LAB, 100, &["durable_leases=on"]);
+    sound(&LAB, 60, &["durable_leases=on", "store=blind", "lock_delay=300ms"]);
+}
+
+/// The service restarts while c1 holds the lock. Returns when c2, which waits, is granted the lock.
+fn second_grant(set: &[&str], commands: &[&str]) -> Time {
+    let set = [&["load=off", "latency_min=10ms", "latency_max=10ms"], set].concat();
+    let restart = ["1s put c1 mon=milk", "1.05s crash n2", "1.06s restart n2", "1.07s put c2 tue=tea"];
+    let commands = [&restart[..], commands].concat();
+    let played = play(&LAB, setup(&LAB, 1, Level::None, Time::millis(6_000), &set, &commands));
+    assert!(played.broken().is_empty());
+    played.trace.facts.iter().filter(|fact| fact.name == "gives").nth(1).unwrap().at
+}
+
+#[test]
+fn a_durable_lease_survives_a_restart_of_the_service() {
+    let full_ttl_later = Time::millis(3_060);
+    assert!(second_grant(&[], &[]) >= full_ttl_later, "a service that forgets must wait");
+    assert!(second_grant(&["durable_leases=on"], &[]) < Time::millis(1_300), "c1 can still release its lock");
+    assert!(second_grant(&["durable_leases=on"], &["1.07s pause c1 for 4s"]) >= full_ttl_later);
+}
+
+#[test]
+fn a_forged_lock_number_goes_beyond_the_token() {
+    let set = ["load=off", "store=token", "trust_the_network=on"];
+    let commands = ["500ms lie c1 intruder", "1s put c1 mon=milk"];
+    let played = play(&LAB, setup(&LAB, 1, Level::None, Time::millis(2_000), &set, &commands));
+    assert!(played.broken().iter().any(|(name, _)| *name == "nothing-beyond-its-token"));
+}

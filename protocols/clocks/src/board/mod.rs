@@ -42,6 +42,7 @@ pub mod master;
 mod measure;
 pub mod message;
 pub mod monitor;
+mod notes;
 #[cfg(test)]
 mod planted;
 pub mod post;
@@ -126,6 +127,10 @@ impl Protocol for Board {
 
     fn faults(parameters: &Parameters) -> Vec<FaultClass> {
         lab::faults(&Settings::of(parameters))
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

@@ -88,4 +88,8 @@ pub enum Fact {
     #[says("{me} gave up on {text}, and does not know what became of it")]
     #[role(CLIENT)]
     GaveUp { text: Arc<str> },
+    // --- the lock service, with durable leases ---
+    #[says("{me} finds in its log that {client} holds lock {lock}, and renews the lease")]
+    #[matters]
+    Recovers { client: ActorId, lock: u64 },
 }

@@ -15,7 +15,7 @@ pub enum Invariant {
     /// While a client holds the lock by its own clock, nobody else is told that it does.
     #[always("a-lease-lasts", only_claimed)]
     LeaseLasts,
-    /// Who has a token to read changes nothing.
+    /// A client with a read-only token changes nothing, and no client is served with a lock number that was never granted.
     #[always("nothing-beyond-its-token", only_claimed)]
     WithinToken,
     /// Whoever had it sleeps, and has not noticed that it ran out.

@@ -33,6 +33,7 @@ pub mod list;
 mod measure;
 pub mod message;
 pub mod monitor;
+mod notes;
 mod scan;
 pub mod service;
 pub mod settings;
@@ -109,6 +110,10 @@ impl Protocol for Locking {
 
     fn faults(parameters: &Parameters) -> Vec<FaultClass> {
         lab::faults(&Settings::of(parameters)).to_vec()
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

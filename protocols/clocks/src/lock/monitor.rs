@@ -3,7 +3,7 @@
 use super::fact::{Fact, short};
 use super::invariants::Invariant;
 use super::message::Refusal;
-use super::settings::Settings;
+use super::settings::{Checks, Settings};
 use super::{Actor, Locking};
 use sim::ordered::SortedMap;
 use sim::protocol::{Happening, Report};
@@ -22,6 +22,9 @@ pub struct Monitor {
     believe: SortedMap<ActorId, (Time, Span)>,
     /// The highest lock for which the store did something.
     newest: u64,
+    /// The highest lock that was granted. With tokens, nobody can have a higher one.
+    granted: u64,
+    uses_tokens: bool,
 }
 
 impl sim::Monitor<Locking> for Monitor {
@@ -33,6 +36,8 @@ impl sim::Monitor<Locking> for Monitor {
             given: SortedMap::new(),
             believe: SortedMap::new(),
             newest: 0,
+            granted: 0,
+            uses_tokens: settings.store == Checks::Token,
         }
     }
 
@@ -59,7 +64,7 @@ impl sim::Monitor<Locking> for Monitor {
                 self.heard.insert(*client, report.clock());
             }
             Fact::Gives { client, lock } => self.gives(actor, *client, *lock, report),
-            Fact::Votes { client } => {
+            Fact::Votes { client } | Fact::Recovers { client, .. } => {
                 self.given.insert(actor, *client);
             }
             Fact::Expired { .. } => {
@@ -106,6 +111,7 @@ impl sim::Monitor<Locking> for Monitor {
 impl Monitor {
     fn gives(&mut self, actor: ActorId, client: ActorId, lock: u64, report: &mut Report) {
         self.given.insert(actor, client);
+        self.granted = self.granted.max(lock);
         let heard = self.heard.get(&client).copied().unwrap_or(Time::ZERO);
         let waited = report.clock().since(heard);
         if waited >= self.ttl {
@@ -136,6 +142,12 @@ impl Monitor {
     }
 
     fn serves(&mut self, client: ActorId, lock: u64, report: &mut Report) {
+        if self.uses_tokens && lock > self.granted {
+            report.broken(
+                Invariant::WithinToken,
+                format!("{client} is served with lock {lock}, which was never granted"),
+            );
+        }
         if lock < self.newest {
             let sentence =
                 format!("{client} comes with lock {lock} after {} was seen, and is served", self.newest);
@@ -183,9 +195,10 @@ mod tests {
     fn an_older_lock_opens_nothing_once_a_newer_one_was_seen() {
         let shown = |client, lock| (0, N1, Fact::Shown { client, lock });
         let took = |client, lock| (0, N1, Fact::Took { client, text: "tue milk".into(), lock });
-        assert_eq!(after(&[shown(C1, 1), shown(C2, 2), took(C2, 2)]), [""; 0]);
-        assert_eq!(after(&[shown(C1, 1), shown(C2, 2), took(C1, 1)]), ["newest-holder-wins"]);
-        assert_eq!(after(&[took(C3, 1)]), ["nothing-beyond-its-token"]);
+        let gives = || (0, N2, Fact::Gives { client: C2, lock: 2 });
+        assert_eq!(after(&[gives(), shown(C1, 1), shown(C2, 2), took(C2, 2)]), [""; 0]);
+        assert_eq!(after(&[gives(), shown(C1, 1), shown(C2, 2), took(C1, 1)]), ["newest-holder-wins"]);
+        assert_eq!(after(&[gives(), took(C3, 1)]), ["nothing-beyond-its-token"]);
     }
 
     #[test]

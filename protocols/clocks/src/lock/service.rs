@@ -1,8 +1,9 @@
 //! The lock service: one node, which gives the lock to one client at a time and numbers what it gives.
 //!
 //! The number is durable before the client hears of it. The lock runs out: a client that has vanished must not have it for
-//! ever. Who waits has a place in the queue, as long as it keeps asking. After a start it does not know whose the lock is, and
-//! waits until whoever had it has it no more.
+//! ever. Who waits has a place in the queue, as long as it keeps asking. By default a restarted service does not know who holds the
+//! lock, and waits until any lease must have expired. With `durable_leases` it recovers the holder from its log and renews the lease,
+//! as etcd does.
 
 use super::message::{Message, Pass};
 use super::settings::Checks;
@@ -53,7 +54,16 @@ impl Service {
     pub fn start(durable: &Durable, context: &mut Context<'_>) -> Self {
         let (last, unsynced) = (durable.given, Unsynced::default());
         let mut service = Self { last, unsynced, given: None, queue: VecDeque::new(), shut: Time::ZERO };
-        if last > 0 {
+        if let Some((client, asked)) = durable.holder {
+            // It cannot know how long it was down, so the lease gets its full length again.
+            let ttl = context.settings().ttl;
+            service.given = Some(Given { client, asked, lock: last, until: clock(context) + ttl });
+            context.fact(Fact::Recovers { client, lock: last });
+            context.set_timer(Timer::Expire, ttl);
+        } else if last > 0 && context.settings().durable_leases {
+            // The last lease may have expired just before the crash.
+            service.shut_for(context.settings().lock_delay, context);
+        } else if last > 0 {
             let span = context.settings().closed();
             context.fact(Fact::Shut { span });
             service.shut_for(span, context);
@@ -90,6 +100,14 @@ impl Service {
         context.set_timer(Timer::Expire, span);
     }
 
+    /// Changes the holder, and logs the change if leases are durable.
+    fn set_holder(&mut self, given: Option<Given>, context: &mut Context<'_>) {
+        self.given = given;
+        if context.settings().durable_leases {
+            self.unsynced.write(Write::Holder(given.map(|given| (given.client, given.asked))), context);
+        }
+    }
+
     fn on_lock(&mut self, client: ActorId, asked: Time, context: &mut Context<'_>) {
         context.fact(Fact::Heard { client });
         let (now, heard) = (clock(context), context.monotonic());
@@ -118,7 +136,7 @@ impl Service {
             return context.note(|| format!("{by} is done with a lock that it has no more"));
         };
         context.fact(Fact::Freed { by, client });
-        self.given = None;
+        self.set_holder(None, context);
         self.look(context);
     }
 
@@ -129,7 +147,7 @@ impl Service {
             if until > now {
                 return context.set_timer(Timer::Expire, until.since(now));
             }
-            self.given = None;
+            self.set_holder(None, context);
             context.fact(Fact::Expired { client });
             self.shut_for(context.settings().lock_delay, context);
         }
@@ -152,7 +170,7 @@ impl Service {
         let given = Given { client, asked, lock: self.last, until: clock(context) + context.settings().ttl };
         context.fact(Fact::Gives { client, lock: self.last });
         context.set_timer(Timer::Expire, context.settings().ttl);
-        self.given = Some(given);
+        self.set_holder(Some(given), context);
         self.tell(given, context);
     }
 

@@ -40,6 +40,10 @@ pub struct Settings {
     /// For how long nobody gets the lock after it ran out, so that what its holder has sent can still arrive.
     #[span(0s, 0s..=60s)]
     pub lock_delay: Span,
+    /// The lock service logs who holds the lock, and after a restart renews that lease for a full ttl, as etcd does. If off, it
+    /// forgets the holder and grants nothing until any lease must have expired.
+    #[switch(off)]
+    pub durable_leases: bool,
     /// What a client needs to change the list, between reading it and writing it back.
     #[span(100ms, 1ms..=10s)]
     pub edit: Span,

@@ -13,13 +13,15 @@ use super::{Context, Event, Fact};
 use serde::Serialize;
 use sim::kit::Unsynced;
 use sim::ordered::SortedMap;
-use sim::{ActorId, Message as _};
+use sim::{ActorId, Message as _, Time};
 
 /// What is on a node's disk: a store has the second, whoever gives the lock the first.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Durable {
     /// The number of the last lock that was given.
     pub given: u64,
+    /// With durable leases: the client that holds lock `given`, and when it asked by its own clock.
+    pub holder: Option<(ActorId, Time)>,
     pub book: Book,
 }
 
@@ -33,6 +35,8 @@ pub enum Write {
         newest: u64,
         list: Option<List>,
     },
+    /// With durable leases: the lock was granted to this request, or is free.
+    Holder(Option<(ActorId, Time)>),
 }
 
 impl Durable {
@@ -40,6 +44,7 @@ impl Durable {
     pub fn apply(&mut self, write: &Write) {
         match write {
             Write::Given(number) => self.given = *number,
+            Write::Holder(holder) => self.holder = *holder,
             Write::Served { client, number, newest, list } => {
                 self.book.newest = *newest;
                 self.book.served.insert(*client, (*number, list.is_some()));

@@ -32,6 +32,7 @@ mod lab;
 mod measure;
 pub mod message;
 pub mod monitor;
+mod notes;
 mod scan;
 pub mod settings;
 mod view;
@@ -97,6 +98,10 @@ impl Protocol for Moving {
 
     fn faults(_: &Parameters) -> Vec<FaultClass> {
         lab::FAULTS.to_vec()
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

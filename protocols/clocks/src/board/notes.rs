@@ -1,0 +1,23 @@
+//! Notes on settings that contradict each other or are overruled.
+
+use super::settings::{Order, Settings};
+use sim::Parameters;
+
+/// Returns one sentence per conflict, which says what the run does instead.
+pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+    // Unlike `Settings::of`, this leaves the rates in ppm and does not cap them.
+    let Settings { drift, doubt_rate, order, potholes, .. } = Settings::read(parameters);
+    let mut notes = Vec::new();
+    if drift * 2 > doubt_rate {
+        let limit = doubt_rate / 2;
+        notes.push(format!(
+            "drift={drift} exceeds half of doubt_rate={doubt_rate}, so clocks drift by at most {limit} ppm."
+        ));
+    }
+    if potholes.order_by_wall && order != Order::Hybrid {
+        notes.push(
+            "order_by_wall=on overrules the setting order: the board is sorted by wall clocks.".to_owned(),
+        );
+    }
+    notes
+}

@@ -1,0 +1,18 @@
+//! Notes on settings that contradict each other or are overruled.
+
+use super::settings::Settings;
+use sim::Parameters;
+
+/// Returns one sentence per conflict, which says what the run does instead.
+pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+    let potholes = Settings::read(parameters).potholes;
+    let mut notes = Vec::new();
+    for (pothole, on) in
+        [("forget_channels", potholes.forget_channels), ("late_markers", potholes.late_markers)]
+    {
+        if on && potholes.just_ask {
+            notes.push(format!("{pothole}=on has no effect, because just_ask=on sends no markers."));
+        }
+    }
+    notes
+}
