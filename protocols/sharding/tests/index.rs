@@ -2,12 +2,12 @@
 
 use crate::{END, outage};
 use sharding::index::LAB;
-use sim::Time;
 use sim::chaos::Level;
 use sim::story::Outcome;
+use sim::{Lab, Time};
 use testkit::by_depth;
 use tests::conformance::scan_finds;
-use tests::play::{Played, play, setup};
+use tests::play::{Played, parameters, play, setup};
 
 tests::conformance!(LAB);
 
@@ -92,4 +92,14 @@ fn without_a_blip_all_is_well_as_long_as_two_answers_fit_into_a_time_out() {
     }
     let grown = ["no_backoff=on", "cost=140ms"];
     assert!((0..30).any(|seed| seconds(&quiet(seed, &grown, &[]), 0) > 10.0));
+}
+
+#[test]
+fn leases_are_not_promised_where_there_are_none() {
+    let promised = |set| {
+        LAB.claims(&parameters(&LAB, &[set]))
+            .iter()
+            .any(|claim| claim.guarantee == "who serves knows what it belongs to")
+    };
+    assert!(promised("on_path=off") && !promised("on_path=on"));
 }

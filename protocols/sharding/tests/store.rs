@@ -7,7 +7,7 @@ use sim::trace::Recorder;
 use sim::view::Status;
 use sim::{ActorId, Lab, Moment, Span, Time};
 use testkit::by_depth;
-use tests::conformance::ends;
+use tests::conformance::{ends, scan_finds};
 use tests::play::{Played, parameters, play, setup, sound};
 use tests::spread::spread;
 
@@ -152,4 +152,9 @@ fn splits_share_the_load_and_a_celebrity_stays() {
     assert!(whole > 50.0 && split < whole - 10.0, "{whole} % and {split} %");
     let celebrity = hottest(&["load=celebrity"]);
     assert!(celebrity > 50.0, "{celebrity} %");
+}
+
+#[test]
+fn a_scan_finds_a_shard_with_two_servers() {
+    scan_finds(&LAB, &["serve_while_moving=on"], &["one server a shard"]);
 }

@@ -71,6 +71,9 @@ impl Console {
 
     /// A hand wants this one restarted; of the console itself, all index servers.
     fn on_refresh(&mut self, node: ActorId, context: &mut Context<'_>) {
+        if node != Settings::CONSOLE && !context.settings().is_index(node) {
+            context.note(|| format!("refresh does nothing: {node} is not an index server"));
+        }
         let nodes: Vec<ActorId> = context.settings().index().collect();
         let wanted = nodes.into_iter().filter(|index| node == Settings::CONSOLE || *index == node);
         for index in wanted {

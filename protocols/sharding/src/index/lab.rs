@@ -96,7 +96,11 @@ pub(super) const FAULTS: &[FaultClass] = &[
 /// more than they ask while nothing is.
 pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
     let always = |invariant: Invariant| Claim::always(invariant.name(), FAULTS);
-    let mut claims = vec![always(Invariant::OneAway), always(Invariant::Knows)];
+    let mut claims = vec![always(Invariant::OneAway)];
+    // With the index on the request path there are no leases to judge.
+    if !settings.on_path {
+        claims.push(always(Invariant::Knows));
+    }
     if settings.is_sound() {
         claims.push(Claim::progress(settings.answers_within(), false, FAULTS));
     }

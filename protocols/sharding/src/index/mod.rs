@@ -37,6 +37,7 @@ mod lab;
 mod measure;
 mod message;
 mod monitor;
+mod notes;
 pub mod server;
 mod settings;
 pub mod storage;
@@ -115,6 +116,10 @@ impl Protocol for Index {
 
     fn faults(_: &Parameters) -> Vec<FaultClass> {
         lab::FAULTS.to_vec()
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

@@ -18,7 +18,7 @@ pub enum Invariant {
     #[always("who leaves leaves its own, and nothing else moves")]
     QuietLeave,
     /// As long as nothing is broken, a range of several keys that takes more than its share is split before long, unless there
-    /// are 64 already.
+    /// are 64 already, or a window has fewer than 12 requests.
     #[always("a hot range is split")]
     HotIsSplit,
     /// A client asks by an old map, and is told “not here”.

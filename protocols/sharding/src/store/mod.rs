@@ -40,6 +40,7 @@ pub mod map;
 mod measure;
 mod message;
 mod monitor;
+mod notes;
 mod plan;
 mod scan;
 pub mod server;
@@ -110,6 +111,10 @@ impl Protocol for Sharding {
 
     fn faults(_: &Parameters) -> Vec<FaultClass> {
         lab::FAULTS.to_vec()
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        notes::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

@@ -2,6 +2,7 @@
 //! tested against it. Whatever is found here the monitor must have reported by then.
 
 use super::invariants::Invariant;
+use super::map::ShardMap;
 use super::settings::Settings;
 use super::{Actor, Sharding};
 use sim::ActorId;
@@ -22,14 +23,35 @@ pub(super) fn scan(cluster: &Cluster<'_, Sharding>) -> Vec<(Invariant, String)> 
         }
     }
     if let Some(Actor::Keeper(keeper)) = cluster.state(Settings::KEEPER) {
-        let map = keeper.map();
-        for position in 0..cluster.settings.space() {
-            let shards = map.shards.iter().filter(|shard| shard.covers(position)).count();
-            if shards != 1 {
-                let sentence = format!("position {position} is in {shards} shards of the map");
-                broken.push((Invariant::WholeMap, sentence));
-            }
-        }
+        broken.extend(scan_map(keeper.map(), cluster.settings.space()));
     }
     broken
+}
+
+/// Finds the positions below `space` that are not in exactly one shard.
+fn scan_map(map: &ShardMap, space: u16) -> impl Iterator<Item = (Invariant, String)> {
+    (0..space).filter_map(|position| {
+        let shards = map.shards.iter().filter(|shard| shard.covers(position)).count();
+        (shards != 1)
+            .then(|| (Invariant::WholeMap, format!("position {position} is in {shards} shards of the map")))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::settings::tests::settings;
+    use super::*;
+
+    #[test]
+    fn a_gap_or_an_overlap_in_the_map_is_found() {
+        let settings = settings(&[]);
+        let found = |end_of_first_shard| -> Vec<String> {
+            let mut map = settings.first_map();
+            map.shards[0].high = end_of_first_shard;
+            scan_map(&map, settings.space()).map(|(_, sentence)| sentence).collect()
+        };
+        assert_eq!(found(3), ["position 3 is in 0 shards of the map"]);
+        assert!(found(4).is_empty());
+        assert_eq!(found(5), ["position 4 is in 2 shards of the map"]);
+    }
 }

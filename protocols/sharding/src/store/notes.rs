@@ -1,0 +1,44 @@
+//! Notes on settings that contradict each other or are overruled.
+
+use super::settings::Settings;
+use crate::place::Scheme;
+use sim::Parameters;
+
+/// Returns one sentence per conflict, which says what the run does instead.
+pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+    let (asked, settings) = (Settings::read(parameters), Settings::of(parameters));
+    let Settings { potholes, shards, keys, .. } = settings;
+    let mut notes = Vec::new();
+    if potholes.modulo_placement {
+        if asked.placement != Scheme::Modulo {
+            notes.push("modulo_placement=on overrules the setting placement: shards are placed by hash modulo the number of servers.".to_owned());
+        }
+        if potholes.no_split {
+            notes.push(
+                "no_split=on has no effect, because modulo_placement=on leaves no ranges to split."
+                    .to_owned(),
+            );
+        }
+    } else if asked.placement != settings.placement {
+        notes.push("no_split=on overrules the setting placement: the run uses placement=range.".to_owned());
+    }
+    if asked.load != settings.load {
+        notes.push(
+            "no_split=on overrules load=even: the run uses load=zipf, so that a range gets hot.".to_owned(),
+        );
+    }
+    if settings.by_range() && shards > keys {
+        notes.push(format!("shards={shards} exceeds keys={keys}, so the run starts with {keys} shards."));
+    }
+    let defaults = Settings::read(&Parameters::defaults(Settings::PARAMETERS));
+    if settings.bound != defaults.bound && settings.scheme() != Scheme::Bounded {
+        notes.push(format!("bound={} is ignored, because it needs placement=bounded.", settings.bound));
+    }
+    if settings.points != defaults.points && !matches!(settings.scheme(), Scheme::Ring | Scheme::Bounded) {
+        notes.push(format!(
+            "points={} is ignored, because it needs placement=ring or placement=bounded.",
+            settings.points
+        ));
+    }
+    notes
+}
