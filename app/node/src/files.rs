@@ -33,7 +33,9 @@ impl Ran {
     pub fn write_run(&self, to: &mut dyn Write) -> io::Result<()> {
         let mut imported = self.read_back()?;
         imported.messages = self.messages();
-        imported.asked = self.report.claims.iter().map(|claim| claim.guarantee).collect();
+        if imported.asked.is_empty() {
+            imported.asked = self.report.claims.iter().map(|claim| claim.guarantee).collect();
+        }
         write(&imported, Form::Lines, to)
     }
 

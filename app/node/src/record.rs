@@ -5,6 +5,8 @@ use std::fmt::Write as _;
 use serde_json::Value;
 use workload::{Answer, Request, Workload};
 
+use crate::verdict::expected_of_history;
+
 /// A request, and what became of it.
 #[derive(Clone, Debug)]
 pub struct Asked {
@@ -87,7 +89,8 @@ impl Record {
     pub(crate) fn mark(&mut self, at: u64, name: &str, whom: &str) {
         self.marks.push((at, format!("{name} {whom}").trim_end().to_owned()));
         self.begin(at, "info", ":nemesis");
-        let _ = writeln!(self.text, ", :f :{name}, :value {}}}", Value::from(whom));
+        let _ = write!(self.text, ", :f :{name}, :value {}", Value::from(whom));
+        self.end();
     }
 
     /// What a request is called in a history.
@@ -146,6 +149,19 @@ impl Record {
         }
         if let Some(Answer::Failed(code, text) | Answer::Unknown(code, text)) = answer {
             let _ = write!(self.text, ", :error [{code} {}]", Value::from(text.as_str()));
+        }
+        self.end();
+    }
+
+    /// Ends an event. The first event of an eventually consistent workload lists the guarantees that it must keep, so
+    /// that `potholes check` does not fail the history for a stale read.
+    fn end(&mut self) {
+        if self.events == 1 && self.workload.has_last_reads() {
+            let expected = expected_of_history(self.workload);
+            let names: Vec<String> = expected.iter().map(|guarantee| format!(":{guarantee}")).collect();
+            if !names.is_empty() {
+                let _ = write!(self.text, ", :potholes-asked [{}]", names.join(" "));
+            }
         }
         self.text.push_str("}\n");
     }

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 use check::check::{Checking, Claim, Request};
 use check::names::Guarantee;
 use check::read::{Format, Imported, Options, import};
+use workload::Workload;
 
 use crate::plan::Plan;
 use crate::record::Record;
@@ -24,6 +25,14 @@ pub(crate) struct Verdict {
     pub imported: Option<Imported>,
 }
 
+/// The guarantees that the complete history of a workload must keep, including the reads that a run does not judge.
+pub(crate) fn expected_of_history(workload: Workload) -> Vec<Guarantee> {
+    if workload.counts_last_reads_alone() {
+        return vec![Guarantee::Convergent];
+    }
+    workload.guarantees().iter().filter_map(|name| name.parse().ok()).collect()
+}
+
 pub(crate) fn judge(plan: &Plan, record: &Record, interrupted: &AtomicBool) -> Verdict {
     let workload = plan.workload;
     let Ok(model) = workload.model().parse() else { return Verdict::default() };
@@ -40,8 +49,11 @@ pub(crate) fn judge(plan: &Plan, record: &Record, interrupted: &AtomicBool) -> V
     let guarantees = if model.is_transactional() {
         plan.levels.clone()
     } else {
-        let named = workload.guarantees().iter();
-        named.filter_map(|name| name.parse::<Guarantee>().ok()).collect()
+        let mut guarantees = expected_of_history(workload);
+        if workload.counts_last_reads_alone() {
+            guarantees.insert(0, Guarantee::IntervalCounter);
+        }
+        guarantees
     };
     let mut checking = match Checking::new(imported.clone(), &Request { guarantees, ..Request::default() }) {
         Ok(checking) => checking,
@@ -56,6 +68,10 @@ pub(crate) fn judge(plan: &Plan, record: &Record, interrupted: &AtomicBool) -> V
         }
     }
     let mut claims = checking.claims();
+    let interval = claims.iter_mut().find(|claim| claim.guarantee == Guarantee::IntervalCounter);
+    if let Some(witness) = interval.and_then(|claim| claim.witness.as_mut()) {
+        witness.sentence = "Only the final reads were judged; earlier reads may be stale.".to_owned();
+    }
     let whole = |line: &mut Option<u64>| {
         *line = line.and_then(|line| lines.get(usize::try_from(line).ok()?.checked_sub(1)?)).copied();
     };

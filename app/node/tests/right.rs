@@ -3,6 +3,8 @@
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
+use check::check::{Checking, Request};
+use check::names::Guarantee;
 use check::read::{Options, import};
 use node::{Fault, Latency, Overhears, Plan, Sign, Spread, run};
 use workload::Workload;
@@ -129,4 +131,19 @@ fn nodes_that_are_killed_come_back() {
     let Some(ran) = ran else { return };
     assert!(ran.history.contains(":f :kill") && ran.history.contains(":f :start"), "{}", ran.history);
     assert!(ran.report.findings.is_empty());
+}
+
+#[test]
+fn the_saved_files_of_a_counter_get_the_verdict_of_its_run() {
+    let Some(ran) = passes("pn-counter", 1, "alone.py", |_| {}) else { return };
+    for name in ["run", "history.edn", "history.json", "history.jsonl"] {
+        let mut file = Vec::new();
+        if name == "run" { ran.write_run(&mut file) } else { ran.write_history(name, &mut file) }.unwrap();
+        let imported = import(name, &file, &Options::default()).unwrap();
+        assert_eq!(imported.asked, [Guarantee::Convergent], "{name}");
+        let request = Request { guarantees: imported.asked.clone(), ..Request::default() };
+        let mut checking = Checking::new(imported, &request).unwrap();
+        while !checking.advance(10_000) {}
+        assert_eq!(checking.claims()[0].holds, Some(true), "{name}");
+    }
 }

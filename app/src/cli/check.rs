@@ -19,7 +19,7 @@ use super::out::Out;
 use super::{BAD, Bad, HELD, OPEN, VIOLATION, ask};
 
 /// Steps between two looks at the clock at most; fewer where so many take longer than this.
-const AT_ONCE: u64 = 20_000;
+const AT_ONCE: u64 = 4_000;
 const GLANCE: Duration = Duration::from_millis(50);
 /// How many steps a machine takes in a millisecond, roughly: for those who share them out beforehand.
 const STEPS_A_MILLISECOND: u64 = 20_000;
@@ -112,7 +112,7 @@ impl How {
 /// The one model that has this guarantee.
 fn of_one(guarantee: Guarantee) -> Option<ModelName> {
     match guarantee {
-        Guarantee::Conservation => Some(ModelName::Bank),
+        Guarantee::Conservation | Guarantee::NoNegativeBalance => Some(ModelName::Bank),
         Guarantee::NoLostOrStale => Some(ModelName::Set),
         Guarantee::IntervalCounter => Some(ModelName::Counter),
         Guarantee::NoLostWrite => None,
@@ -169,14 +169,15 @@ fn judged(
     how: &How,
     out: &mut Out<'_, '_>,
 ) -> Result<Report, Bad> {
+    let started = Instant::now();
     let mut checking =
         Checking::new(imported, &how.request).map_err(|wrong| Bad::Said(format!("{name}: {wrong}")))?;
     let interrupted = out.interrupted();
-    let (started, mut last, mut steps) = (Instant::now(), Duration::ZERO, AT_ONCE / 16);
+    let (mut last, mut steps) = (started.elapsed(), AT_ONCE / 16);
     while !checking.advance(steps) {
         // Steps are of different length: some look at a value of ten thousand elements.
         let now = started.elapsed();
-        steps = if now - last > GLANCE { (steps / 2).max(1) } else { (steps * 2).min(AT_ONCE) };
+        steps = if now - last > GLANCE { (steps / 8).max(1) } else { (steps * 2).min(AT_ONCE) };
         last = now;
         if now > how.budget || interrupted.load(std::sync::atomic::Ordering::Relaxed) {
             break;

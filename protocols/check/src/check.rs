@@ -29,6 +29,7 @@
 //! |-|-|
 //! | whether anything was seen that could have been wrong | `seen` |
 //! | linearizable | `in_time` |
+//! | unique IDs, overdrawn accounts, the final reads of a counter | `scans`, `counters` |
 //! | all others of single objects | `objects` |
 //! | those of logs | `kafka` |
 //! | those of transactions, all of them at once | `transactions`; what that leaves open because values repeat: `in_time` |
@@ -36,11 +37,13 @@
 //! [`map`] shows what was found on the map of all models; a claim says what it found in sentences: where a guarantee holds
 //! the [`Witness`], where it is broken the [`Evidence`], where neither is known why.
 
+mod counters;
 mod drains;
 mod in_time;
 mod kafka;
 pub mod map;
 mod objects;
+mod scans;
 mod seen;
 mod transactions;
 
@@ -68,7 +71,7 @@ pub struct Request {
     pub guarantees: Vec<Guarantee>,
     /// About how many steps there will be, for those who share them out beforehand; [`STEPS`] unless said.
     pub steps: Option<u64>,
-    /// How many bytes each search may keep; [`MEMORY`] unless said.
+    /// How many bytes the searches may keep together, besides the history itself; [`MEMORY`] by default.
     pub memory: Option<u64>,
     /// How old what is read may be, where somebody has promised that. Without a bound staleness is only measured.
     pub bound: Bound,
@@ -80,7 +83,7 @@ pub struct Request {
 pub const MEMORY: u64 = 2_000_000_000;
 
 /// How many steps a job has in its first turn.
-const TURN: u64 = 2_000_000;
+const TURN: u64 = 250_000;
 
 /// How many steps are shared out where nobody says: minutes of work.
 pub const STEPS: u64 = 2_000_000_000;
@@ -290,8 +293,8 @@ fn told(imported: &Imported, story: Story) -> Evidence {
 
 /// A part of the work: one analysis, whatever number of guarantees it answers for.
 trait Job {
-    /// Whether it is worth doing, after what was found before.
-    fn wanted(&self, _imported: &Imported, _found: &[Claim]) -> bool {
+    /// Drops the work that the claims `found` so far have made unnecessary. Returns whether any is left.
+    fn narrow(&mut self, _imported: &Imported, _found: &[Claim]) -> bool {
         true
     }
 
@@ -311,9 +314,10 @@ trait Job {
 pub struct Checking {
     imported: Imported,
     asked: Vec<Guarantee>,
+    /// The jobs that are not done; the first one is at work. A finished job is dropped, which frees its memory.
     jobs: Vec<Box<dyn Job>>,
-    /// The job at work, and those before it, which are done.
-    at: usize,
+    /// How many jobs there were at the start.
+    planned: usize,
     /// How many steps the job at work has had in its turn, and after how many the next one has its turn.
     spent: u64,
     turn: u64,
@@ -321,10 +325,13 @@ pub struct Checking {
     turns: usize,
     /// Whether jobs take turns: those of transactions follow from each other.
     in_turns: bool,
-    /// What the jobs before it found.
+    /// What the finished jobs found, of guarantees and of models.
     found: Vec<Claim>,
+    known: Vec<Known>,
     /// No client was told anything that could have been wrong.
     blind: bool,
+    /// No read could have shown a lost write.
+    hides_loss: bool,
 }
 
 impl Checking {
@@ -350,15 +357,17 @@ impl Checking {
         let in_turns = matches!(imported.subject, Subject::Objects(_));
         let blind = imported.model != ModelName::Kafka && !seen::anything(&imported);
         Ok(Self {
+            hides_loss: seen::hides_loss(&imported),
             imported,
             asked,
+            planned: jobs.len(),
             jobs,
-            at: 0,
             spent: 0,
             turn: TURN,
             turns: 0,
             in_turns,
             found: Vec::new(),
+            known: Vec::new(),
             blind,
         })
     }
@@ -370,45 +379,47 @@ impl Checking {
 
     /// Works for about `steps`; whether everything is judged.
     pub fn advance(&mut self, steps: u64) -> bool {
-        let Some(job) = self.jobs.get_mut(self.at) else { return true };
+        let Some(job) = self.jobs.first_mut() else { return true };
         if job.advance(&self.imported, steps) {
             self.found.extend(job.claims(&self.imported));
-            self.at += 1;
+            self.known.extend(job.known(&self.imported));
+            self.jobs.remove(0);
+            self.jobs.retain_mut(|job| job.narrow(&self.imported, &self.found));
             self.spent = 0;
-            while self.jobs.get(self.at).is_some_and(|job| !job.wanted(&self.imported, &self.found)) {
-                self.at += 1;
-            }
         } else if self.in_turns {
             self.spent = self.spent.saturating_add(steps);
             if self.spent >= self.turn {
                 self.next_turn();
             }
         }
-        self.at == self.jobs.len()
+        self.jobs.is_empty()
     }
 
     /// A job that takes long lets the others have their turn: what is cheap is judged, however dear the rest is.
     fn next_turn(&mut self) {
-        self.jobs[self.at..].rotate_left(1);
+        self.jobs.rotate_left(1);
         self.spent = 0;
         self.turns += 1;
-        if self.turns.is_multiple_of(self.jobs.len() - self.at) {
+        if self.turns.is_multiple_of(self.jobs.len()) {
             self.turn = self.turn.saturating_mul(2);
         }
     }
 
     /// How much of the work is done, from 0 to 1, roughly.
     pub fn share(&self) -> f32 {
-        self.at as f32 / self.jobs.len().max(1) as f32
+        (self.planned - self.jobs.len()) as f32 / self.planned.max(1) as f32
     }
 
     /// What was found so far, a claim for each guarantee that was asked for, in that order.
     pub fn claims(&self) -> Vec<Claim> {
-        let mut found = self.found.clone();
-        for job in self.jobs.iter().skip(self.at) {
-            found.extend(job.claims(&self.imported));
-        }
+        let found = self.found_so_far();
         self.asked.iter().map(|guarantee| self.earned(concluded(*guarantee, &found), &found)).collect()
+    }
+
+    /// The claims of all jobs, finished or not.
+    fn found_so_far(&self) -> Vec<Claim> {
+        let unfinished = self.jobs.iter().flat_map(|job| job.claims(&self.imported));
+        self.found.iter().cloned().chain(unfinished).collect()
     }
 
     /// The claim, unless it says that something holds which nobody could have seen broken.
@@ -420,10 +431,16 @@ impl Checking {
         let why = if claim.holds != Some(true) {
             None
         } else if self.blind
-            && !(claim.guarantee == Guarantee::IntervalCounter && seen::was_done(&self.imported))
+            && !(claim.guarantee == Guarantee::IntervalCounter && seen::only_adds(&self.imported))
         {
             Some(
                 "no client was told anything that could have been wrong: nothing was read, or nothing was answered",
+            )
+        } else if self.hides_loss
+            && matches!(claim.guarantee, Guarantee::NoLostWrite | Guarantee::NoLostOrStale)
+        {
+            Some(
+                "no read returned a written value or began after an acknowledged write, so a loss would not have shown",
             )
         } else if self.imported.nameless && claim.guarantee.is_of_sessions() && !found.iter().any(in_time) {
             Some("it is about what one client sees, and the file does not say which operations are of one")
@@ -452,20 +469,33 @@ impl Checking {
             let reason = reason.unwrap_or_else(|| "It was judged so.".to_owned());
             Some(Known { model, standing, reason, evidence: claim.evidence.map(Arc::new) })
         };
-        let mut found = self.found.clone();
-        let mut known = Vec::new();
-        for (place, job) in self.jobs.iter().enumerate() {
-            if place < self.at {
-                known.extend(job.known(&self.imported));
-            } else {
-                found.extend(job.claims(&self.imported));
-            }
-        }
-        let earned = |claim: &Claim| self.earned(claim.clone(), &found);
-        let claims: Vec<Claim> = found.iter().map(earned).collect();
+        let found = self.found_so_far();
+        let judged = found.iter().map(|claim| claim.guarantee);
+        // Guarantees such as conservation are not on the map, but breaking one rules out models that are.
+        let off_map = |claim: &&Claim| {
+            claim.holds == Some(false) && model_of(claim.guarantee, scope, &conventions).is_none()
+        };
+        let ruled_out = found.iter().filter(off_map).flat_map(|broken| {
+            Guarantee::ALL.iter().copied().filter(|stronger| implies(*stronger, broken.guarantee))
+        });
+        let mut known = self.known.clone();
         known.retain(|known| !(self.blind && known.standing == Standing::Holds));
-        known.extend(claims.into_iter().filter_map(own));
-        ModelMap::new(known, scope)
+        let is_decided = |guarantee: &Guarantee| {
+            found.iter().any(|claim| claim.guarantee == *guarantee && claim.holds.is_some())
+        };
+        let settled =
+            judged.filter(is_decided).chain(ruled_out).map(|guarantee| concluded(guarantee, &found));
+        let open = found.iter().filter(|claim| claim.holds.is_none()).cloned();
+        known.extend(settled.chain(open).map(|claim| self.earned(claim, &found)).filter_map(own));
+        let mut map = ModelMap::new(known, scope);
+        // The map infers it from linearizability, but the history gives no evidence for it.
+        let no_loss = self.earned(Claim::held(Guarantee::NoLostWrite), &found);
+        let node = map.nodes.iter_mut().find(|node| node.model == Model::NoLostWrite);
+        if let Some((node, why)) = node.filter(|node| node.standing == Standing::Holds).zip(no_loss.undecided)
+        {
+            (node.standing, node.reason) = (Standing::NotDecided, why);
+        }
+        map
     }
 }
 
@@ -492,13 +522,16 @@ fn concluded(guarantee: Guarantee, found: &[Claim]) -> Claim {
     let mut owns = found.iter().filter(|claim| claim.guarantee == guarantee);
     let first = owns.clone().next();
     let own = owns.find(|own| own.holds.is_some()).or(first);
-    if let Some(own) = own.filter(|own| own.holds.is_some()) {
+    if let Some(own) = own.filter(|own| own.holds == Some(false)) {
         return own.clone();
     }
-    // What breaks something weaker breaks it, too.
+    // What breaks something weaker breaks it too, whatever its own checker overlooked.
     let broken = found.iter().find(|claim| claim.holds == Some(false) && implies(guarantee, claim.guarantee));
     if let Some(broken) = broken {
         return Claim { guarantee, ..broken.clone() };
+    }
+    if let Some(own) = own.filter(|own| own.holds == Some(true)) {
+        return own.clone();
     }
     let stronger = |claim: &&Claim| claim.holds == Some(true) && implies(claim.guarantee, guarantee);
     if let Some(stronger) = found.iter().find(stronger) {
@@ -531,6 +564,11 @@ fn of_objects(model: ModelName, history: &History, all: bool) -> Vec<Guarantee> 
     }
     let mut all = vec![Guarantee::Linearizable];
     all.extend(crate::consistency::known(model));
+    for scanned in scans::guarantees(model) {
+        if !all.contains(scanned) {
+            all.push(*scanned);
+        }
+    }
     all
 }
 
@@ -590,8 +628,8 @@ fn fits(guarantee: Guarantee, imported: &Imported) -> Result<(), CheckError> {
     Ok(())
 }
 
-/// Whether a history that keeps `one` keeps `other`, too: as the lattice has it, and what is of sets and counters alone. Not
-/// conservation: a read of some accounts is one of a bank, and only their sum tells what is missing.
+/// Whether a history that keeps `one` keeps `other` too: the implications of the lattice, and those of the guarantees of
+/// sets, counters and banks. A bank that allows overdrafts can be linearizable, so nothing implies `no-negative-balance`.
 fn implies(one: Guarantee, other: Guarantee) -> bool {
     use Guarantee as G;
     let is_above = |scope: Scope| {
@@ -599,7 +637,9 @@ fn implies(one: Guarantee, other: Guarantee) -> bool {
         model(one).zip(model(other)).is_some_and(|(one, other)| one.is_above(other))
     };
     match (one, other) {
-        (G::Linearizable, G::NoLostOrStale | G::IntervalCounter) | (G::NoLostOrStale, G::NoLostWrite) => true,
+        (G::Linearizable, G::NoLostOrStale | G::IntervalCounter)
+        | (G::Linearizable | G::Sequential, G::Conservation)
+        | (G::NoLostOrStale, G::NoLostWrite) => true,
         _ => is_above(Scope::Operations) || is_above(Scope::Transactions),
     }
 }

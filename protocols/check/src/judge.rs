@@ -349,7 +349,8 @@ impl<M: Model> Judging for Core<M> {
         };
         let several_keys = self.parts.len() > 1;
         let model = self.model.clone();
-        Some(Box::new(Explain::new(model, known, self.key_of(part), several_keys, then, suspects)))
+        let explain = Explain::new(model, known, self.key_of(part), several_keys, then, suspects);
+        Some(Box::new(explain.within(self.end.map_or(u64::MAX, |end| end.memory))))
     }
 }
 

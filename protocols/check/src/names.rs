@@ -202,6 +202,8 @@ names! {
     NoNonmonotonicSend = "no-nonmonotonic-send",
     /// Of logs: the same of what one operation sends.
     NoIntNonmonotonicSend = "no-int-nonmonotonic-send",
+    /// Of a bank: no read shows an overdrawn account.
+    NoNegativeBalance = "no-negative-balance",
 }
 
 impl Guarantee {

@@ -93,11 +93,9 @@ fn what_is_no_transaction_is_refused_with_its_line() {
          [:append :x 1]] or [[:w :x 1]]; here is 1 (another model is named with --model)"
     );
     let strange = "; a comment\n{:process 0 :type :invoke :f :frobnicate :value 1}";
-    assert!(wrong(strange, &Options::default()).starts_with("line 2: it is not clear what these operations"));
+    assert!(wrong(strange, &Options::default()).starts_with("line 2: no model has these operations"));
     let later = format!("{}{strange}", "; a preamble of more than the reader holds\n".repeat(5_000));
-    assert!(
-        wrong(&later, &Options::default()).starts_with("line 5002: it is not clear what these operations")
-    );
+    assert!(wrong(&later, &Options::default()).starts_with("line 5002: no model has these operations"));
 }
 
 #[test]

@@ -302,11 +302,13 @@ fn models_are_guessed_where_that_is_safe() {
         (both("add", "1", "1") + &both("read", "nil", "1"), Some(ModelName::Counter)),
         (both("add", "1", "1") + &both("read", "nil", "#{1}"), Some(ModelName::Set)),
         (both("add", "1", "1") + &both("add", "1", "1"), Some(ModelName::Counter)),
-        (both("add", "1", "1") + &both("add", "2", "2"), None),
+        (both("add", "1", "1") + &both("add", "2", "2"), Some(ModelName::Set)),
+        (both("add", "1", "1") + &both("add", "-2", "-2"), Some(ModelName::Counter)),
+        (both("acquire", "nil", "1") + &both("acquire", "nil", "2"), Some(ModelName::Lock)),
         (both("append", "1", "1") + &both("read", "nil", "[1]"), Some(ModelName::Log)),
         (both("read", "nil", "{0 10}"), Some(ModelName::Bank)),
         (both("append", "\"a\"", "\"a\"") + &both("get", "nil", "\"a\""), Some(ModelName::Kv)),
-        (both("frobnicate", "1", "1"), None),
+        (both("add", "1", "1") + &both("read", "nil", "1") + &both("read", "nil", "[1]"), None),
     ];
     for (text, model) in cases {
         match (import("", text.as_bytes(), &Options::default()), model) {

@@ -191,6 +191,34 @@ fn nobody_polled_so_nobody_knows() {
     assert!(open.contains(&"no-unseen") && open.contains(&"no-lost-write") && open.len() == 9, "{open:?}");
 }
 
+#[test]
+fn a_message_is_unseen_only_if_its_log_was_polled_afterwards() {
+    let send = "0 invoke send [[:send :x :e]]\n0 ok send [[:send :x [5 :e]]]";
+    let unseen = |lines: String| {
+        let claims = claims(&edn(&format!("{FOUR}\n{lines}")));
+        claims.iter().find(|claim| claim.guarantee.name() == "no-unseen").unwrap().holds
+    };
+    for (request, answer, holds) in [
+        ("[[:poll]]", "[[:poll]]", None),
+        ("[[:poll]]", "[[:poll {}]]", None),
+        ("[[:poll]]", "[[:poll {:y []}]]", None),
+        ("[[:poll]]", "[[:poll {:x []}]]", Some(false)),
+        ("[[:poll]]", "[[:poll {:x [[1 :a]]}]]", Some(false)),
+        ("[[:poll]]", "[[:poll {}]] | :final? true", Some(false)),
+        ("{:offsets {:x 5}}", "{:msgs {}}", Some(false)),
+        ("[[:poll]]", "[[:poll {:x [[5 :e]]}]]", Some(true)),
+    ] {
+        assert_eq!(unseen(format!("{send}\n1 invoke poll {request}\n1 ok poll {answer}")), holds, "{answer}");
+    }
+    let concurrent = format!("1 invoke poll [[:poll]]\n{send}\n1 ok poll [[:poll {{:x []}}]]");
+    assert_eq!(unseen(concurrent), None);
+    let passed_over = format!(
+        "1 invoke poll [[:poll]]\n{send}\n0 invoke send [[:send :x :f]]\n0 ok send [[:send :x [6 :f]]]\n\
+         1 ok poll [[:poll {{:x [[6 :f]]}}]]"
+    );
+    assert_eq!(unseen(passed_over), Some(false), "a lost message is unseen too");
+}
+
 /// As Maelstrom's nodes are called.
 #[test]
 fn calls_as_they_are_say_the_same() {

@@ -154,9 +154,8 @@ fn a_log_says_what_the_same_history_says_as_edn() {
     assert_eq!(plainly(log, "serializable").0, "holds");
 }
 
-/// That one order explains every answer says nothing of an account that an answer leaves out.
 #[test]
-fn money_is_counted_also_where_one_order_explains_everything() {
+fn a_read_that_leaves_out_an_account_with_money_is_not_linearizable() {
     let bytes = include_bytes!("histories/reported/bank-one-account-missing.edn");
     let imported = import("", bytes, &Options::default()).unwrap();
     let mut checking = Checking::new(imported, &Request::default()).unwrap();
@@ -165,5 +164,5 @@ fn money_is_counted_also_where_one_order_explains_everything() {
         let claims = checking.claims();
         claims.iter().find(|claim| claim.guarantee.name() == name).and_then(|claim| claim.holds)
     };
-    assert_eq!((holds("linearizable"), holds("conservation")), (Some(true), Some(false)));
+    assert_eq!((holds("linearizable"), holds("conservation")), (Some(false), Some(false)));
 }

@@ -31,7 +31,7 @@ struct Most {
     /// Steps until the verdict, and from there to the proof.
     steps: u64,
     proof: u64,
-    /// Bytes that the search may keep.
+    /// The memory limit that the user gave, in bytes. The search gets a part of it if it has to share.
     memory: u64,
 }
 
@@ -62,7 +62,9 @@ impl InTime {
         asked: &[Guarantee],
         request: &Request,
     ) -> Result<Option<Self>, CheckError> {
-        let Some(judge) = judging(imported.model, Some(End { memory: memory(request) })) else {
+        // The other guarantees are judged at the same time and get the other half.
+        let share = if asked.len() > 1 { memory(request) / 2 } else { memory(request) };
+        let Some(judge) = judging(imported.model, Some(End { memory: share })) else {
             return Ok(None);
         };
         let drained =
@@ -237,8 +239,14 @@ fn as_operation(history: &Transactions, place: u32) -> Operation {
 }
 
 impl Job for InTime {
-    fn wanted(&self, imported: &Imported, found: &[Claim]) -> bool {
-        matches!(imported.subject, Subject::Objects(_)) || found.iter().any(|claim| claim.holds.is_none())
+    fn narrow(&mut self, imported: &Imported, found: &[Claim]) -> bool {
+        match imported.subject {
+            // Any other violation is left to the search, which often has the plainer proof.
+            Subject::Objects(_) => !found
+                .iter()
+                .any(|claim| claim.guarantee == Guarantee::Conservation && claim.holds == Some(false)),
+            Subject::Transactions(_) => found.iter().any(|claim| claim.holds.is_none()),
+        }
     }
 
     fn advance(&mut self, imported: &Imported, steps: u64) -> bool {

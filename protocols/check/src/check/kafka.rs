@@ -15,7 +15,7 @@ pub(super) struct Logs {
 impl Job for Logs {
     fn advance(&mut self, imported: &Imported, _steps: u64) -> bool {
         if let Subject::Objects(history) = &imported.subject {
-            self.found = Some(judge(history, &|lane| super::lane(imported, lane)));
+            self.found = Some(judge(history, &imported.origins, &|lane| super::lane(imported, lane)));
         }
         true
     }
@@ -33,7 +33,7 @@ impl Job for Logs {
         };
         let claim = |guarantee: &Guarantee| {
             let case = found.cases.iter().find(|case| case.broken == *guarantee);
-            if !found.polled && !of_sends(*guarantee) {
+            if case.is_none() && !found.polled && !of_sends(*guarantee) {
                 return Claim::open(
                     *guarantee,
                     "no poll brought anything, so nothing is known of what polls bring",
@@ -41,6 +41,20 @@ impl Job for Logs {
             }
             match case {
                 Some(case) => Claim::broken(*guarantee, evidence(imported, case)),
+                None if *guarantee == Guarantee::NoUnseen && found.unpolled > 0 => {
+                    let messages = match found.unpolled {
+                        1 => {
+                            "1 acknowledged message was never returned, but nobody polled its log".to_owned()
+                        }
+                        more => format!(
+                            "{more} acknowledged messages were never returned, but nobody polled their logs"
+                        ),
+                    };
+                    Claim::open(
+                        *guarantee,
+                        format!("{messages} afterwards; end the test by polling every log"),
+                    )
+                }
                 None if !found.placed => Claim::open(*guarantee, "no offset is known"),
                 None => Claim::shown(*guarantee, Witness::said("Nothing that was told is against it.")),
             }

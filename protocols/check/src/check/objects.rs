@@ -12,7 +12,8 @@ use crate::value::Value;
 use super::drains::series;
 use super::in_time::InTime;
 use super::kafka::Logs;
-use super::{CheckError, Claim, Evidence, Job, Request, Witness, implies, told};
+use super::scans::{self, Scan};
+use super::{CheckError, Claim, Evidence, Job, MEMORY, Request, Witness, implies, told};
 
 /// What has to be done to answer for the guarantees that were asked for.
 pub(super) fn jobs(
@@ -24,17 +25,29 @@ pub(super) fn jobs(
     if imported.model == ModelName::Kafka {
         return Ok(vec![Box::new(Logs { asked: asked.to_vec(), found: None })]);
     }
+    let scanned = scans::guarantees(imported.model);
+    let searched: Vec<Guarantee> = asked.iter().copied().filter(|one| !scanned.contains(one)).collect();
+    let in_time = InTime::of_objects(imported, history, &searched, request)?;
+    // Linearizability takes half of the memory, and each of the two examinations a quarter.
+    let memory = request.memory.unwrap_or(MEMORY) / if searched.len() > 1 { 4 } else { 1 };
+    let examination = |asked: Vec<Guarantee>| -> Box<dyn Job> {
+        let request = Request { memory: Some(memory), ..request.clone() };
+        Box::new(Weaker { asked, request, examination: None, fed_as: None })
+    };
     let mut jobs: Vec<Box<dyn Job>> = Vec::new();
-    if let Some(job) = InTime::of_objects(imported, history, asked, request)? {
-        jobs.push(Box::new(job));
+    if searched.len() < asked.len() {
+        jobs.push(Box::new(Scan { settle: request.settle, claims: Vec::new() }));
     }
-    let weaker = known(imported.model).into_iter().filter(|one| asked.contains(one));
+    // The search takes a read that leaves out accounts for a read of the others. Only the total shows that money is
+    // missing, so conservation comes first, whether or not it was asked for.
+    if imported.model == ModelName::Bank {
+        jobs.push(examination(vec![Guarantee::Conservation]));
+    }
+    jobs.extend(in_time.map(|job| Box::new(job) as Box<dyn Job>));
+    let is_left = |one: &Guarantee| searched.contains(one) && *one != Guarantee::Conservation;
+    let weaker = known(imported.model).into_iter().filter(is_left);
     let (sequential, others): (Vec<_>, Vec<_>) = weaker.partition(|one| *one == Guarantee::Sequential);
-    for asked in [others, sequential] {
-        if !asked.is_empty() {
-            jobs.push(Box::new(Weaker { asked, request: request.clone(), examination: None, fed_as: None }));
-        }
-    }
+    jobs.extend([others, sequential].into_iter().filter(|asked| !asked.is_empty()).map(examination));
     Ok(jobs)
 }
 
@@ -201,7 +214,7 @@ fn times(imported: &Imported, history: &History) -> Times {
 }
 
 impl Job for Weaker {
-    fn wanted(&self, _imported: &Imported, found: &[Claim]) -> bool {
+    fn narrow(&mut self, _imported: &Imported, found: &[Claim]) -> bool {
         let is_known = |guarantee: Guarantee| {
             found.iter().any(|claim| match claim.holds {
                 Some(true) => implies(claim.guarantee, guarantee),
@@ -210,7 +223,12 @@ impl Job for Weaker {
             })
         };
         // Of staleness the figures are of interest even where there is none.
-        self.asked.iter().any(|one| *one == Guarantee::BoundedStaleness || !is_known(*one))
+        let before = self.asked.len();
+        self.asked.retain(|one| *one == Guarantee::BoundedStaleness || !is_known(*one));
+        if self.asked.len() < before {
+            self.examination = None;
+        }
+        !self.asked.is_empty()
     }
 
     fn advance(&mut self, imported: &Imported, steps: u64) -> bool {

@@ -2,12 +2,16 @@
 
 use crate::history::{Operation, Outcome};
 use crate::isolation::{Mop, Seen};
+use crate::judge::known_call;
+use crate::models::{CellCall, Registers};
+use crate::names::ModelName;
 use crate::read::{Imported, Subject};
+use crate::value::Value;
 
 /// Whether some client was told something that could have been wrong.
 pub(super) fn anything(imported: &Imported) -> bool {
     match &imported.subject {
-        Subject::Objects(history) => history.operations().iter().any(tells),
+        Subject::Objects(history) => history.operations().iter().any(|one| tells(imported.model, one)),
         Subject::Transactions(history) => (0..history.len()).any(|place| {
             history.outcome(place) == Outcome::Ok
                 && history
@@ -17,16 +21,55 @@ pub(super) fn anything(imported: &Imported) -> bool {
     }
 }
 
-/// Whether anything was carried out: Jepsen's checker of counters is content with that, for it is about each read.
-pub(super) fn was_done(imported: &Imported) -> bool {
-    match &imported.subject {
-        Subject::Objects(history) => history.operations().iter().any(|one| one.outcome == Outcome::Ok),
-        Subject::Transactions(_) => false,
+/// Whether the history has successful additions and does not even try to read. Jepsen's counter checker accepts that.
+pub(super) fn only_adds(imported: &Imported) -> bool {
+    let Subject::Objects(history) = &imported.subject else { return false };
+    history.operations().iter().any(|one| one.outcome == Outcome::Ok)
+        && !history.operations().iter().any(is_read)
+}
+
+/// Whether there are writes, but no read that could have shown the loss of one: every read came back empty, and began
+/// before the first acknowledgement.
+pub(super) fn hides_loss(imported: &Imported) -> bool {
+    let Subject::Objects(history) = &imported.subject else { return false };
+    if imported.model != ModelName::Set && !imported.model.is_cell() {
+        return false;
     }
+    let operations = history.operations().get(imported.made_up as usize..).unwrap_or_default();
+    let writes = || operations.iter().filter(|one| !is_read(one));
+    let acknowledged =
+        writes().filter(|one| one.outcome == Outcome::Ok).filter_map(|one| one.completed).min();
+    let shows_something = |one: &Operation| match (&*one.function, one.output.first()) {
+        ("contains", Some(Value::Int(0))) | (_, Some(Value::Nil)) => false,
+        ("contains", Some(Value::Word(word))) => **word != *"false",
+        (_, Some(Value::List(items))) => !items.is_empty(),
+        _ => true,
+    };
+    let could_show_loss = |one: &Operation| {
+        tells(imported.model, one)
+            && (shows_something(one) || acknowledged.is_some_and(|at| at < one.invoked))
+    };
+    writes().next().is_some() && !operations.iter().any(could_show_loss)
+}
+
+fn is_read(operation: &Operation) -> bool {
+    matches!(&*operation.function, "read" | "get" | "contains")
 }
 
 /// Whether the outcome of an operation says something of its object. That a write was taken does not.
-fn tells(operation: &Operation) -> bool {
+fn tells(model: ModelName, operation: &Operation) -> bool {
+    match (model, operation.output.first()) {
+        (ModelName::MultiRegister, _) if operation.function == "txn" => {
+            let steps = known_call(&Registers::default(), operation);
+            return steps.is_some_and(|steps| {
+                steps.0.iter().any(|(_, call)| matches!(call, CellCall::Read(Some(_))))
+            });
+        }
+        // A read without accounts only says something next to a read that has some.
+        (ModelName::Bank, Some(Value::Map(accounts))) if accounts.is_empty() => return false,
+        (ModelName::Bank, Some(Value::List(accounts))) if accounts.is_empty() => return false,
+        _ => {}
+    }
     let tells_by_itself = match &*operation.function {
         // Its failure says that something else was there.
         "compare-and-set" => matches!(operation.outcome, Outcome::Ok | Outcome::Failed),

@@ -15,7 +15,7 @@ use crate::read::Imported;
 
 use super::in_time::InTime;
 use super::map::{Known, Standing};
-use super::{Claim, Evidence, Job, Request, STEPS, Witness, told};
+use super::{Claim, Evidence, Job, MEMORY, Request, STEPS, Witness, told};
 
 /// What has to be done to answer for the guarantees that were asked for.
 pub(super) fn jobs(history: &Arc<Transactions>, asked: &[Guarantee], request: &Request) -> Vec<Box<dyn Job>> {
@@ -28,7 +28,8 @@ pub(super) fn jobs(history: &Arc<Transactions>, asked: &[Guarantee], request: &R
         _ => Goal::All,
     };
     let steps = request.steps.unwrap_or(STEPS);
-    let examination = Examination::new(Arc::clone(history), goal, steps);
+    let examination =
+        Examination::new(Arc::clone(history), goal, steps).within(request.memory.unwrap_or(MEMORY));
     let mut jobs: Vec<Box<dyn Job>> = vec![Box::new(Levels { models, examination })];
     if history.objects() == Objects::Registers && history.has_real_time() {
         jobs.extend(InTime::of_transactions(history, request).map(|job| Box::new(job) as Box<dyn Job>));
@@ -98,13 +99,16 @@ impl Job for Levels {
         let history = self.examination.history();
         let judged = |report: &Report, guarantee: Guarantee, model: Model| match report.answer(model) {
             Answer::Holds(_) => Claim::shown(guarantee, self.witness(report, model)),
+            Answer::Undecided(Reason::Budget) if self.examination.ran_out_of_memory() => Claim::open(
+                guarantee,
+                "the search for an order of the transactions needs more memory; raise the limit, or use a shorter history",
+            ),
             Answer::Undecided(reason) => Claim::open(guarantee, reason.to_string()),
             Answer::Broken(finding) => Claim::broken(guarantee, told(imported, story(history, &finding))),
         };
+        let so_far = self.examination.report_so_far();
+        let report = self.examination.report().unwrap_or(&so_far);
         let claim = |(guarantee, model): &(Guarantee, Model)| {
-            let Some(report) = self.examination.report() else {
-                return Claim::open(*guarantee, Reason::Budget.to_string());
-            };
             let own = judged(report, *guarantee, *model);
             // Where sessions always count, repeatable read is more than the read committed of sessions as well.
             let sessions = history.conventions().sessions == Sessions::Always;

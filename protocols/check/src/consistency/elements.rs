@@ -25,7 +25,7 @@ use std::sync::Arc;
 
 use smallvec::{SmallVec, smallvec};
 
-use super::web::{Clock, NUMBERS_MOST};
+use super::web::{Clock, ClockLimit};
 use super::{Breaks, Span, Suspects};
 use crate::history::{History, Operation, Outcome};
 use crate::judge::{known_call, open_call};
@@ -85,6 +85,7 @@ pub(super) struct Elements {
     unfit: Option<(u64, String)>,
     /// How many numbers all clocks hold.
     held: u64,
+    limit: ClockLimit,
     /// Since when elements are taken away.
     removes: Option<u64>,
     /// Since when it is not plain whose addition was seen.
@@ -97,6 +98,16 @@ pub(super) struct Elements {
 }
 
 impl Elements {
+    pub(super) fn new(limit: ClockLimit) -> Self {
+        Self { limit, ..Self::default() }
+    }
+
+    /// Roughly how many steps it takes to judge an answer. A read is compared with every element of its set.
+    pub(super) fn cost(&self, operation: &Operation) -> u64 {
+        let elements = self.keys.get(&operation.key).filter(|_| operation.function == "read");
+        elements.map_or(0, |elements| elements.len() as u64 / 4)
+    }
+
     /// Of these elements it is known beforehand that they are added more than once.
     pub(super) fn foresee(&mut self, again: BTreeSet<(Option<Arc<str>>, Value)>) {
         self.again = again;
@@ -163,7 +174,7 @@ impl Elements {
                 let kept = self.unfit.is_none();
                 let (index, clock) = (home.count, if kept { home.past.clone() } else { Clock::default() });
                 self.held += clock.len();
-                if self.held > NUMBERS_MOST {
+                if self.held > self.limit.0 {
                     self.unfit
                         .get_or_insert_with(|| (operation.invoked, super::watch::TOO_LARGE.to_string()));
                 }
@@ -257,7 +268,7 @@ impl Elements {
             self.judge_absent(session, place, number, at, began, breaks);
             return;
         }
-        let Self { elements, sessions, lost, vague, .. } = self;
+        let Self { elements, sessions, lost, vague, unfit, held, limit, .. } = self;
         let element = &mut elements[number as usize];
         if element.added.is_empty() {
             let found: SmallVec<[u32; 6]> =
@@ -275,8 +286,13 @@ impl Elements {
         }
         let home = &mut sessions[session as usize];
         let count = home.count;
-        if home.seen.contains_key(&number) {
+        if unfit.is_some() || home.seen.contains_key(&number) {
             return;
+        }
+        // An entry of `seen` takes about as much memory as six numbers of a clock.
+        *held += 6;
+        if *held > limit.0 {
+            *unfit = Some((at, super::watch::TOO_LARGE.to_string()));
         }
         home.seen.insert(number, (count, place));
         match element.added.as_slice() {
@@ -339,7 +355,8 @@ impl Elements {
         let was_seen_before = |(other, theirs): (usize, &Session)| {
             theirs.seen.get(&number).is_some_and(|(count, _)| *count < home.met.get(other as u32))
         };
-        if seen_by.is_none() && self.sessions.iter().enumerate().any(was_seen_before) {
+        let is_open = seen_by.is_none() && breaks.wants(Guarantee::WritesFollowReads);
+        if is_open && element.known.is_some() && self.sessions.iter().enumerate().any(was_seen_before) {
             breaks.note(Guarantee::WritesFollowReads, at, Suspects::All);
         }
         self.judge_lost(place, number, at, began);

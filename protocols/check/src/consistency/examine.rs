@@ -132,7 +132,7 @@ impl Examination {
             watched.told.watch = watched.told.watch.foreseeing(&timeless.foreseen);
             if timeless.circular {
                 watched.told.hear_nothing();
-                if watched.guarantees.contains(&Guarantee::Pram) {
+                if model.is_cell() && watched.guarantees.contains(&Guarantee::Pram) {
                     apart.pram = Some(Pram::new(now, setting));
                 }
             }

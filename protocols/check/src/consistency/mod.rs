@@ -74,7 +74,7 @@ pub struct Setting {
     pub accounts: Option<Value>,
     /// So many operations, the first ones, only say what the objects hold at first.
     pub made_up: u32,
-    /// How many bytes a search for one order of all may keep; 1 GB unless said.
+    /// How many bytes a search for one order of all may keep; 1 GB by default. It also limits vector clocks.
     pub memory: Option<u64>,
 }
 

@@ -22,7 +22,7 @@
 
 use std::collections::BTreeMap;
 
-use super::web::{Clock, NONE, NUMBERS_MOST, Origin, Settled, Step, Web};
+use super::web::{Clock, ClockLimit, NONE, Origin, Settled, Step, Web};
 use super::{Breaks, Suspects};
 use crate::names::Guarantee;
 
@@ -87,13 +87,14 @@ pub(super) struct Views {
     views: Vec<View>,
     /// How many numbers all clocks hold; since when these are more than there is memory for.
     held: u64,
+    limit: ClockLimit,
     pub full: Option<u64>,
 }
 
 impl Views {
     /// For PRAM or causal memory.
-    pub(super) fn new(guarantee: Guarantee) -> Self {
-        Self { guarantee, views: Vec::new(), held: 0, full: None }
+    pub(super) fn new(guarantee: Guarantee, limit: ClockLimit) -> Self {
+        Self { guarantee, views: Vec::new(), held: 0, limit, full: None }
     }
 
     pub(super) fn guarantee(&self) -> Guarantee {
@@ -174,7 +175,7 @@ impl Views {
             view.past.raise(session, write.index);
         }
         self.held += view.past.len() * 2;
-        let too_much = self.held > NUMBERS_MOST || view.revised > REVISED_MOST;
+        let too_much = self.held > self.limit.0 || view.revised > REVISED_MOST;
         self.views[session as usize] = view;
         if too_much {
             self.full = Some(at);

@@ -14,9 +14,9 @@ use super::sessions::Sessions;
 use super::sums::{Conservation, Intervals};
 use super::timeless::Foreseen;
 use super::views::Views;
-use super::web::{News, Origin, Web};
+use super::web::{ClockLimit, News, Origin, Web};
 use super::{Breaks, Places, Setting, Span, Suspects, Times};
-use crate::history::History;
+use crate::history::{History, Operation};
 use crate::judge::events_of;
 use crate::names::{Guarantee, ModelName};
 use crate::proof::Figures;
@@ -103,22 +103,27 @@ impl Watch {
     pub fn new(model: ModelName, wanted: &[Guarantee], setting: &Setting) -> Self {
         let has = |some: &[Guarantee]| wanted.iter().any(|one| some.contains(one));
         let mut subject = None;
+        let limit = ClockLimit::of(setting.memory);
         let kind = match model {
             ModelName::Register | ModelName::CasRegister | ModelName::Kv => {
                 subject = Some(Subject::Cells);
                 let of_views = [Guarantee::Pram, Guarantee::Causal];
                 Kind::Cells(Box::new(Cells {
                     of_sessions: has(&OF_SESSIONS),
-                    web: Web::default(),
+                    web: Web::new(limit),
                     sessions: Sessions::default(),
                     causal: has(&[Guarantee::WeakCausal, Guarantee::CausalConvergence]).then(Causal::default),
-                    views: of_views.into_iter().filter(|one| has(&[*one])).map(Views::new).collect(),
+                    views: of_views
+                        .into_iter()
+                        .filter(|one| has(&[*one]))
+                        .map(|one| Views::new(one, limit))
+                        .collect(),
                     recency: has(&OF_RECENCY).then(|| Recency::new(setting.bound)),
                 }))
             }
             ModelName::Set => {
                 subject = Some(Subject::Set);
-                Kind::Set(Box::default())
+                Kind::Set(Box::new(Elements::new(limit)))
             }
             ModelName::Counter => Kind::Counter(BTreeMap::new()),
             ModelName::Bank => Kind::Bank(BTreeMap::new(), Conservation::new(setting.accounts.as_ref())),
@@ -192,6 +197,15 @@ impl Watch {
         }
         if let Some(convergence) = convergence {
             convergence.complete(history, place, times);
+        }
+    }
+
+    /// Roughly how many steps an answer takes to judge, beyond the one that every event takes.
+    fn cost(&self, operation: &Operation) -> u64 {
+        match &self.kind {
+            Kind::Set(elements) => elements.cost(operation),
+            Kind::Cells(cells) => cells.web.sessions.len() as u64 / 32,
+            Kind::Counter(_) | Kind::Bank(..) | Kind::None => 0,
         }
     }
 
@@ -400,6 +414,7 @@ impl Listener {
             *left -= 1;
             if completes {
                 self.watch.complete(history, place);
+                *left = left.saturating_sub(self.watch.cost(&history.operations()[place as usize]));
             } else {
                 self.watch.invoke(history, place);
             }

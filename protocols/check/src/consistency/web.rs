@@ -23,7 +23,24 @@ use crate::value::Value;
 pub(super) const NONE: u32 = u32::MAX;
 
 /// So many numbers may be kept in clocks, four bytes each.
-pub(super) const NUMBERS_MOST: u64 = 50_000_000;
+const NUMBERS_MOST: u64 = 50_000_000;
+
+/// How many numbers the vector clocks of one checker may hold.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ClockLimit(pub u64);
+
+impl ClockLimit {
+    /// The limit for each of the three checkers that share `memory` bytes.
+    pub(super) fn of(memory: Option<u64>) -> Self {
+        Self(memory.map_or(NUMBERS_MOST, |bytes| NUMBERS_MOST.min(bytes / 3 / size_of::<u32>() as u64)))
+    }
+}
+
+impl Default for ClockLimit {
+    fn default() -> Self {
+        Self::of(None)
+    }
+}
 
 /// For each session so many of its writes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -185,6 +202,7 @@ pub(super) struct Web {
     unfit: Option<(u64, String)>,
     /// How many numbers all clocks hold.
     held: u64,
+    limit: ClockLimit,
     /// Since when there are reads of which it is not plain what they saw.
     vague: Option<u64>,
     /// Places of operations of which that is known beforehand.
@@ -192,6 +210,10 @@ pub(super) struct Web {
 }
 
 impl Web {
+    pub(super) fn new(limit: ClockLimit) -> Self {
+        Self { limit, ..Self::default() }
+    }
+
     /// Of these operations it is known beforehand that they saw one of several writes.
     pub(super) fn foresee(&mut self, vague: BTreeSet<u32>) {
         self.foreseen = vague;
@@ -209,7 +231,7 @@ impl Web {
     /// So many more numbers are kept.
     fn hold(&mut self, more: u64, at: u64) {
         self.held += more;
-        if self.held > NUMBERS_MOST {
+        if self.held > self.limit.0 {
             self.give_up(at, || super::watch::TOO_LARGE.to_string());
         }
     }
@@ -335,7 +357,7 @@ impl Web {
 
     /// The outcome of the operation at this place is known.
     pub(super) fn complete(&mut self, history: &History, place: u32) -> Option<News> {
-        if self.held > NUMBERS_MOST {
+        if self.held > self.limit.0 {
             return None;
         }
         let operation = &history.operations()[place as usize];

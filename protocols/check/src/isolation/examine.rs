@@ -227,6 +227,9 @@ pub struct Examination {
     /// Steps that are left of all, and of those for the check at hand.
     budget: u64,
     share: u64,
+    /// How many bytes one check may keep, and whether a search was given up for that reason.
+    memory: u64,
+    out_of_memory: bool,
     stage: Stage,
     facts: Option<Facts>,
     graph: Graph,
@@ -249,6 +252,8 @@ impl Examination {
             goal,
             budget,
             share: 0,
+            memory: u64::MAX,
+            out_of_memory: false,
             stage,
             facts: None,
             graph: Graph::default(),
@@ -260,6 +265,30 @@ impl Examination {
             reasons: LiteMap::default(),
             witnesses: LiteMap::default(),
             report: None,
+        }
+    }
+
+    /// Limits what each search may keep to about `bytes`. A model whose search needs more is left undecided.
+    #[must_use]
+    pub fn within(self, bytes: u64) -> Self {
+        Self { memory: bytes, ..self }
+    }
+
+    /// Whether a search was given up because of the limit set by [`Self::within`].
+    pub fn ran_out_of_memory(&self) -> bool {
+        self.out_of_memory
+    }
+
+    /// What is known before the examination is done. An anomaly that was found stays found.
+    pub(crate) fn report_so_far(&self) -> Report {
+        let findings: Vec<Finding> = self.findings.list().cloned().collect();
+        Report {
+            ruled_out: findings.iter().map(|finding| finding.anomaly.rules_out()).collect(),
+            findings,
+            statuses: Statuses::of(self.findings.anomalies(), std::iter::empty()),
+            reasons: LiteMap::default(),
+            witnesses: LiteMap::default(),
+            default_reason: Reason::Budget,
         }
     }
 
@@ -380,6 +409,10 @@ impl Examination {
                         let proof = search.refute().prove(Explainer { history: &history, facts });
                         self.failed(task, proof);
                     }
+                    None if search.kept() > self.memory => {
+                        self.out_of_memory = true;
+                        self.out_of_budget(task);
+                    }
                     None if self.share <= before - slice => self.out_of_budget(task),
                     None => {}
                 }
@@ -467,7 +500,7 @@ impl Examination {
             }
             match task {
                 Task::Weak(level, order) => {
-                    let weak = Weak::new(&self.history, facts, &self.graph, level, order);
+                    let weak = Weak::new(&self.history, facts, &self.graph, level, order, self.memory);
                     if weak.estimate(facts) > self.budget {
                         self.reasons.insert(model, Reason::Budget);
                         continue;

@@ -159,13 +159,15 @@ impl Weak {
         graph: &Graph,
         level: Level,
         order: Order,
+        memory: u64,
     ) -> Self {
         let chains = Chains::new(history, facts, order);
         let causes = with_sessions(Mask::NONE.with(Kind::Saw), order);
         let base = graph.only(history.len(), causes.with(Kind::Overwrote));
         let (sorted, before, width) = if level == Level::Causal {
             let causes = graph.only(history.len(), causes);
-            let width = (CLOCK_WORDS / history.len().max(1) as usize).max(1) as u32;
+            let words = (memory / size_of::<u32>() as u64).min(CLOCK_WORDS as u64) as usize;
+            let width = (words / history.len().max(1) as usize).max(1) as u32;
             (causes.sorted().unwrap_or_default(), causes.reversed(), width.min(chains.count.max(1)))
         } else {
             ((0..history.len()).collect(), Graph::default(), 1)

@@ -6,7 +6,7 @@
 //! | anomaly | is |
 //! |-|-|
 //! | lost-write | a message was acknowledged, a later one was polled, it never was |
-//! | unseen | a message was acknowledged, and by the end no poll brought it |
+//! | unseen | a message was acknowledged, its log was polled afterwards, and no poll returned it |
 //! | duplicate | a message that was sent once stands at several offsets |
 //! | inconsistent-offsets | different messages stand at one offset |
 //! | G1a | a message was polled though sending it failed, or though nobody sent it |
@@ -19,6 +19,9 @@
 //! Allowed, as there: writes of transactions that interleave (G0, int-send-skip), and what becomes of a consumer's place when
 //! logs are assigned anew. Where consumers subscribe, the broker may do so at any time: see [`guarantees`].
 //!
+//! A poll counts for a log if its request or its answer names the log, or if it is marked as final. When nobody polled a
+//! log after a message was acknowledged, the history says nothing about that message, and `no-unseen` is undecided.
+//!
 //! Offsets may be left out, so what counts is the order of those that are known. Polls show what is in a log whatever became of
 //! their transaction; sends only if they are known to have happened.
 
@@ -29,11 +32,12 @@ mod steps;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use steps::{Did, Entry, did};
-pub(crate) use steps::{are, check, is_step};
+use steps::{Did, Entry, did, named_logs};
+pub(crate) use steps::{FUNCTIONS, are, check, is_step};
 
 use crate::history::{History, Operation, Outcome};
 use crate::names::Guarantee as G;
+use crate::read::Origin;
 use crate::value::Value;
 
 /// What can be asked of logs. Without `all` that is what Jepsen asks: where somebody subscribes, a consumer's place may change
@@ -44,8 +48,7 @@ pub(crate) fn guarantees(history: &History, all: bool) -> Vec<G> {
     let moves = |one: &G| {
         subscribes && matches!(one, G::NoPollSkip | G::NoNonmonotonicPoll) || singly && *one == G::NoUnseen
     };
-    // Those of logs alone come last.
-    let of_logs = |one: &G| *one == G::NoLostWrite || *one >= G::NoUnseen;
+    let of_logs = |one: &G| *one == G::NoLostWrite || (G::NoUnseen..=G::NoIntNonmonotonicSend).contains(one);
     G::ALL.iter().copied().filter(of_logs).filter(|one| !moves(one)).collect()
 }
 
@@ -73,6 +76,8 @@ pub(crate) struct Found {
     pub polled: bool,
     /// Some offset is known.
     pub placed: bool,
+    /// How many acknowledged messages no poll returned, because nobody polled their log afterwards.
+    pub unpolled: u64,
 }
 
 /// A message and its log.
@@ -116,11 +121,15 @@ struct Judge<'a> {
     logs: Vec<BTreeMap<i64, Vec<usize>>>,
     /// Of each log the offsets in order.
     order: Vec<Vec<i64>>,
+    /// For each log, the poll of it that began last, as an index into the history.
+    last_poll: BTreeMap<Arc<str>, u32>,
+    /// The last poll that is marked as final. It counts for every log.
+    final_poll: Option<u32>,
     found: Found,
 }
 
 /// Judges a history. `name` names the client of a lane.
-pub(crate) fn judge(history: &History, name: &dyn Fn(u32) -> String) -> Found {
+pub(crate) fn judge(history: &History, origins: &[Origin], name: &dyn Fn(u32) -> String) -> Found {
     let mut judge = Judge {
         history,
         name,
@@ -130,6 +139,8 @@ pub(crate) fn judge(history: &History, name: &dyn Fn(u32) -> String) -> Found {
         by_value: BTreeMap::new(),
         logs: Vec::new(),
         order: Vec::new(),
+        last_poll: BTreeMap::new(),
+        final_poll: None,
         found: Found::default(),
     };
     let mut steps = Vec::new();
@@ -144,6 +155,14 @@ pub(crate) fn judge(history: &History, name: &dyn Fn(u32) -> String) -> Found {
                 }
                 for polled in polls.iter().filter(|_| operation.outcome == Outcome::Ok) {
                     judge.messages[polled.message].reader.get_or_insert(place);
+                }
+                if operation.outcome == Outcome::Ok {
+                    judge.last_poll.extend(named_logs(operation).into_iter().map(|log| (log, place)));
+                    if operation.function == "poll"
+                        && origins.get(place as usize).is_some_and(Origin::is_final)
+                    {
+                        judge.final_poll = Some(place);
+                    }
                 }
                 let moved = moved.into_iter().map(|log| judge.log(log)).collect();
                 let from = from.into_iter().map(|(log, offset)| (judge.log(log), offset)).collect();
@@ -267,10 +286,24 @@ impl Judge<'_> {
 
     /// What messages show by themselves.
     fn messages_alone(&mut self, steps: &[Step]) {
-        for log in 0..self.logs.len() {
-            let read = |message: &&Message| message.log == log && message.reader.is_some();
-            let last = self.messages.iter().filter(read).max_by_key(|message| message.offsets.first());
-            let last = last.and_then(|last| Some((*last.offsets.first()?, last.reader?)));
+        // For each log, the highest offset that was polled and by whom, and the polls that name a starting offset.
+        let mut highest: Vec<Option<(i64, u32)>> = vec![None; self.logs.len()];
+        for message in &self.messages {
+            let polled = message.offsets.first().copied().zip(message.reader);
+            highest[message.log] = highest[message.log].max(polled);
+        }
+        let mut ranges: Vec<Vec<(i64, i64, u32)>> = vec![Vec::new(); self.logs.len()];
+        for step in steps {
+            let end = step.polls.iter().filter_map(|at| at.offset).max();
+            for (log, from) in &step.from {
+                ranges[*log].extend(end.map(|end| (*from, end, step.place)));
+            }
+        }
+        let mut lost = BTreeSet::new();
+        for (log, (last, mut ranges)) in highest.into_iter().zip(ranges).enumerate() {
+            ranges.sort_unstable();
+            let mut ranges = ranges.into_iter().peekable();
+            let mut reached: Option<(i64, u32)> = None;
             for offset in self.order[log].clone() {
                 if let [one, other, ..] = self.logs[log][&offset][..] {
                     let places: BTreeSet<u32> =
@@ -282,9 +315,18 @@ impl Judge<'_> {
                         format!("both {one} and {other} stood at offset {offset} of {log}.")
                     });
                 }
+                while let Some((_, end, place)) = ranges.next_if(|(from, ..)| *from <= offset) {
+                    if reached.is_none_or(|(furthest, _)| end > furthest) {
+                        reached = Some((end, place));
+                    }
+                }
+                // A poll that names its starting offset only passes the messages from there on.
+                let is_keyed = |place: u32| self.history.operations()[place as usize].key.is_some();
+                let passed = last.and_then(|last| if is_keyed(last.1) { reached } else { Some(last) });
                 for message in self.logs[log][&offset].clone() {
-                    let last = last.and_then(|last| self.passed(steps, log, offset, last));
-                    self.lost(message, offset, last);
+                    if self.lost(message, offset, passed) {
+                        lost.insert(message);
+                    }
                 }
             }
         }
@@ -319,12 +361,25 @@ impl Judge<'_> {
                 });
             }
             if let Some(sender) = acknowledged.filter(|_| reader.is_none()) {
-                self.note(G::NoUnseen, &[sender], |judge| {
+                let poll = self.poll_after(self.messages[message].log, sender);
+                if poll.is_none() && !lost.contains(&message) {
+                    self.found.unpolled += 1;
+                    continue;
+                }
+                let places: Vec<u32> = [sender].into_iter().chain(poll).collect();
+                self.note(G::NoUnseen, &places, |judge| {
                     let (who, what) = (judge.who(sender), judge.told(at));
                     format!("{who} was told ok for sending {what}, and no poll ever brought it.")
                 });
             }
         }
+    }
+
+    /// A poll of the log that began after the send at index `sender` was acknowledged.
+    fn poll_after(&self, log: usize, sender: u32) -> Option<u32> {
+        let poll = self.last_poll.get(&self.names[log]).copied().max(self.final_poll)?;
+        let operations = self.history.operations();
+        operations[sender as usize].precedes(&operations[poll as usize]).then_some(poll)
     }
 
     /// Who saw a message at its offsets: its first sender, and whoever polled it elsewhere.
@@ -333,31 +388,21 @@ impl Judge<'_> {
         senders.first().copied().into_iter().chain(*reader).collect()
     }
 
-    /// Who polled something behind an offset, and where: `last`, unless polls say from which offset on they are. Then it must
-    /// be one that began before it.
-    fn passed(&self, steps: &[Step], log: usize, offset: i64, last: (i64, u32)) -> Option<(i64, u32)> {
-        if self.history.operations()[last.1 as usize].key.is_none() {
-            return Some(last);
-        }
-        steps.iter().find_map(|step| {
-            step.from.iter().find(|(of, from)| *of == log && *from <= offset)?;
-            let end = step.polls.iter().filter_map(|at| at.offset).find(|end| *end > offset)?;
-            Some((end, step.place))
-        })
-    }
-
     /// A message whose last offset this is must have been polled if one behind it was: `last`, and by whom.
-    fn lost(&mut self, message: usize, offset: i64, last: Option<(i64, u32)>) {
+    /// Returns whether the message is lost.
+    fn lost(&mut self, message: usize, offset: i64, last: Option<(i64, u32)>) -> bool {
         let Message { sent_by, offsets, reader, .. } = &self.messages[message];
         let (Some((end, by)), Some(sender)) = (last.filter(|(end, _)| *end > offset), *sent_by) else {
-            return;
+            return false;
         };
-        if reader.is_none() && offsets.last() == Some(&offset) {
+        let is_lost = reader.is_none() && offsets.last() == Some(&offset);
+        if is_lost {
             self.note(G::NoLostWrite, &[sender, by], |judge| {
                 let (who, what) = (judge.who(sender), judge.told(At { message, offset: Some(offset) }));
                 let by = judge.who(by);
                 format!("{who} sent {what}, and no poll ever brought it, although {by} polled what stands behind it, at {end}.")
             });
         }
+        is_lost
     }
 }

@@ -52,7 +52,8 @@ pub(super) enum Did {
     Nothing,
 }
 
-const FUNCTIONS: [&str; 9] = [
+/// The functions of a history of logs.
+pub(crate) const FUNCTIONS: [&str; 9] = [
     "send",
     "poll",
     "txn",
@@ -163,6 +164,30 @@ pub(super) fn did(operation: &Operation) -> Option<Did> {
         }
         _ => Some(Did::Nothing),
     }
+}
+
+/// The logs that an answered poll asked for by name, or that its answer names, even without a message.
+pub(super) fn named_logs(operation: &Operation) -> Vec<Arc<str>> {
+    let keys = |value: &Value| match value {
+        Value::Map(pairs) => pairs.iter().map(|(log, _)| name(log)).collect(),
+        _ => Vec::new(),
+    };
+    let of_step = |step: &Value| match pair(step) {
+        Some((function, logs)) if *name(function) == *"poll" => keys(logs),
+        _ => Vec::new(),
+    };
+    let mut logs = operation.input.first().and_then(|call| part(call, "offsets")).map_or_else(Vec::new, keys);
+    match (&operation.key, operation.output.first()) {
+        (Some(log), _) => logs.extend((operation.function == "poll").then(|| Arc::clone(log))),
+        (None, Some(answer @ Value::List(steps))) => {
+            logs.extend(steps.iter().chain([answer]).flat_map(of_step));
+        }
+        (None, Some(answer)) if operation.function == "poll" => {
+            logs.extend(keys(part(answer, "msgs").unwrap_or(answer)));
+        }
+        _ => {}
+    }
+    logs
 }
 
 /// What a call on one log does.

@@ -15,6 +15,9 @@ use crate::value::Value;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Log;
 
+/// The longest read that [`Model::feeds`] searches for a value. It may say yes too often, and is asked very often.
+const MAX_SEARCHED: usize = 256;
+
 /// A call on a [`Log`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[expect(missing_docs, reason = "the sentence of each says what its fields are")]
@@ -198,7 +201,7 @@ impl Model for Log {
         let LogCall::Append { value, offset } = writer else { return false };
         match seer {
             LogCall::ReadAt(at, Some(seen)) => seen == value && offset.is_none_or(|offset| offset == *at),
-            LogCall::ReadAll(Some(seen)) => seen.contains(value),
+            LogCall::ReadAll(Some(seen)) => seen.len() > MAX_SEARCHED || seen.contains(value),
             _ => false,
         }
     }

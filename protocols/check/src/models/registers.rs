@@ -11,7 +11,7 @@ use crate::value::Value;
 
 /// Everything a [`Cell::KeyValue`] has, on any key, and `txn`: a list of micro-operations that take effect together,
 /// each `[function, key, value]` with the functions `read` (`r`), `write` (`w`) and `append`. What the reads among
-/// them saw stands in the output, a list of the same form.
+/// them saw stands in the output, a list of the same form; a read without a value there has an unknown result.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Registers {
     /// What every cell holds at first. Where nobody says, the first read of a cell tells.
@@ -47,7 +47,10 @@ impl Registers {
             other => Arc::from(other.to_string()),
         };
         let call = match function.trim_start_matches(':') {
-            "r" | "read" => CellCall::Read(seen.map(parts).transpose()?.map(|(_, _, value)| value)),
+            "r" | "read" => {
+                let seen = seen.filter(|seen| !matches!(seen, Value::List(items) if items.len() == 2));
+                CellCall::Read(seen.map(parts).transpose()?.map(|(_, _, value)| value))
+            }
             "w" | "write" => CellCall::Write(value),
             "append" => CellCall::Append(value),
             _ => return Err(wrong(given)),

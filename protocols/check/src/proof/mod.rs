@@ -19,7 +19,7 @@
 
 mod order;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -108,6 +108,9 @@ pub trait Explains: Send {
     /// The proof, once [`Self::advance`] is done.
     fn evidence(&self) -> Option<&Proof>;
 }
+
+/// How many pairs of operations [`Pool::helpers`] compares at most, so that one step stays short on a long history.
+const MAX_COMPARISONS: usize = 10_000_000;
 
 /// Of how many suspects a second pass is made.
 const TWICE_MOST: usize = 200;
@@ -266,17 +269,27 @@ impl<M: Model> Pool<M> {
             }
         }
         let asked = |at: &usize| !keep[*at] && !self.undone[*at] && !self.over[*at];
-        let mut rest: Vec<usize> = (0..keep.len()).filter(asked).collect();
-        let mut next = 0;
+        // Only operations on the same key can help each other.
+        let mut rest: BTreeMap<Option<&Arc<str>>, Vec<usize>> = BTreeMap::new();
+        for at in (0..keep.len()).filter(asked) {
+            rest.entry(self.operations[at].key.as_ref()).or_default().push(at);
+        }
+        let (mut next, mut compared) = (0, 0);
         while let Some((key, seer)) = seers.get(next).copied() {
             next += 1;
+            let Some(rest) = rest.get_mut(&key) else { continue };
+            compared += rest.len();
             rest.retain(|at| {
                 let Some(call) = &self.open[*at] else { return false };
-                if self.operations[*at].key.as_ref() == key && self.model.feeds(call, seer) {
-                    helps[*at] = true;
+                // Counting too many as helpers keeps the proof valid, and only makes it harder to shrink.
+                helps[*at] = match compared > MAX_COMPARISONS {
+                    true => self.model.offers(call) != Offer::Nothing,
+                    false => self.model.feeds(call, seer),
+                };
+                if helps[*at] {
                     add(&mut seers, *at, call);
                 }
-                !helps[*at]
+                !helps[*at] && compared <= MAX_COMPARISONS
             });
         }
         helps

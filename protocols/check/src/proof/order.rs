@@ -47,6 +47,8 @@ pub(crate) struct Explain<M: Model> {
     trial: Option<(Box<Search<M>>, u64)>,
     /// How many candidates may still be tried.
     left: u64,
+    /// How many bytes one trial may keep.
+    memory: u64,
     /// What was found first, and whether it was also asked what came before that.
     first: Option<Proof>,
     looked_before: bool,
@@ -137,6 +139,7 @@ impl<M: Model> Explain<M> {
             since: None,
             trial: None,
             left: STEPS,
+            memory: TRIAL_BYTES,
             first: None,
             looked_before: false,
             proof: None,
@@ -148,6 +151,11 @@ impl<M: Model> Explain<M> {
             explain.since = Some((0, length, 1));
         }
         explain
+    }
+
+    /// Limits each trial to `bytes` of memory.
+    pub(crate) fn within(self, bytes: u64) -> Self {
+        Self { memory: bytes.min(TRIAL_BYTES), ..self }
     }
 
     /// What the cell may have held when an operation began, whatever had been done: of values that nobody asks for any one stands
@@ -202,7 +210,7 @@ impl<M: Model> Explain<M> {
     /// The search for an order of the kept operations, all others forgotten.
     fn search(&self, keep: &[bool]) -> Search<M> {
         let Pool { operations, known, open, .. } = &self.pool;
-        let mut search = Search::whole(self.pool.model.clone()).within(TRIAL_BYTES);
+        let mut search = Search::whole(self.pool.model.clone()).within(self.memory);
         if let Some(since) = self.pool.over() {
             search = search.after(self.states_before(since).unwrap_or_default());
         }

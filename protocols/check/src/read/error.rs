@@ -201,6 +201,9 @@ pub enum Cause {
     /// Nobody can tell what it is a history of.
     #[error("it is not clear what these operations are done to ({functions}); say so with --model: {known}")]
     NoModel { functions: String, known: String },
+    /// No model has all of these functions, so naming one would not help.
+    #[error("no model has these operations ({functions}), so the history cannot be checked; {advice}")]
+    NoModelFits { functions: String, advice: &'static str },
 
     // ---- text forms
     /// A line of a text form.

@@ -68,6 +68,10 @@ pub(crate) struct Event<'t> {
     pub output: Option<Item<'t>>,
     /// Of consumers of logs: which logs were given to others meanwhile, or whether they are read anew.
     pub beside: Option<Item<'t>>,
+    /// Whether Jepsen marked the operation as final: it ran after the faults had healed and the cluster had settled.
+    pub is_final: bool,
+    /// Our own: the guarantees that were expected to hold, in formats that have no header line.
+    pub asked: Option<Item<'t>>,
     pub index: Option<i64>,
     pub time: Option<i64>,
 }
@@ -116,6 +120,8 @@ impl<'t> Event<'t> {
                     return wrong(Cause::SaidTwice(name.to_owned()));
                 }
                 Some("rebalance-log" | "seek-to-beginning?") => event.beside = Some(item),
+                Some("final?" | "final") => event.is_final = item.name() == Some("true"),
+                Some("potholes-asked") => event.asked = Some(item),
                 Some("index") => event.index = item.int(),
                 Some("time") => event.time = item.int(),
                 _ => {}

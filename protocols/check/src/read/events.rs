@@ -1,7 +1,5 @@
 //! Histories that are lists of events: Jepsen's, as EDN and JSON, Porcupine's, and our own.
 
-use std::sync::Arc;
-
 use crate::isolation::{Conventions, Initial, Objects as Held, Sessions};
 use crate::kafka;
 use crate::names::{Guarantee, ModelName};
@@ -13,6 +11,7 @@ use super::format::Format;
 use super::imported::{Imported, Mark, Message, Origin};
 use super::objects::{Entry, Objects, Said};
 use super::pairing::{Actor, Pairing};
+use super::results;
 use super::shape::{self, Meaning};
 use super::source::{Place, Source};
 use super::syntax::{Dialect, Reader};
@@ -120,6 +119,9 @@ impl<'o> Events<'o> {
             self.back.get_or_insert(event.line);
         }
         self.last = event.time.or(self.last);
+        if let Some(asked) = event.asked {
+            self.read_asked(asked, place)?;
+        }
         let actor = match event.process {
             Process::Nemesis => {
                 let name = self.interner.text(event.function.unwrap_or("nemesis"));
@@ -174,17 +176,7 @@ impl<'o> Events<'o> {
                         model.map_err(|wrong| ReadError::at(place, Cause::BadDocument(wrong.to_string())))?,
                     );
                 }
-                (Some("asked"), _) => {
-                    for guarantee in item.items() {
-                        let name = guarantee.name().map_or_else(|| guarantee.shown(), str::to_owned);
-                        let guarantee = name.parse::<Guarantee>();
-                        self.asked.push(
-                            guarantee.map_err(|wrong| {
-                                ReadError::at(place, Cause::BadDocument(wrong.to_string()))
-                            })?,
-                        );
-                    }
-                }
+                (Some("asked"), _) => self.read_asked(item, place)?,
                 (Some("initial"), Some("unstated")) => self.conventions.initial = Initial::Unstated,
                 (Some("initial"), _) => {
                     let written = item.pairs().find(|(name, _)| name.name() == Some("written"));
@@ -200,6 +192,18 @@ impl<'o> Events<'o> {
                 }
                 _ => {}
             }
+        }
+        Ok(())
+    }
+
+    /// Reads the list of guarantees that were expected to hold.
+    fn read_asked(&mut self, list: Item<'_>, place: Place) -> Result<(), ReadError> {
+        for item in list.items() {
+            let name = item.name().map_or_else(|| item.shown(), str::to_owned);
+            let guarantee = name.parse::<Guarantee>();
+            let guarantee =
+                guarantee.map_err(|wrong| ReadError::at(place, Cause::BadDocument(wrong.to_string())));
+            self.asked.push(guarantee?);
         }
         Ok(())
     }
@@ -326,23 +330,23 @@ impl<'o> Events<'o> {
                 ..wrong
             })?,
         };
+        let has_tokens = || operations.iter().any(|one| results::granted_token(one).is_some());
+        if model == ModelName::Mutex && has_tokens() {
+            let note = "acquire returns numbers, which a mutex ignores; to check them as fencing tokens, pass --model lock";
+            notes.push(note.to_owned());
+        }
+        if model == ModelName::Counter && self.asked.is_empty() && origins.iter().any(Origin::is_final) {
+            let note = "some reads are marked as final; to check only those, as Maelstrom does, pass --guarantee convergent";
+            notes.push(note.to_owned());
+        }
         shape::settle(&mut operations, &origins, model, meaning)?;
         if !meaning.nil_is_absent && shape::has_unknown_reads(&operations, model) {
             notes.push("a read that brought nil is taken as one whose result is not known".to_owned());
         }
-        let mut lanes = self.pairing.into_lanes();
-        let mut origins = origins;
-        let mut made_up = 0;
-        if let Some(value) = self.options.initial.clone().filter(|value| *value != Value::Nil) {
-            let written = shape::initial_writes(&operations, model, &value, lanes.len() as u32)?;
-            made_up = written.len() as u32;
-            shape::put_before(&mut operations, &mut self.marks, &written);
-            origins.splice(0..0, written.iter().map(|_| Origin::new(0, None, None)));
-            lanes.push(Arc::from("initially"));
-        }
+        let lanes = self.pairing.into_lanes();
         let imported = Imported::objects(self.format, named, model, operations, origins, lanes)?;
         let (marks, messages, asked) = (self.marks, self.messages, self.asked);
-        Ok(Imported { marks, messages, notes, made_up, nameless, asked, ..imported })
+        Ok(Imported { marks, messages, notes, nameless, asked, ..imported })
     }
 
     /// What the form leaves to be understood.

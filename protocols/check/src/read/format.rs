@@ -2,7 +2,7 @@
 
 use super::bincode;
 use super::error::{Cause, ReadError};
-use super::operations;
+use super::{operations, spaces};
 use crate::names::names;
 
 names! {
@@ -62,7 +62,9 @@ pub(crate) fn guess(name: &str, head: &[u8]) -> Result<Format, ReadError> {
             _ => ReadError::whole(Cause::Binary),
         });
     }
-    let begin = skip_comments(head);
+    let head = String::from_utf8_lossy(head);
+    let head = spaces::normalize(&head);
+    let begin = skip_comments(head.as_bytes());
     if begin.is_empty() {
         return Err(ReadError::whole(Cause::Empty));
     }

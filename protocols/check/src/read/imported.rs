@@ -21,6 +21,7 @@ pub struct Origin {
     pub(crate) completed: i64,
     pub(crate) exact_input: bool,
     pub(crate) exact_output: bool,
+    pub(crate) is_final: bool,
 }
 
 impl Origin {
@@ -33,6 +34,7 @@ impl Origin {
             completed: i64::MIN,
             exact_input: false,
             exact_output: false,
+            is_final: false,
         }
     }
 
@@ -56,6 +58,11 @@ impl Origin {
     /// The line of its completion.
     pub fn completed_line(&self) -> Option<u64> {
         (self.completed_line > 0).then_some(u64::from(self.completed_line))
+    }
+
+    /// Whether the file marks the operation as final (`:final? true`).
+    pub fn is_final(&self) -> bool {
+        self.is_final
     }
 
     /// The file's own number for its invocation.

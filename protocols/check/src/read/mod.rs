@@ -21,11 +21,12 @@
 //! | step | module |
 //! |-|-|
 //! | which form the file has | `format` |
-//! | bytes, with line and column; UTF-16 as UTF-8 | `source`, `wide` |
+//! | bytes, with line and column; UTF-16 as UTF-8; Unicode spaces | `source`, `wide`, `spaces` |
 //! | values of EDN and JSON, one event at a time | `syntax`, `tape` |
 //! | what an event says | `event` |
 //! | which events belong together | `pairing`, and then `objects` or `transactions` |
-//! | what the operations are done to, and what their values mean | `shape` |
+//! | what the operations are done to, and what their values mean | `shape`, `results` |
+//! | what objects hold before the first operation | `initial` |
 //! | forms that are no list of events in EDN or JSON | `log`, `operations`, `text` (AWDIT, Plume, dbcop's); dbcop's documents: `dbcop`, `bincode` |
 //!
 //! Every trap that such files hold is named where it is dealt with.
@@ -43,12 +44,15 @@ mod event;
 mod events;
 mod format;
 mod imported;
+mod initial;
 mod log;
 mod objects;
 mod operations;
 mod pairing;
+mod results;
 pub(crate) mod shape;
 mod source;
+mod spaces;
 mod syntax;
 mod tape;
 mod text;
@@ -131,7 +135,7 @@ pub fn read(name: &str, file: &mut dyn Read, options: &Options) -> Result<Import
             Err(wrong) => return Err(source.failure().unwrap_or(wrong)),
         },
     };
-    match format {
+    let imported = match format {
         Format::Edn | Format::Json | Format::Lines | Format::Porcupine => {
             events::read(&mut source, format, options)
         }
@@ -142,7 +146,8 @@ pub fn read(name: &str, file: &mut dyn Read, options: &Options) -> Result<Import
         Format::Dbcop => dbcop::read(&mut source, options),
         Format::DbcopText => text::dbcop(&mut source, options),
         Format::Bincode => bincode::read(&mut source, options),
-    }
+    };
+    initial::apply(imported?, options.initial.as_ref())
 }
 
 /// The same from bytes in memory.

@@ -109,7 +109,8 @@ impl Objects {
             completed: None,
             outcome: Outcome::Open,
         });
-        self.origins.push(Origin::new(entry.event.line, entry.event.index, entry.event.time));
+        let origin = Origin::new(entry.event.line, entry.event.index, entry.event.time);
+        self.origins.push(Origin { is_final: entry.event.is_final, ..origin });
         self.operations.len() as u32 - 1
     }
 
@@ -139,6 +140,7 @@ impl Objects {
             _ => {}
         }
         origin.complete(entry.event.line, entry.event.time);
+        origin.is_final |= entry.event.is_final;
         Ok(())
     }
 

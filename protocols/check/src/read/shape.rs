@@ -25,7 +25,8 @@ use crate::names::ModelName;
 use crate::value::Value;
 
 use super::error::{Cause, ReadError, shortened};
-use super::imported::{Mark, Origin};
+use super::imported::Origin;
+use super::results;
 use super::values::Interner;
 
 /// How a form of file means what its values do not say.
@@ -83,7 +84,9 @@ pub(crate) fn guess(operations: &[Operation]) -> Result<ModelName, ReadError> {
     let model = if kafka::are(operations) {
         Some(ModelName::Kafka)
     } else if only(&["acquire", "release", "lock", "unlock"]) {
-        Some(ModelName::Mutex)
+        // Numbers that change from one acquisition to the next are fencing tokens.
+        let tokens: BTreeSet<i64> = operations.iter().filter_map(results::granted_token).collect();
+        Some(if tokens.len() > 1 { ModelName::Lock } else { ModelName::Mutex })
     } else if only(&["enqueue", "dequeue", "drain"]) {
         Some(ModelName::Queue)
     } else if has("transfer") && only(&["transfer", "read"]) || only(&["read"]) && read.maps > 0 {
@@ -93,8 +96,9 @@ pub(crate) fn guess(operations: &[Operation]) -> Result<ModelName, ReadError> {
             (_, 0) if only(&["inc", "increment", "dec", "decrement", "read"]) => Some(ModelName::Counter),
             (1.., 0) => Some(ModelName::Counter),
             (0, 1..) => Some(ModelName::Set),
-            // No read brought anything. Nobody adds the same element to a set again and again.
-            (0, 0) if adds_the_same(operations) => Some(ModelName::Counter),
+            // No read returned anything, so only the additions tell.
+            (0, 0) if adds_deltas(operations) || !only(&["add", "read"]) => Some(ModelName::Counter),
+            (0, 0) if read.others + read.maps == 0 => Some(ModelName::Set),
             _ => None,
         }
     } else if only(&["generate"]) {
@@ -102,7 +106,7 @@ pub(crate) fn guess(operations: &[Operation]) -> Result<ModelName, ReadError> {
     } else if only(&["broadcast", "read"]) && has("broadcast") {
         // Maelstrom's test of a broadcast: who reads sees all that was broadcast.
         Some(ModelName::Set)
-    } else if only(&["add", "remove", "read"]) && has("remove") {
+    } else if only(&["add", "remove", "contains", "read"]) && (has("remove") || has("contains")) {
         Some(ModelName::Set)
     } else if only(&["append", "read"])
         && has("append")
@@ -129,8 +133,40 @@ pub(crate) fn guess(operations: &[Operation]) -> Result<ModelName, ReadError> {
     model.ok_or_else(|| {
         let names: Vec<String> = seen.keys().take(8).map(|name| format!("`{name}`")).collect();
         let functions = names.join(", ");
-        ReadError::whole(Cause::NoModel { functions, known: ModelName::known() })
+        let fits = |model: &&ModelName| only(functions_of(**model));
+        let fitting: Vec<&str> = ModelName::ALL.iter().filter(fits).map(|model| model.name()).collect();
+        ReadError::whole(if !fitting.is_empty() {
+            Cause::NoModel { functions, known: fitting.join(", ") }
+        } else if only(&["echo"]) {
+            let advice = "an echo service has no state, and `potholes node -w echo` checks each reply as it arrives";
+            Cause::NoModelFits { functions, advice }
+        } else {
+            let advice = "rename them to the operations of one model, such as read, write and cas, or remove the others";
+            Cause::NoModelFits { functions, advice }
+        })
     })
+}
+
+/// The functions that a file may use for a model, including alternative names.
+fn functions_of(model: ModelName) -> &'static [&'static str] {
+    match model {
+        ModelName::Register => &["read", "get", "r", "write", "put", "w"],
+        ModelName::CasRegister => &["read", "get", "r", "write", "put", "w", "cas", "compare-and-set"],
+        ModelName::Kv => &["read", "get", "write", "put", "append", "delete", "cas", "compare-and-set"],
+        ModelName::MultiRegister => {
+            &["txn", "read", "get", "write", "put", "append", "delete", "cas", "compare-and-set"]
+        }
+        ModelName::MvRegister => &["read", "get", "write", "put", "delete"],
+        ModelName::Counter => &["read", "get", "add", "inc", "increment", "dec", "decrement"],
+        ModelName::Set => &["read", "contains", "add", "insert", "write", "broadcast", "remove", "delete"],
+        ModelName::Queue | ModelName::UnorderedQueue => &["enqueue", "dequeue", "drain"],
+        ModelName::Log => &["read", "get", "poll", "append", "send"],
+        ModelName::Kafka => &kafka::FUNCTIONS,
+        ModelName::Mutex | ModelName::Lock => &["acquire", "lock", "release", "unlock"],
+        ModelName::Bank => &["read", "transfer"],
+        ModelName::UniqueIds => &["generate"],
+        ModelName::ListAppend | ModelName::RwRegister => &["txn"],
+    }
 }
 
 /// A key-value store joins texts that are appended into one: where they are read as a list, each key is a log.
@@ -145,18 +181,17 @@ fn writes_of_elements(operations: &[Operation]) -> bool {
     writes.peek().is_some() && writes.all(|write| !matches!(write.input.first(), Some(Value::List(_))))
 }
 
-/// Whether numbers are added, and more than half of them are the same.
-fn adds_the_same(operations: &[Operation]) -> bool {
-    let mut counts: BTreeMap<i64, u64> = BTreeMap::new();
-    let mut all = 0;
+/// Whether the additions look like a counter's: all are numbers, and one is negative or repeats. Tests of sets add
+/// each element once.
+fn adds_deltas(operations: &[Operation]) -> bool {
+    let (mut seen, mut is_delta) = (BTreeSet::new(), false);
     for operation in operations.iter().filter(|operation| operation.function == "add") {
-        match operation.input.first() {
-            Some(Value::Int(by)) => *counts.entry(*by).or_default() += 1,
-            _ => return false,
-        }
-        all += 1;
+        let Some(Value::Int(delta)) = operation.input.first().or(operation.output.first()) else {
+            return false;
+        };
+        is_delta |= *delta < 0 || !seen.insert((&operation.key, *delta));
     }
-    counts.values().any(|count| count * 2 > all)
+    is_delta
 }
 
 /// Whether values are `[key value]`: see the module's text. Invocations tell, and most of them: one odd event does not
@@ -176,8 +211,9 @@ pub(crate) fn looks_independent(operations: &[Operation], origins: &[Origin]) ->
             pair(value).filter(|(key, _)| !matches!(key, Value::Nil | Value::List(_) | Value::Map(_)));
         match (&*operation.function, keyed) {
             (_, None) => without += 1,
+            (_, Some((_, steps))) if results::is_steps(steps) => with += 1,
             // A read asks with `[key nil]`: nothing else is asked like that.
-            ("read" | "dequeue" | "get", Some((_, asked))) if given.is_some() => {
+            ("read" | "dequeue" | "get" | "acquire" | "lock", Some((_, asked))) if given.is_some() => {
                 if let Some(brought) = lone().filter(|value| **value != Value::Nil) {
                     pairs += u64::from(pair(brought).is_some());
                     others += u64::from(pair(brought).is_none());
@@ -291,6 +327,9 @@ pub(crate) fn settle(
             continue;
         }
         rename(operation, model);
+        if results::separate(operation, origin, model, meaning.nil_is_absent) {
+            continue;
+        }
         settle_one(operation, origin, meaning).map_err(|cause| ReadError::on(origin.line(), cause))?;
         if model == ModelName::UniqueIds {
             // Each id is an object of its own.
@@ -300,57 +339,12 @@ pub(crate) fn settle(
     Ok(())
 }
 
-/// Operations that make every object hold `value`, on a lane of their own. Their positions are those of the first events.
-///
-/// # Errors
-/// If the model has no operation that does so.
-pub(crate) fn initial_writes(
-    operations: &[Operation],
-    model: ModelName,
-    value: &Value,
-    lane: u32,
-) -> Result<Vec<Operation>, ReadError> {
-    let function = match model {
-        _ if model.is_cell() => "write",
-        ModelName::Counter => "add",
-        _ => {
-            let cause = "what it holds at first can be said of registers, key-value stores, counters and transactions";
-            return Err(ReadError::whole(Cause::BadDocument(format!("a {model}: {cause}"))));
-        }
-    };
-    let keys: BTreeSet<Option<&Arc<str>>> =
-        operations.iter().map(|operation| operation.key.as_ref()).collect();
-    let process = operations.iter().map(|operation| operation.process + 1).max().unwrap_or(0);
-    let write = |(at, key): (u64, Option<&Arc<str>>)| Operation {
-        id: 2 * at,
-        lane,
-        process,
-        function: function.into(),
-        key: key.cloned(),
-        input: smallvec![value.clone()],
-        output: smallvec![],
-        invoked: 2 * at,
-        completed: Some(2 * at + 1),
-        outcome: Outcome::Ok,
-    };
-    Ok((0..).zip(keys).map(write).collect())
-}
-
-/// Puts operations before all others, whose positions grow by that.
-pub(crate) fn put_before(operations: &mut Vec<Operation>, marks: &mut [Mark], first: &[Operation]) {
-    let by = 2 * first.len() as u64;
-    for operation in operations.iter_mut() {
-        operation.id += by;
-        operation.invoked += by;
-        operation.completed = operation.completed.map(|at| at + by);
-    }
-    marks.iter_mut().for_each(|mark| mark.position += by);
-    operations.splice(0..0, first.iter().cloned());
-}
-
 /// Whether some read of a register was answered, but nobody knows with what.
 pub(crate) fn has_unknown_reads(operations: &[Operation], model: ModelName) -> bool {
-    model.is_cell()
+    if model == ModelName::MultiRegister && operations.iter().any(results::has_unknown_read) {
+        return true;
+    }
+    (model.is_cell() || model == ModelName::MultiRegister)
         && operations.iter().any(|operation| {
             operation.outcome == Outcome::Ok && operation.function == "read" && operation.output.is_empty()
         })

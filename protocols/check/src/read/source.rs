@@ -6,7 +6,7 @@
 use std::io::{self, Read};
 
 use super::error::{Cause, ReadError};
-use super::{LINE_MOST, wide};
+use super::{LINE_MOST, spaces, wide};
 
 /// How much of the file is held. The first block is what the format is guessed from.
 const BLOCK: usize = 1 << 16;
@@ -158,6 +158,26 @@ impl<'a> Source<'a> {
                 _ => break,
             }
         }
+        self.top_up();
+    }
+
+    /// The length in bytes of the Unicode space that comes next, if one does.
+    pub(crate) fn unicode_space(&mut self) -> Option<usize> {
+        if self.rest().len() < spaces::MAX_LEN && !self.ended {
+            self.top_up();
+        }
+        spaces::leading(self.rest())
+    }
+
+    /// Skips a Unicode space. Returns whether there was one.
+    pub(crate) fn skip_unicode_space(&mut self) -> bool {
+        let length = self.unicode_space();
+        self.at += length.unwrap_or(0);
+        length.is_some()
+    }
+
+    /// Moves the unread bytes to the start of the block and fills the rest of it.
+    fn top_up(&mut self) {
         self.before += self.at as u64;
         self.block.copy_within(self.at..self.filled, 0);
         self.filled -= self.at;
@@ -207,7 +227,7 @@ impl<'a> Source<'a> {
         }
     }
 
-    /// Hands on each line that is not blank, with its number.
+    /// Hands on each line that is not blank, with its number. Unicode spaces outside quotes become ASCII spaces.
     ///
     /// # Errors
     /// As [`Self::line`], where the file cannot be read on, and whatever is made of a line.
@@ -220,8 +240,11 @@ impl<'a> Source<'a> {
             let line = self.place().line;
             match self.line(&mut buffer, LINE_MOST)? {
                 None => return self.failure().map_or(Ok(()), Err),
-                Some(text) if text.trim().is_empty() => {}
-                Some(text) => take(line, text)?,
+                Some(text) => {
+                    let text = spaces::normalize(text);
+                    let mut parts = text.split('\n').filter(|part| !part.trim().is_empty());
+                    parts.try_for_each(|part| take(line, part))?;
+                }
             }
         }
     }

@@ -9,7 +9,7 @@
 use super::error::{Cause, ReadError, shortened};
 use super::source::{Place, Source};
 use super::tape::{Kind, Tape};
-use super::{DEPTH_MOST, TOKEN_MOST, VALUES_MOST};
+use super::{DEPTH_MOST, TOKEN_MOST, VALUES_MOST, spaces};
 
 /// Which of the two.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -119,6 +119,7 @@ impl<'s, 'a> Reader<'s, 'a> {
                     self.source.next();
                 }
                 b';' if self.dialect == Dialect::Edn => self.source.skip_line(),
+                _ if spaces::may_start(byte) && self.source.skip_unicode_space() => {}
                 _ => return,
             }
         }
@@ -265,8 +266,16 @@ impl<'s, 'a> Reader<'s, 'a> {
     fn token(&mut self, place: Place) -> Result<(), ReadError> {
         self.token.clear();
         let json = self.dialect == Dialect::Json;
-        self.source
-            .take_while(&mut self.token, TOKEN_MOST, |byte| !(ends_token(byte) || json && byte == b':'));
+        let is_plain = |byte: u8| !(ends_token(byte) || json && byte == b':' || spaces::may_start(byte));
+        loop {
+            self.source.take_while(&mut self.token, TOKEN_MOST, is_plain);
+            let is_letter =
+                self.source.peek().is_some_and(spaces::may_start) && self.source.unicode_space().is_none();
+            if !is_letter || self.token.len() > TOKEN_MOST {
+                break;
+            }
+            self.token.extend(self.source.next());
+        }
         if self.token.len() > TOKEN_MOST {
             return Err(ReadError::at(place, Cause::TokenTooLong(TOKEN_MOST as u64)));
         }

@@ -2,6 +2,9 @@
 
 use super::{Teller, Told};
 use crate::history::{Operation, Outcome};
+use crate::judge::known_call;
+use crate::models::{Lock, LockCall};
+use crate::names::ModelName;
 use crate::proof::Because;
 use crate::value::{Value, Values};
 
@@ -52,11 +55,43 @@ impl Teller<'_> {
         }
     }
 
+    /// The headline for a lock operation whose fencing token contradicts an earlier acquisition.
+    fn bad_token(&self, last: &Operation) -> Option<String> {
+        if self.proof.model != Some(ModelName::Lock) {
+            return None;
+        }
+        let granted = |operation: &Operation| match known_call(&Lock::default(), operation)? {
+            LockCall::Acquire { token, .. } => token,
+            LockCall::Release { .. } => None,
+        };
+        let earlier = self.needed.iter().copied().filter(|operation| operation.precedes(last));
+        let (before, previous) =
+            earlier.rev().find_map(|operation| Some((operation, granted(operation)?)))?;
+        let (who, other) = (self.who(last), self.who(before));
+        match known_call(&Lock::default(), last)? {
+            LockCall::Acquire { token: Some(token), .. } if token <= previous => Some(format!(
+                "{who} acquired the lock with fencing token {token}, although {other} had already been given token \
+                 {previous}. Each token must be larger than the one before."
+            )),
+            LockCall::Release { process, token: Some(token) }
+                if process == before.process && token != previous =>
+            {
+                Some(format!(
+                    "{who} released the lock with fencing token {token}, but had been given token {previous}."
+                ))
+            }
+            _ => None,
+        }
+    }
+
     pub(super) fn no_order(&self) -> Told {
         let answered = self.needed.iter().copied().filter(|operation| operation.completed.is_some());
         let Some(last) = answered.max_by_key(|operation| operation.completed) else {
             return ("No order of these operations explains every answer.".to_string(), self.ties());
         };
+        if let Some(told) = self.bad_token(last) {
+            return (told, self.ties());
+        }
         let told = format!("{} was {}", self.who(last), self.was_told(last));
         if self.needed.len() == 1 {
             let never = self.proof.whys.iter().any(|why| why.because == Because::NeverWritten);

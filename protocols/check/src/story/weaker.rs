@@ -4,7 +4,7 @@ use super::{CELL, REASONS_MAX, Teller, is_answered};
 use crate::history::{Operation, Outcome};
 use crate::isolation::Model;
 use crate::judge::{known_call, open_call};
-use crate::models::{Set, SetCall};
+use crate::models::{Bank, Set, SetCall};
 use crate::names::{Guarantee, ModelName};
 use crate::value::Value;
 
@@ -70,8 +70,11 @@ impl<'a> Teller<'a> {
     fn read(&self, operation: &Operation) -> String {
         let who = self.who(operation);
         match self.seen(operation) {
-            Some(seen) if operation.function == "contains" => {
-                let there = if seen == Value::Int(0) { "was not there" } else { "was there" };
+            Some(_) if operation.function == "contains" => {
+                let there = match known_call(&Set, operation) {
+                    Some(SetCall::Contains(_, Some(false))) => "was not there",
+                    _ => "was there",
+                };
                 let what = operation.input.first().map_or_else(String::new, Value::to_string);
                 format!("{who} was told that {what} {there}")
             }
@@ -103,10 +106,32 @@ impl<'a> Teller<'a> {
             let (told, doing) = (self.who(failed), self.asking(failed));
             return Some(format!("{}, although {told} was told that {doing} had failed.", self.read(by)));
         }
+        if let Some(told) = self.seen_before_added() {
+            return Some(told);
+        }
         let alone = self.needed.len() == 1 && self.seen(last).is_some_and(|seen| seen != Value::Nil);
         alone.then(|| match self.is_cells() {
             true => format!("{}, which nobody had asked to write.", self.read(last)),
             false => format!("{}, and nobody had asked to add all of that.", self.read(last)),
+        })
+    }
+
+    /// The headline for a read that shows an element before any client has asked to add it.
+    fn seen_before_added(&self) -> Option<String> {
+        let in_time = matches!(self.proof.guarantee, Guarantee::NoLostWrite | Guarantee::NoLostOrStale);
+        if !in_time || self.proof.model != Some(ModelName::Set) {
+            return None;
+        }
+        let first_add =
+            |element: &Value| self.needed.iter().find(|one| self.written(one).as_ref() == Some(element));
+        self.needed.iter().find_map(|read| {
+            let is_early = |element: &&Value| first_add(element).is_some_and(|add| read.precedes(add));
+            let element = match known_call(&Set, read)? {
+                SetCall::Read(Some(elements)) => elements.iter().find(is_early)?.clone(),
+                SetCall::Contains(element, Some(true)) if is_early(&&element) => element,
+                _ => return None,
+            };
+            Some(format!("{}, before any client had asked to add {element}.", self.read(read)))
         })
     }
 
@@ -277,11 +302,11 @@ impl<'a> Teller<'a> {
 
     fn sums(&self, last: &Operation) -> String {
         let sum = |operation: &Operation| match operation.output.first() {
-            Some(Value::Map(pairs)) => pairs
-                .iter()
-                .map(|(_, value)| if let Value::Int(n) = value { i128::from(*n) } else { 0 })
-                .sum(),
-            _ => 0_i128,
+            Some(value) => {
+                let balances = Bank::balances(operation, value).unwrap_or_default();
+                balances.iter().map(|(_, balance)| i128::from(*balance)).sum()
+            }
+            None => 0_i128,
         };
         let total = self.proof.figures.total.unwrap_or_default();
         match self.before(last, |one| one.function == "read") {

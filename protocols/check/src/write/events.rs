@@ -7,6 +7,7 @@ use std::sync::Arc;
 use crate::history::{Operation, Outcome};
 use crate::isolation::history::UNNAMED;
 use crate::isolation::{Mop, Seen, Transactions};
+use crate::names::Guarantee;
 use crate::read::shape::pair;
 use crate::read::{Imported, Mark, Origin, Subject};
 use crate::value::{Value, Values};
@@ -43,6 +44,9 @@ pub(super) struct Event<'a> {
     pub value: Option<Value>,
     pub input: Option<Values>,
     pub output: Option<Values>,
+    pub is_final: bool,
+    /// The guarantees that were expected to hold; only the first event lists them.
+    pub asked: &'a [Guarantee],
 }
 
 /// Which event of an operation.
@@ -166,6 +170,7 @@ fn of_operation<'a>(
         value,
         input: exact_input,
         output: exact_output,
+        is_final: origin.is_some_and(Origin::is_final),
         ..Event::default()
     }
 }

@@ -21,6 +21,7 @@
 //! | `value` | what was given; of a completed read what it brought. Of a transaction its steps: `[["append","x",1],["r","y",[2]]]` |
 //! | `input` | exactly what was given, as a list, where `value` does not say it |
 //! | `output` | exactly what was returned, as a list, where `value` does not say it: what a failed `cas` saw, a lock's token |
+//! | `final?` | `true` for an operation that ran at the end, after the cluster had settled; otherwise absent |
 //!
 //! An answered read without `value` (a step `["r",key]`) brought something that nobody kept. Values are written as JSON has
 //! them; a word of another format is `{"word":":x"}`, and a map whose keys JSON cannot hold is `{"map":[[key,value],..]}`.
@@ -40,7 +41,8 @@
 //! # EDN and JSON
 //! [`Form::Edn`] is what Jepsen's own tools read: the same names, one map a line. Operations on keys have `[key value]` as
 //! their value there, as Jepsen's `independent` has it, and say the exact values besides. [`Form::Json`] is one list of the
-//! same objects, as elle-cli takes it. Both leave out the first line, and so what it says.
+//! same objects, as elle-cli takes it. Both leave out the header line. The guarantees that were expected to hold go
+//! into the first event instead, under `potholes-asked`.
 
 mod events;
 mod print;
@@ -49,7 +51,7 @@ use std::io::{self, Write};
 
 use crate::read::Imported;
 
-use events::Style;
+use events::{Event, Style};
 use print::Pen;
 
 /// The form of a written history.
@@ -80,7 +82,12 @@ pub fn write(history: &Imported, form: Form, to: &mut dyn Write) -> io::Result<(
         if form == Form::Json {
             text.push_str(if first { "\n" } else { ",\n" });
         }
-        Pen { to: &mut text, style }.event(event);
+        let mut pen = Pen { to: &mut text, style };
+        if first && form != Form::Lines {
+            pen.event(&Event { asked: &history.asked, ..event.clone() });
+        } else {
+            pen.event(event);
+        }
         first = false;
         if form != Form::Json {
             text.push('\n');

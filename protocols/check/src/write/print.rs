@@ -131,6 +131,15 @@ impl Pen<'_> {
         if !self.is_edn() {
             self.exactly(event);
         }
+        if event.is_final {
+            self.field("final?");
+            self.say("true");
+        }
+        if !event.asked.is_empty() {
+            self.field("potholes-asked");
+            let names: Vec<Value> = event.asked.iter().map(|guarantee| guarantee.name().into()).collect();
+            self.list(&names, Self::value);
+        }
         self.say("}");
     }
 

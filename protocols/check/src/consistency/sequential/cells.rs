@@ -25,11 +25,11 @@ pub(super) struct Cells {
 }
 
 impl Cells {
-    pub(super) fn new(history: &History) -> Self {
+    pub(super) fn new(history: &History, memory: u64) -> Self {
         match transactions(history) {
             Ok((transactions, places)) => {
                 let goal = Goal::One(Model::StrongSessionSerializable);
-                let examination = Examination::new(Arc::new(transactions), goal, u64::MAX);
+                let examination = Examination::new(Arc::new(transactions), goal, u64::MAX).within(memory);
                 Self { answer: Answer::Open, examination: Some(examination), places }
             }
             Err(answer) => Self { answer, examination: None, places: Vec::new() },

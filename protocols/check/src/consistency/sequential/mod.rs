@@ -55,7 +55,7 @@ pub(super) fn decide(model: ModelName, history: &History, setting: &Setting) -> 
         if let Some(order) = order_at_once(history) {
             return Box::new(Decided(Answer::Holds(order)));
         }
-        let cells = Cells::new(history);
+        let cells = Cells::new(history, setting.memory.unwrap_or(MEMORY));
         if *cells.answer() != Answer::Unfit {
             return Box::new(cells);
         }
@@ -65,6 +65,8 @@ pub(super) fn decide(model: ModelName, history: &History, setting: &Setting) -> 
 
 /// The search, whatever the history.
 pub(super) fn search(model: ModelName, history: &History, setting: &Setting) -> Box<dyn Way> {
+    // Cells have had their initial writes removed by `rename`.
+    let initial_writes = if model.is_cell() { 0 } else { setting.made_up };
     let model = match Any::of(model, setting.accounts.clone()) {
         Some(model) => model,
         // All keys together are one object.
@@ -74,9 +76,9 @@ pub(super) fn search(model: ModelName, history: &History, setting: &Setting) -> 
     let is_one = matches!(model, Any::Registers(_));
     let several = history.operations().windows(2).any(|pair| pair[0].key != pair[1].key);
     if several && !is_one {
-        Box::new(Search::new(Together(model), history, most))
+        Box::new(Search::new(Together(model), history, most, initial_writes))
     } else {
-        Box::new(Search::new(model, history, most))
+        Box::new(Search::new(model, history, most, initial_writes))
     }
 }
 

@@ -50,10 +50,14 @@ pub(super) struct Search<M: Model> {
 }
 
 impl<M: Model> Search<M> {
-    pub(super) fn new(model: M, history: &History, most: u64) -> Self {
+    /// The first `initial_writes` operations set up the initial state, so they come before all others in any order.
+    pub(super) fn new(model: M, history: &History, most: u64, initial_writes: u32) -> Self {
+        let (first, _) = history.operations().split_at_checked(initial_writes as usize).unwrap_or_default();
+        let calls = first.iter().filter_map(|operation| known_call(&model, operation));
+        let initial = calls.fold(model.initial(), |state, call| model.step(&state, &call).unwrap_or(state));
         let mut search = Self {
             sessions: Vec::new(),
-            states: Numbered::from_iter([model.initial()]),
+            states: Numbered::from_iter([initial]),
             held: 0,
             most,
             placed: Vec::new(),
@@ -64,15 +68,15 @@ impl<M: Model> Search<M> {
             answer: Answer::Open,
             model,
         };
-        search.gather(history);
+        search.gather(history, first.len());
         search
     }
 
-    fn gather(&mut self, history: &History) {
+    fn gather(&mut self, history: &History, skipped: usize) {
         let mut by_process: BTreeMap<u64, usize> = BTreeMap::new();
         // Who was not answered, and so must be the last of its process.
         let mut last: BTreeMap<u64, u32> = BTreeMap::new();
-        for (place, operation) in history.operations().iter().enumerate() {
+        for (place, operation) in history.operations().iter().enumerate().skip(skipped) {
             let answered = matches!(operation.outcome, Outcome::Ok | Outcome::Failed);
             let call =
                 if answered { known_call(&self.model, operation) } else { open_call(&self.model, operation) };
@@ -198,6 +202,10 @@ impl<M: Model> Way for Search<M> {
         while *budget > 0 && self.answer == Answer::Open {
             // Each step looks at all sessions.
             *budget = budget.saturating_sub(1 + self.sessions.len() as u64 / 16);
+            if self.only_adds {
+                // It also looks ahead at every operation that is not placed yet.
+                *budget = budget.saturating_sub(u64::from(self.left) / 256);
+            }
             if self.held > self.most {
                 self.answer = Answer::TooLarge;
                 return;

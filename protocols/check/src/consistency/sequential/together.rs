@@ -42,6 +42,12 @@ impl<M: Model> Model for Together<M> {
         self.0.is_pure(call)
     }
 
+    fn size(&self, state: &Self::State) -> u64 {
+        // Every state has its own copy of the map, whose nodes are about half full. Only one object in it is new.
+        let map = 2 * state.len().max(6) * size_of::<(Key, M::State)>();
+        map as u64 + state.values().next().map_or(0, |object| self.0.size(object))
+    }
+
     fn offers(&self, call: &Self::Call) -> Offer {
         if self.is_pure(call) { Offer::Nothing } else { Offer::Anything }
     }

@@ -227,6 +227,11 @@ impl Search {
         })
     }
 
+    /// Roughly how many bytes the search has accumulated, besides its graph of the history.
+    pub(crate) fn kept(&self) -> u64 {
+        self.solver.kept() + size_of_val(self.wrong.as_slice()) as u64
+    }
+
     /// Once [`Self::advance`] is done: the order that was found, if there is one.
     pub(crate) fn outcome(&self) -> Option<&Option<Vec<u32>>> {
         self.outcome.as_ref()

@@ -81,6 +81,13 @@ impl Solver {
         }
     }
 
+    /// Roughly how many bytes the variables and the learned clauses take.
+    pub(super) fn kept(&self) -> u64 {
+        const VARIABLE: u64 = 400;
+        const CLAUSE: u64 = 150;
+        self.hints.len() as u64 * VARIABLE + self.clauses.len() as u64 * CLAUSE
+    }
+
     /// A new choice. It is first made in the first way if the first node of `hint` stands before the second.
     pub(super) fn variable(&mut self, hint: (u32, u32)) -> u32 {
         let variable = self.hints.len() as u32;

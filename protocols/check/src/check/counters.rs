@@ -1,0 +1,161 @@
+//! Convergence of counters, judged by their final reads, as in Maelstrom's `g-counter` and `pn-counter` workloads.
+//!
+//! The final reads are those that the file marks with `:final? true`. If it marks none, they are each process's last
+//! read, provided that it began after the last addition had ended. A final read must return the sum of all acknowledged
+//! additions plus any subset of those whose outcome is unknown. Earlier reads may be arbitrarily stale.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::history::{History, Operation, Outcome};
+use crate::judge::{known_call, open_call};
+use crate::models::{Counter, CounterCall};
+use crate::names::Guarantee;
+use crate::read::{Imported, Origin};
+
+use super::{Claim, Evidence, Shown, Witness};
+
+/// How many ranges may be merged in all while computing possible sums. Subset sum is NP-complete.
+const MAX_WORK: usize = 4_000_000;
+/// How many ranges a message lists.
+const MAX_LISTED: usize = 6;
+
+/// The additions to one counter and its answered reads, each with its index in the history.
+#[derive(Default)]
+struct Operations<'h> {
+    additions: Vec<(&'h Operation, i64)>,
+    reads: Vec<(u32, &'h Operation, i64)>,
+}
+
+/// Judges whether every counter converged. Reads that began less than `settle` nanoseconds after the last addition count
+/// only if they are marked as final.
+pub(super) fn convergent(imported: &Imported, history: &History, settle: u64) -> Claim {
+    let mut counters: BTreeMap<Option<&Arc<str>>, Operations<'_>> = BTreeMap::new();
+    for (place, operation) in (0..).zip(history.operations()) {
+        let counter = counters.entry(operation.key.as_ref()).or_default();
+        match (open_call(&Counter, operation), known_call(&Counter, operation)) {
+            (Some(CounterCall::Add(delta)), Some(_)) => counter.additions.push((operation, delta)),
+            (_, Some(CounterCall::Read(Some(seen)))) if operation.outcome == Outcome::Ok => {
+                counter.reads.push((place, operation, seen));
+            }
+            _ => {}
+        }
+    }
+    let is_marked = imported.origins.iter().any(Origin::is_final);
+    let (mut count, mut undecided, mut work) = (0, None, MAX_WORK);
+    for counter in counters.values() {
+        let reads = match is_marked {
+            true => counter.marked_reads(imported),
+            false => counter.last_reads(imported, history, settle),
+        };
+        if reads.is_empty() && !counter.additions.is_empty() {
+            undecided = Some("a counter has no final read: none was answered after its last addition");
+        }
+        let last_end = counter.additions.iter().filter_map(|(addition, _)| addition.completed).max();
+        let last_start = counter.additions.last().map(|(addition, _)| addition.invoked);
+        // The sums are the same for all reads that come after every addition.
+        let mut cached: Option<Vec<(i128, i128)>> = None;
+        for (place, read, seen) in reads {
+            let is_after = last_end.max(last_start) < Some(read.invoked);
+            let sums = cached.take().filter(|_| is_after).or_else(|| counter.possible_sums(read, &mut work));
+            let Some(sums) = sums else {
+                undecided = Some("too many additions have an unknown outcome to list the possible sums");
+                break;
+            };
+            if !sums.iter().any(|(low, high)| (*low..=*high).contains(&i128::from(seen))) {
+                return Claim::broken(Guarantee::Convergent, evidence(imported, place, seen, &sums));
+            }
+            cached = Some(sums).filter(|_| is_after);
+            count += 1;
+        }
+    }
+    match undecided {
+        Some(why) => Claim::open(Guarantee::Convergent, why),
+        None if count == 0 => Claim::open(Guarantee::Convergent, "no final read was answered"),
+        None => Claim::shown(
+            Guarantee::Convergent,
+            Witness::said(format!("Every final read ({count} in all) returned the sum of the additions.")),
+        ),
+    }
+}
+
+impl<'h> Operations<'h> {
+    fn marked_reads(&self, imported: &Imported) -> Vec<(u32, &'h Operation, i64)> {
+        let is_final = |place: u32| imported.origins.get(place as usize).is_some_and(Origin::is_final);
+        self.reads.iter().copied().filter(|(place, ..)| is_final(*place)).collect()
+    }
+
+    /// Each process's last read, of those that began after the additions had stopped.
+    fn last_reads(
+        &self,
+        imported: &Imported,
+        history: &History,
+        settle: u64,
+    ) -> Vec<(u32, &'h Operation, i64)> {
+        let origin = |operation: &Operation| imported.origins.get(history.place(operation.id)? as usize);
+        let additions = || self.additions.iter().map(|(addition, _)| *addition);
+        let stopped = additions().map(|addition| addition.completed.unwrap_or(addition.invoked)).max();
+        let stopped_at = additions().filter_map(|addition| origin(addition)?.completed()).max();
+        let has_settled = |read: &Operation| {
+            let times = stopped_at.zip(origin(read).and_then(Origin::invoked));
+            settle == 0
+                || times.is_none_or(|(stopped, began)| began >= stopped.saturating_add_unsigned(settle))
+        };
+        let late = self.reads.iter().filter(|(_, read, _)| Some(read.invoked) > stopped && has_settled(read));
+        let last: BTreeMap<u64, _> = late.map(|read| (read.1.process, *read)).collect();
+        last.into_values().collect()
+    }
+
+    /// The values that a read may return, as sorted inclusive ranges. `None` if `work` runs out.
+    fn possible_sums(&self, read: &Operation, work: &mut usize) -> Option<Vec<(i128, i128)>> {
+        *work = work.checked_sub(self.additions.len() / 16)?;
+        let (mut certain, mut optional) = (0, Vec::new());
+        for (addition, delta) in &self.additions {
+            if addition.precedes(read) {
+                certain += i128::from(*delta);
+            } else if !read.precedes(addition) {
+                optional.push(i128::from(*delta));
+            }
+        }
+        // Small deltas first: they close the gaps, which keeps the list of ranges short.
+        optional.sort_unstable_by_key(|delta| delta.abs());
+        let mut sums = vec![(certain, certain)];
+        for delta in optional {
+            *work = work.checked_sub(sums.len() * sums.len().ilog2().max(1) as usize)?;
+            let shifted: Vec<_> = sums.iter().map(|(low, high)| (low + delta, high + delta)).collect();
+            sums.extend(shifted);
+            sums.sort_unstable();
+            sums.dedup_by(|next, range| {
+                let touches = next.0 <= range.1 + 1;
+                if touches {
+                    range.1 = range.1.max(next.1);
+                }
+                touches
+            });
+        }
+        Some(sums)
+    }
+}
+
+fn evidence(imported: &Imported, place: u32, seen: i64, sums: &[(i128, i128)]) -> Evidence {
+    let range = |(low, high): &(i128, i128)| match low == high {
+        true => low.to_string(),
+        false => format!("{low} to {high}"),
+    };
+    let listed: Vec<String> = sums.iter().take(MAX_LISTED).map(range).collect();
+    let more = if sums.len() > MAX_LISTED { " or certain larger values" } else { "" };
+    let read = Shown::at(imported, place);
+    Evidence {
+        sentence: format!(
+            "The final read of {} returned {seen}, but the additions sum to {}{more}.",
+            read.client,
+            listed.join(" or ")
+        ),
+        operations: vec![read],
+        because: vec![
+            "A final read must include every acknowledged addition. An addition whose outcome is unknown counts in full or \
+             not at all."
+                .to_owned(),
+        ],
+    }
+}

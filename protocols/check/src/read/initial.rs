@@ -1,0 +1,214 @@
+//! What objects hold before the first operation: the value of `--initial`, and the hint that it is needed.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use smallvec::smallvec;
+
+use crate::history::{History, Operation, Outcome};
+use crate::isolation::{Initial, Mop, Objects, Seen, Transactions};
+use crate::judge::{known_call, open_call};
+use crate::models::{Cell, CellCall, Counter, CounterCall, Registers};
+use crate::names::ModelName;
+use crate::value::Value;
+
+use super::error::{Cause, ReadError};
+use super::imported::{Imported, Origin, Subject};
+
+/// Applies the initial value that the user gave. Without one, adds a hint to the notes if the history seems to need it.
+///
+/// # Errors
+/// If the model cannot take an initial value.
+pub(super) fn apply(mut imported: Imported, initial: Option<&Value>) -> Result<Imported, ReadError> {
+    match initial {
+        None => {
+            let hint = hint(&imported);
+            imported.notes.extend(hint);
+            Ok(imported)
+        }
+        Some(Value::Nil) => Ok(imported),
+        Some(value) => with_initial_writes(imported, value),
+    }
+}
+
+/// One access to one object.
+struct Access {
+    key: Option<Arc<str>>,
+    /// The value that was observed.
+    read: Option<Value>,
+    /// Whether the object may have changed.
+    writes: bool,
+    /// The value that was stored, where the operation alone determines it.
+    stored: Option<Value>,
+}
+
+/// The accesses that an operation makes, in order. Models that cannot take an initial value have none.
+fn accesses(model: ModelName, operation: &Operation) -> Vec<Access> {
+    let answered = matches!(operation.outcome, Outcome::Ok | Outcome::Failed);
+    let of_cell = |key: Option<Arc<str>>, call: &CellCall| Access {
+        key,
+        read: call.sees().filter(|_| answered).cloned(),
+        writes: call.leaves().is_some() || matches!(call, CellCall::Append(_)),
+        stored: call.leaves().cloned(),
+    };
+    let key = operation.key.clone();
+    match model {
+        ModelName::MultiRegister => {
+            let call = known_call(&Registers::default(), operation);
+            let steps = call.iter().flat_map(|call| call.0.iter());
+            steps.map(|(key, call)| of_cell(Some(Arc::clone(key)), call)).collect()
+        }
+        ModelName::Counter => match known_call(&Counter, operation) {
+            Some(CounterCall::Add(_)) => vec![Access { key, read: None, writes: true, stored: None }],
+            Some(CounterCall::Read(seen)) => {
+                let read = seen.map(|seen| if seen == 0 { Value::Nil } else { Value::Int(seen) });
+                vec![Access { key, read, writes: false, stored: None }]
+            }
+            None => Vec::new(),
+        },
+        _ if model.is_cell() => {
+            let cell = &Cell::KeyValue;
+            let call = if answered { known_call(cell, operation) } else { open_call(cell, operation) };
+            call.iter().map(|call| of_cell(key.clone(), call)).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Puts operations that write `value` to every object before all others, on a lane of their own. The readers of
+/// transactions apply the initial value themselves.
+fn with_initial_writes(mut imported: Imported, value: &Value) -> Result<Imported, ReadError> {
+    let Subject::Objects(history) = &imported.subject else { return Ok(imported) };
+    let (model, operations) = (imported.model, history.operations());
+    let function = match model {
+        ModelName::Counter => "add",
+        _ if model.is_cell() || model == ModelName::MultiRegister => "write",
+        _ => {
+            let cause = "what it holds at first can be said of registers, key-value stores, counters and transactions";
+            return Err(ReadError::whole(Cause::BadDocument(format!("a {model}: {cause}"))));
+        }
+    };
+    let all = || operations.iter().flat_map(|operation| accesses(model, operation));
+    // The command line has one spelling for 0 and "0", and for true and "true". The history shows which is meant.
+    let mut alike: BTreeSet<Value> = all().filter_map(|access| access.read).collect();
+    alike.retain(|read| spelling(read).is_some_and(|read| Some(read) == spelling(value)));
+    let value = if alike.contains(value) { value } else { alike.first().unwrap_or(value) };
+    let keys: BTreeSet<Option<Arc<str>>> = match model {
+        ModelName::MultiRegister => all().map(|access| access.key).collect(),
+        _ => operations.iter().map(|operation| operation.key.clone()).collect(),
+    };
+    let shift = 2 * keys.len() as u64;
+    let process = operations.iter().map(|operation| operation.process + 1).max().unwrap_or(0);
+    let write = |(at, key): (u64, Option<Arc<str>>)| Operation {
+        id: 2 * at,
+        lane: imported.lanes.len() as u32,
+        process,
+        function: function.into(),
+        key,
+        input: smallvec![value.clone()],
+        output: smallvec![],
+        invoked: 2 * at,
+        completed: Some(2 * at + 1),
+        outcome: Outcome::Ok,
+    };
+    let shifted = |operation: &Operation| Operation {
+        id: operation.id + shift,
+        invoked: operation.invoked + shift,
+        completed: operation.completed.map(|at| at + shift),
+        ..operation.clone()
+    };
+    let count = keys.len();
+    let operations = (0..).zip(keys).map(write).chain(operations.iter().map(shifted)).collect();
+    let history = History::from_operations(operations)
+        .map_err(|wrong| ReadError::whole(Cause::BadDocument(wrong.to_string())))?;
+    imported.subject = Subject::Objects(history);
+    imported.made_up = count as u32;
+    imported.origins.splice(0..0, std::iter::repeat_n(Origin::new(0, None, None), count));
+    imported.marks.iter_mut().for_each(|mark| mark.position += shift);
+    imported.lanes.push(Arc::from("initially"));
+    Ok(imported)
+}
+
+/// How a value is typed on the command line. Lists and maps cannot be.
+fn spelling(value: &Value) -> Option<String> {
+    match value {
+        Value::Int(number) => Some(number.to_string()),
+        Value::Text(text) | Value::Word(text) => Some(text.to_string()),
+        Value::Nil | Value::List(_) | Value::Map(_) => None,
+    }
+}
+
+/// A note that suggests `--initial`, if one value explains all the reads that no write explains.
+fn hint(imported: &Imported) -> Option<String> {
+    let reads = match &imported.subject {
+        Subject::Objects(history) => reads_before_writes(imported.model, history),
+        Subject::Transactions(history) => reads_without_writer(history),
+    };
+    let (value, place) = reads.first()?;
+    if reads.iter().any(|(other, _)| other != value) {
+        return None;
+    }
+    let mut argument = spelling(value)?;
+    let is_plain = |c: char| c.is_alphanumeric() || "-_.:/+".contains(c);
+    if argument.is_empty() || !argument.chars().all(is_plain) {
+        argument = format!("'{}'", argument.replace('\'', "'\\''"));
+    }
+    let origin = imported.origins.get(*place as usize)?;
+    let line = origin.completed_line().unwrap_or(origin.line());
+    Some(format!(
+        "line {line} observes {value} before any operation writes it; if that is the initial value, pass --initial {argument}"
+    ))
+}
+
+/// The reads that can only have observed an initial value, each with the index of its operation: no write to the object
+/// had been acknowledged when the read began, and no write that had begun when it ended explains the value.
+fn reads_before_writes(model: ModelName, history: &History) -> Vec<(Value, u32)> {
+    // For each object, the first acknowledgement of a write.
+    let mut overwritten: BTreeMap<Option<Arc<str>>, u64> = BTreeMap::new();
+    let (mut reads, mut last_end) = (Vec::new(), 0);
+    // For each object and value, the first invocation that stores it. No value stands for appends and increments.
+    let mut stored: BTreeMap<(Option<Arc<str>>, Option<Value>), u64> = BTreeMap::new();
+    for (place, operation) in (0_u32..).zip(history.operations()) {
+        for access in accesses(model, operation) {
+            let is_early = overwritten.get(&access.key).is_none_or(|at| operation.invoked < *at);
+            if let Some(value) = access.read.filter(|value| is_early && *value != Value::Nil) {
+                let ended = operation.completed.unwrap_or(u64::MAX);
+                last_end = ended.max(last_end);
+                reads.push((access.key.clone(), value, place, ended));
+            }
+            if !access.writes {
+                continue;
+            }
+            if let Some(at) = operation.completed.filter(|_| operation.outcome == Outcome::Ok) {
+                let first = overwritten.entry(access.key.clone()).or_insert(at);
+                *first = at.min(*first);
+            }
+            // A write that begins after all early reads have ended explains none of them.
+            if is_early || operation.invoked < last_end {
+                stored.entry((access.key, access.stored)).or_insert(operation.invoked);
+            }
+        }
+    }
+    reads.retain(|(key, value, _, ended)| {
+        let begun = |value| stored.get(&(key.clone(), value)).is_some_and(|at| at < ended);
+        !begun(Some(value.clone())) && !begun(None)
+    });
+    reads.into_iter().map(|(_, value, place, _)| (value, place)).collect()
+}
+
+/// The reads of register values that no transaction writes, each with the index of its transaction.
+fn reads_without_writer(history: &Transactions) -> Vec<(Value, u32)> {
+    if history.objects() != Objects::Registers || history.conventions().initial != Initial::Nothing {
+        return Vec::new();
+    }
+    let steps = || (0..history.len()).flat_map(|place| history.steps(place).map(move |step| (place, step)));
+    let mut written = vec![false; history.versions() as usize];
+    steps().filter_map(|(_, step)| step.writes()).for_each(|version| written[version as usize] = true);
+    let unwritten = |(place, step): (u32, Mop)| match step {
+        Mop::Read { seen: Seen::Version(version), .. } if !written[version as usize] => {
+            Some((history.value(version).clone(), place)).filter(|(value, _)| *value != Value::Nil)
+        }
+        _ => None,
+    };
+    steps().filter_map(unwritten).collect()
+}
