@@ -12,4 +12,5 @@ pub mod derived;
 pub mod documents;
 pub mod dynamo;
 pub mod log;
+mod notes;
 pub mod regions;

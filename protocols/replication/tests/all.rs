@@ -9,6 +9,8 @@ mod dynamo;
 mod figures;
 mod limits;
 mod log;
+mod notes;
 mod regions;
 mod scripts;
+mod support;
 mod told;

@@ -1,8 +1,13 @@
 //! Chain and primary-backup under every fault they claim to stand.
 
+use crate::support::{broken, facts, last_output, measure, outcomes, scripted};
 use replication::chain::LAB;
+use sim::Time;
+use sim::chaos::Level;
+use sim::story::Outcome;
+use testkit::by_depth;
 use tests::conformance::scan_finds;
-use tests::play::sound;
+use tests::play::{play, setup, sound};
 
 tests::conformance!(LAB);
 
@@ -30,4 +35,77 @@ fn nothing_breaks_on_long_chains_that_are_busy() {
 fn a_scan_finds_what_is_broken() {
     scan_finds(&LAB, &["resend_unchecked=on"], &["writes are taken once, in order"]);
     scan_finds(&LAB, &["ok_from_head=on"], &["an acknowledged write survives"]);
+}
+
+const SURVIVES: &str = "an acknowledged write survives";
+
+#[test]
+fn without_a_standby_wait_one_blocks_and_semi_sync_falls_back() {
+    let outcome = |wait: &str, more: &[&str]| {
+        let commands = [&["1s crash n2", "1s crash n3", "3s put c1 list=tea"], more].concat();
+        outcomes(&scripted(&LAB, 5, &format!("copies=primary wait={wait}"), &commands))[0]
+    };
+    assert_ne!(outcome("one", &[]), Outcome::Ok);
+    assert_eq!(outcome("one", &["4s restart n2"]), Outcome::Ok);
+    assert_eq!(outcome("semi-sync", &[]), Outcome::Ok);
+    sound(&LAB, 40, &["copies=primary", "wait=one"]);
+    sound(&LAB, 40, &["copies=primary", "wait=semi-sync"]);
+}
+
+#[test]
+fn a_write_that_a_deposed_primary_acknowledges_is_lost() {
+    let commands =
+        ["1s put c1 list=milk", "1.5s cut n1 | n2 n3 n4", "2.5s put c1 list=tea", "5s get c2 list to n2"];
+    for set in ["ok_from_head=on", "wait=none"] {
+        let played = scripted(&LAB, 6, &format!("copies=primary reads=one {set}"), &commands);
+        assert_eq!(last_output(&played).as_deref(), Some("milk"), "{set}");
+        assert_eq!((broken(&played), measure(&played, "lost")), (vec![SURVIVES], 1.0), "{set}");
+    }
+}
+
+#[test]
+fn promoting_a_stale_standby_loses_only_asynchronous_writes() {
+    let commands = [
+        "1s put c1 list=milk",
+        "1.5s cut n1 | n3 for 1s",
+        "1.6s put c1 list=tea",
+        "2s promote n3",
+        "4.5s get c2 list to n1",
+    ];
+    for (wait, read, lost) in [("none", "milk", 1.0), ("all", "tea", 0.0)] {
+        let played = scripted(&LAB, 5, &format!("copies=primary wait={wait}"), &commands);
+        assert!(facts(&played, "stands").iter().any(|fact| fact.starts_with("n3 is the primary")));
+        assert_eq!((last_output(&played).as_deref(), measure(&played, "lost")), (Some(read), lost), "{wait}");
+    }
+}
+
+#[test]
+fn manual_failovers_are_safe_under_chaos_if_the_primary_waits_for_all() {
+    let commands: Vec<String> =
+        (1..40).map(|step| format!("{}ms promote n{}", step * 370, step % 3 + 1)).collect();
+    let commands: Vec<&str> = commands.iter().map(String::as_str).collect();
+    for seed in 0..by_depth(1, 100) {
+        let set = ["copies=primary", "think=60ms"];
+        let played = play(&LAB, setup(&LAB, seed, Level::High, Time::millis(15_000), &set, &commands));
+        assert_eq!((broken(&played), &*played.verdict()), (vec![], "linearizable"), "seed {seed}");
+    }
+}
+
+#[test]
+fn a_promotion_that_changes_nothing_says_why() {
+    for (set, commands, reason) in [
+        ("copies=chain", &["1s promote n2"][..], "set copies=primary"),
+        ("copies=primary", &["1s promote n4"], "n4 is the manager"),
+        ("copies=primary", &["1s promote n1"], "n1 is already the primary"),
+        ("copies=primary", &["0.1s crash n2", "1s promote n2"], "n2 was removed"),
+        (
+            "copies=primary",
+            &["0.1s crash n2", "1s cut n1 | n2", "1s restart n2", "1.8s promote n2"],
+            "n2 has just rejoined",
+        ),
+    ] {
+        let played = scripted(&LAB, 2, set, commands);
+        assert!(facts(&played, "declined").concat().contains(reason), "{commands:?}");
+        assert_eq!(facts(&played, "promotes"), [""; 0]);
+    }
 }

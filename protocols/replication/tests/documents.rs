@@ -1,5 +1,6 @@
 //! Documents under every fault they claim to stand.
 
+use crate::support::{broken, scripted};
 use replication::documents::LAB;
 use sim::Time;
 use sim::chaos::Level;
@@ -41,4 +42,45 @@ fn what_there_was_room_for_is_not_refused_when_it_is_asked_again() {
     let came_out: Vec<Outcome> = run.trace.story.operations[398..].iter().map(|it| it.outcome).collect();
     assert_eq!(came_out, [Outcome::Ok, Outcome::Ok, Outcome::Failed]);
     assert!(run.trace.facts.iter().any(|fact| fact.name == "recognised"));
+}
+
+/// What breaks when n1 makes `edit` while it is offline, and n2 then saves a newer file.
+fn overwritten(first: &str, edit: &str) -> Vec<&'static str> {
+    let (first, edit) = (format!("0.5s {first}"), format!("1.5s {edit}"));
+    let commands = [&first, "1s cut n1 | n2", &edit, "2s count c2 3", "3s mend"];
+    assert_eq!(broken(&scripted(&LAB, 6, "nodes=2", &commands)), [""; 0], "merging keeps {edit}");
+    broken(&scripted(&LAB, 6, "nodes=2 newest_file_wins=on", &commands))
+}
+
+#[test]
+fn lost_counts_tags_and_values_are_reported() {
+    for edit in ["count c1 5", "tag c1 party", "put c1 shop=corner"] {
+        assert_eq!(overwritten("look c1", edit), ["nothing is lost"], "{edit}");
+    }
+}
+
+#[test]
+fn a_removed_tag_or_replaced_value_that_returns_is_reported() {
+    assert_eq!(overwritten("tag c1 party", "untag c1 party"), ["deleted stays deleted"]);
+    assert_eq!(overwritten("put c1 shop=corner", "put c1 shop=market"), ["later beats earlier"]);
+}
+
+#[test]
+fn an_acknowledged_change_that_a_crash_undoes_is_reported() {
+    // The device restarts while its acknowledgement is in flight, and then after it has arrived.
+    for crash in ["1.015s", "1.1s"] {
+        let (crash, restart) = (format!("{crash} crash n1 keep 0"), format!("{crash} restart n1"));
+        let commands = ["0.5s cut n1 | n2", "1s add c1 milk", &crash, &restart];
+        let set = "nodes=2 latency_min=10ms latency_max=10ms sync_min=200ms sync_max=200ms";
+        assert_eq!(broken(&scripted(&LAB, 3, set, &commands)), [""; 0]);
+        let hasty = scripted(&LAB, 3, &format!("{set} send_before_durable=on"), &commands);
+        assert_eq!(broken(&hasty), ["nothing is lost"], "{crash}");
+    }
+}
+
+#[test]
+fn a_change_that_never_arrives_is_reported_when_nothing_else_happens() {
+    let commands = ["0.5s cut n1 | n2", "1s add c1 milk", "2s mend"];
+    assert_eq!(broken(&scripted(&LAB, 10, "nodes=2 send_once=on", &commands)), ["every change arrives"]);
+    assert_eq!(broken(&scripted(&LAB, 10, "nodes=2", &commands)), [""; 0]);
 }

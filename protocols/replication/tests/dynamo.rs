@@ -1,5 +1,6 @@
 //! Dynamo under every fault it claims to stand.
 
+use crate::support::{broken, last_output, scripted};
 use replication::dynamo::LAB;
 use replication::dynamo::invariants::Invariant;
 use sim::chaos::Level;
@@ -90,4 +91,42 @@ fn a_majority_makes_progress_with_a_sloppy_quorum() {
             last = at;
         }
     }
+}
+
+#[test]
+fn a_value_that_returns_after_its_tombstone_is_purged_is_reported_with_the_cause() {
+    let commands = [
+        "1s put c1 list=milk",
+        "2s crash n3",
+        "2.5s get c1 list to n1",
+        "3s del c1 list to n1",
+        "9s restart n3",
+        "13s get c2 list",
+    ];
+    let set = "nodes=3 quorum=strict handoff=0s";
+    let played = scripted(&LAB, 15, &format!("{set} grace=2s"), &commands);
+    assert_eq!(last_output(&played).as_deref(), Some("milk"));
+    assert_eq!(broken(&played), [Invariant::Gone.name(), Invariant::Undone.name()]);
+    assert!(played.broken().iter().all(|(_, sentence)| sentence.contains("tombstone was purged")));
+    assert_eq!(broken(&scripted(&LAB, 15, &format!("{set} grace=10s"), &commands)), [""; 0]);
+}
+
+#[test]
+fn replicas_that_never_converge_are_reported_when_nothing_else_happens() {
+    let commands = ["0.5s crash n3", "1s put c1 list=milk to n1", "2s restart n3"];
+    assert_eq!(broken(&scripted(&LAB, 10, "nodes=3 no_repair=on", &commands)), [Invariant::Alike.name()]);
+    assert_eq!(broken(&scripted(&LAB, 10, "nodes=3", &commands)), [""; 0]);
+}
+
+#[test]
+fn a_stale_read_after_a_membership_change_is_reported() {
+    let set = "nodes=2 n=1 r=1 w=1 quorum=strict handoff=0s compare=0s";
+    let stale = ["n1", "n2"].map(|node| {
+        let leave = format!("2s leave {node}");
+        let played = scripted(&LAB, 6, set, &["1s put c1 list=milk", &leave, "4s get c2 list"]);
+        let is_stale = last_output(&played).as_deref() != Some("milk");
+        assert_eq!(broken(&played).contains(&Invariant::Fresh.name()), is_stale, "{leave}");
+        is_stale
+    });
+    assert!(stale.contains(&true));
 }

@@ -1,5 +1,6 @@
 //! Copies in three regions under every fault they claim to stand.
 
+use crate::support::{broken, measure, scripted};
 use replication::regions::LAB;
 use sim::chaos::Level;
 use sim::story::{Operation, Outcome};
@@ -107,4 +108,16 @@ fn who_was_refused_twice_and_asks_no_more_does_not_wait() {
         ["456ms link all delay 3s", "1649ms get c1 list", "1721ms get c1 eu/a", "3001ms link all ok"];
     run.commands = commands.map(|command| sim::command::parse_timed(command).unwrap()).into();
     assert_eq!(kept(&run, 1, "progress"), Some(true));
+}
+
+#[test]
+fn a_lost_write_to_a_bound_row_is_reported() {
+    // The acknowledgement comes before the failover, and then after it.
+    for put in ["1.1s put c3 eu/anna=milk", "4.5s put c3 eu/anna=milk to n5"] {
+        let commands = ["1s cut n5 | n6 n7", put, "5s mend"];
+        let unfenced = scripted(&LAB, 7, "promote_unfenced=on", &commands);
+        assert_eq!(broken(&unfenced), ["an acknowledged write survives"], "{put}");
+        assert_eq!(measure(&unfenced, "lost"), 1.0, "{put}");
+        assert_eq!(broken(&scripted(&LAB, 7, "", &commands)), [""; 0], "{put}");
+    }
 }

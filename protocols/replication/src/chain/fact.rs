@@ -69,6 +69,10 @@ pub enum Fact {
     #[says("{me} gave up on {text}, and does not know what became of it")]
     #[matters]
     GaveUp { text: Arc<str> },
+    /// A command had no effect.
+    #[says("{me} declined: {reason}")]
+    #[matters]
+    Declined { reason: Arc<str> },
 }
 
 fn told(post: Post) -> String {

@@ -1,10 +1,11 @@
 //! What the lab says about itself: what it is, its verbs, its words, what it promises.
 
 use super::invariants::Invariant;
-use super::settings::{Copies, Potholes, Settings};
+use super::settings::{Copies, Potholes, Settings, Wait};
 use super::{Timer, figures, measure};
+use crate::notes::Notes;
 use sim::lab::{About, Arrangement, Claim, FaultClass, Verb};
-use sim::{ActorId, LabInfo};
+use sim::{ActorId, LabInfo, Parameters};
 
 pub(super) const INFO: LabInfo = LabInfo {
     parameters: Settings::PARAMETERS,
@@ -31,11 +32,14 @@ const ABOUT: About = About {
     summary: "The first copy gives writes their order and the others follow, along a chain or all at once. \
               If every copy has a write before its ok, any of them can answer reads, and any may die. \
               But somebody outside must say who is a copy.",
-    revision: 1,
+    revision: 2,
     lesson: "ask-the-tail",
     model: "kv",
     version: "configuration",
 };
+
+/// The command for a manual failover.
+pub(super) const PROMOTE: &str = "promote";
 
 const VERBS: &[Verb] = &[
     Verb::request("put", "put c1 list=milk", "The client writes a value."),
@@ -43,6 +47,12 @@ const VERBS: &[Verb] = &[
         "get",
         "get c1 [list] [to n2]",
         "The client reads a key; “to n2” asks that copy and no other.",
+    ),
+    Verb::order(
+        PROMOTE,
+        "promote n3",
+        "Manual failover (copies=primary): the manager makes this standby the primary, however far it lags. The old primary \
+         becomes a standby and discards the writes that the new one lacks.",
     ),
 ];
 
@@ -112,7 +122,7 @@ pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
         claims.extend(["linearizable", Invariant::Survives.name()].map(always));
     }
     claims.push(always(Invariant::Once.name()));
-    if settings.is_timely() {
+    if settings.is_timely() && !settings.lacks_standby() {
         claims.push(Claim::progress(settings.recovery(), false, &stands));
     }
     claims
@@ -132,10 +142,48 @@ pub(super) fn arrangement(settings: &Settings) -> Arrangement {
     Arrangement::Columns(columns)
 }
 
+pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+    let settings = Settings::read(parameters);
+    let mut notes = Notes::new(parameters);
+    let is_chain = settings.copies == Copies::Chain;
+    notes.overruled(
+        is_chain,
+        "wait",
+        "copies",
+        "a chain always waits for every replica, so set copies=primary",
+    );
+    notes.overruled(
+        is_chain,
+        "promote",
+        "copies",
+        "the next server in the chain always replaces a failed head",
+    );
+    notes.conflict(
+        settings.lacks_standby(),
+        "wait",
+        "needs a standby, but there is none with",
+        "nodes",
+        "no write is ever acknowledged",
+    );
+    notes.conflict(
+        settings.dead_after <= settings.beat,
+        "dead_after",
+        "is not longer than",
+        "beat",
+        "read leases expire between two heartbeats, and the manager may remove healthy servers",
+    );
+    notes.overruled(
+        settings.potholes.ok_from_head && !is_chain && settings.wait != Wait::None,
+        "wait",
+        "ok_from_head",
+        "the primary acknowledges each write without waiting for a standby",
+    );
+    notes.finish()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim::Parameters;
 
     #[test]
     fn an_ok_is_promised_to_survive_only_where_it_says_that_all_have_the_write() {

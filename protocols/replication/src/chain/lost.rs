@@ -3,6 +3,7 @@
 use super::history::Id;
 use sim::ActorId;
 use sim::ordered::SortedMap;
+use std::cmp::Ordering;
 
 /// So many writes are remembered, and so many configurations: more are never lost at once here.
 const MOST: usize = 4_096;
@@ -15,12 +16,34 @@ pub struct Lost {
     /// The first write of each configuration, and who ordered it: what an older one had from there on is gone.
     started: Vec<(ActorId, Id)>,
     newest: u64,
+    /// None once the newest leader has restarted in an older configuration: nobody else ever saw it lead.
+    leader: Option<Leader>,
+}
+
+/// The history of the leader of the newest configuration.
+#[derive(Clone, Copy, Debug)]
+struct Leader {
+    node: ActorId,
+    /// Its last write when it became leader.
+    inherited: Id,
+    /// The position of its last write.
+    end: u64,
 }
 
 impl Lost {
-    /// A client heard ok. Whether that write was lost before.
+    /// Whether the newest leader is known not to have this write.
+    fn leader_lacks(&self, id: Id) -> bool {
+        self.leader.is_some_and(|Leader { inherited, end, .. }| match id.config.cmp(&self.newest) {
+            Ordering::Less => id.place > inherited.place || id.config > inherited.config,
+            Ordering::Equal => id.place > end,
+            Ordering::Greater => false,
+        })
+    }
+
+    /// A client receives an acknowledgement. Returns true if the write is already lost.
     pub fn answered(&mut self, id: Id) -> bool {
-        if self.started.iter().any(|(_, first)| first.config > id.config && first.place <= id.place) {
+        let overwrites = |(_, first): &(ActorId, Id)| first.config > id.config && first.place <= id.place;
+        if self.leader_lacks(id) || self.started.iter().any(overwrites) {
             return true;
         }
         self.acknowledged.insert(id.place, id.config);
@@ -36,6 +59,9 @@ impl Lost {
         if id.config < self.newest {
             return 0;
         }
+        if let Some(leader) = &mut self.leader {
+            leader.end = id.place;
+        }
         if self.started.last().is_none_or(|(_, first)| first.config != id.config) {
             self.started.push((who, id));
             if self.started.len() > MOST {
@@ -49,10 +75,12 @@ impl Lost {
     /// ever heard of. How many acknowledged ones it lacks, where it is the first.
     pub fn stands(&mut self, who: ActorId, leads: bool, config: u64, last: Id) -> u64 {
         self.started.retain(|(by, first)| *by != who || first.place <= last.place);
+        self.leader.take_if(|leader| leader.node == who && config < self.newest);
         if !leads || config < self.newest {
             return 0;
         }
         self.newest = config;
+        self.leader = Some(Leader { node: who, inherited: last, end: last.place });
         // Configurations only rise along a history: of those after that of its last write it has nothing, whatever stood there.
         self.started.retain(|(_, first)| first.config <= last.config);
         let before = self.acknowledged.len();
@@ -86,11 +114,11 @@ mod tests {
     }
 
     #[test]
-    fn an_ok_that_comes_late_is_for_a_lost_write_once_another_has_its_place() {
+    fn an_ok_that_comes_late_is_for_a_lost_write_if_the_new_leader_lacks_it() {
         let mut lost = Lost::default();
         lost.stands(N2, true, 2, id(3, 1));
-        assert!(!lost.answered(id(4, 1)));
-        assert_eq!(lost.ordered(N2, id(4, 2)), 1);
+        assert!(lost.answered(id(4, 1)));
+        assert_eq!(lost.ordered(N2, id(4, 2)), 0, "the loss is counted once");
         assert_eq!(lost.ordered(N1, id(4, 1)), 0, "n1 has not heard yet that others go on");
         assert!(lost.answered(id(5, 1)) && !lost.answered(id(3, 1)) && !lost.answered(id(4, 2)));
         lost.stands(N2, false, 1, id(3, 1));
@@ -105,6 +133,7 @@ mod tests {
         // n2 never copied that. It has a fourth write of its own, of configuration 1, and is first now.
         assert_eq!(lost.stands(N2, true, 3, id(4, 1)), 0);
         assert!(!lost.answered(id(4, 1)), "the one that n1 had in its place is gone");
+        lost.ordered(N2, id(5, 3));
         assert!(!lost.answered(id(5, 3)));
         assert_eq!(
             lost.stands(N1, true, 4, id(6, 2)),

@@ -83,8 +83,40 @@ impl Manager {
                 context.set_timer(Timer::Beat, context.settings().beat);
             }
             Event::Synced(sync) => self.unsynced.on_synced(sync),
+            Event::Verb { words, .. } => {
+                if let Some(Ok(node)) = words.first().map(|word| word.parse()) {
+                    self.on_promote(node, context);
+                }
+            }
             _ => {}
         }
+    }
+
+    /// Carries out a manual failover, or says why it cannot. The old primary stays on as a standby, so with `wait=all` the
+    /// new primary commits nothing until the old one has stepped down.
+    fn on_promote(&mut self, node: ActorId, context: &mut Context<'_>) {
+        let Some(before) = self.config.first() else { return };
+        let reason = if context.settings().copies == Copies::Chain {
+            "a chain has no standby to promote; set copies=primary".to_owned()
+        } else if node == context.me() {
+            format!("{node} is the manager and has no copy of the data")
+        } else if node == before {
+            format!("{node} is already the primary")
+        } else if !self.config.has(node) {
+            format!("{node} was removed from the configuration and has not rejoined")
+        } else if self.config.fresh == Some(node) {
+            format!("{node} has just rejoined and is still copying the data")
+        } else {
+            context.fact(Fact::Promotes {
+                node,
+                before,
+                lacks: self.has(before).saturating_sub(self.has(node)),
+            });
+            let others = self.config.members.iter().copied().filter(|member| *member != node);
+            let members = [node].into_iter().chain(others).collect();
+            return self.configure(members, self.config.fresh, context);
+        };
+        context.fact(Fact::Declined { reason: reason.into() });
     }
 
     /// A server that hears this knows that it was heard, and may answer reads for a while.

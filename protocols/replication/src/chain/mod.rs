@@ -30,6 +30,10 @@
 //! the pothole `read_newest`. The manager goes by what servers last told it, as Redis' Sentinel does, and asks nobody when it comes
 //! to it (§4 has it ask): so even the newest may lack a write that an ok had waited for.
 //!
+//! With `wait=one` a primary that has no standby blocks writes, as PostgreSQL does; with `wait=semi-sync` it falls back to
+//! asynchronous replication, as MySQL does. The command `promote n3` is a manual failover, like Redis's `SENTINEL FAILOVER`: it does
+//! not wait for the standby to catch up.
+//!
 //! # Left out
 //! Several chains, and objects that are spread over them (§5); transactions on several objects (CRAQ, section 4). A manager of
 //! several nodes: while this one is down nobody is removed. A server that returns copies all in one message, so writes wait for it
@@ -125,6 +129,10 @@ impl Protocol for Chain {
         lab::faults(&Settings::read(parameters))
     }
 
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        lab::setting_notes(parameters)
+    }
+
     fn settings(parameters: &Parameters) -> Settings {
         Settings::read(parameters)
     }
@@ -183,7 +191,15 @@ impl Protocol for Chain {
     }
 
     fn check_verb(verb: &str, words: &[Arc<str>]) -> Result<(), String> {
-        Customer::read(verb, words).map(|_| ())
+        match verb {
+            lab::PROMOTE if words.is_empty() => Ok(()),
+            lab::PROMOTE => Err("name one standby and nothing else, as in: promote n3".to_owned()),
+            _ => Customer::read(verb, words).map(|_| ()),
+        }
+    }
+
+    fn addressee(verb: &str, who: ActorId, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
+        Some(if verb == lab::PROMOTE { cluster.settings.manager() } else { who })
     }
 
     fn arrangement(settings: &Settings) -> Arrangement {

@@ -138,8 +138,7 @@ mod tests {
         };
         assert!(after(&[ok(1), (N2, leads(2, 1))]).is_empty());
         assert_eq!(after(&[ok(1), ok(2), (N2, leads(2, 1))]), [Invariant::Survives.name()]);
-        let another = Fact::Takes { id: Id { place: 2, config: 2 }, text: "tea".into(), from: None };
-        assert_eq!(after(&[ok(1), (N2, leads(2, 1)), ok(2), (N2, another)]), [Invariant::Survives.name()]);
+        assert_eq!(after(&[ok(1), (N2, leads(2, 1)), ok(2)]), [Invariant::Survives.name()]);
     }
 
     #[test]

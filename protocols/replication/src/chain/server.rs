@@ -402,7 +402,8 @@ impl Server {
         let place = match (copies, wait) {
             (Copies::Chain, _) | (_, Wait::None) => last,
             (_, Wait::All) => self.known(context).min().unwrap_or(last),
-            (_, Wait::One) => self.known(context).max().unwrap_or(last),
+            (_, Wait::One) => self.known(context).max().unwrap_or(0),
+            (_, Wait::SemiSync) => self.known(context).max().unwrap_or(last),
         };
         self.commit(place, context);
     }

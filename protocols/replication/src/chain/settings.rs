@@ -25,9 +25,15 @@ pub enum Reads {
 /// How many standbys a primary waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum Wait {
+    /// Every standby in the current configuration.
     All,
+    /// Any one standby. Without a standby, writes block, as in PostgreSQL.
     One,
+    /// Asynchronous replication.
     None,
+    /// Any one standby, or none while there is no standby, like MySQL's semi-synchronous replication.
+    #[named("semi-sync")]
+    SemiSync,
 }
 
 /// Whom the manager makes the primary.
@@ -55,8 +61,10 @@ pub struct Settings {
     #[choice]
     #[live]
     pub reads: Reads,
-    /// How many standbys must have a write before a primary says ok: all, one, or none, which is asynchronous replication.
-    /// Redis asks so with WAIT, Postgres with synchronous_commit and synchronous_standby_names. A chain always waits for all.
+    /// How many standbys must have a write before the primary acknowledges it. “all”: every standby that the manager has not
+    /// removed. “one”: any one, and writes block while there is none (PostgreSQL's synchronous_standby_names). “none”:
+    /// asynchronous replication, the default of Redis and PostgreSQL. “semi-sync”: one, falling back to none once the manager
+    /// has removed every standby (as MySQL does after a timeout). A chain always waits for all.
     #[choice]
     #[live]
     pub wait: Wait,
@@ -153,6 +161,11 @@ impl Settings {
     /// Whether an ok says that every copy has the write.
     pub fn waits_for_all(&self) -> bool {
         self.copies == Copies::Chain || self.wait == Wait::All
+    }
+
+    /// Whether the primary waits for a standby in a cluster that has none, so that no write is ever acknowledged.
+    pub fn lacks_standby(&self) -> bool {
+        self.copies == Copies::Primary && self.wait == Wait::One && self.nodes == 1
     }
 
     /// How long a server may answer reads after it told the manager that it lives, by its own clock: as slow as allowed that

@@ -4,8 +4,9 @@ use super::fact::Kind;
 use super::invariants::Invariant;
 use super::settings::{Fresh, Potholes, Settings, node_of};
 use super::{Timer, figures, measure};
+use crate::notes::Notes;
 use sim::lab::{About, Arrangement, Claim, FaultClass, Verb};
-use sim::{ActorId, LabInfo};
+use sim::{ActorId, LabInfo, Parameters};
 
 pub(super) const INFO: LabInfo = LabInfo {
     parameters: Settings::PARAMETERS,
@@ -131,10 +132,25 @@ pub(super) fn arrangement(settings: &Settings) -> Arrangement {
     ])
 }
 
+pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+    let settings = Settings::read(parameters);
+    let mut notes = Notes::new(parameters);
+    let Potholes { no_lease, silence_is_fresh, .. } = settings.potholes;
+    notes.overruled(settings.fresh == Fresh::Any, "max_age", "fresh", "copies answer however stale they are");
+    notes.overruled(no_lease, "lease", "no_lease", "every client that misses the cache fetches the document");
+    notes.conflict(
+        settings.fresh != Fresh::Any && !silence_is_fresh && settings.poll > settings.max_age,
+        "poll",
+        "is longer than",
+        "max_age",
+        "copies become too stale between two polls, and clients then read from the store",
+    );
+    notes.finish()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim::Parameters;
 
     #[test]
     fn less_is_promised_where_less_is_asked_for() {

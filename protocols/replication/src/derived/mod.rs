@@ -122,6 +122,10 @@ impl Protocol for Derived {
         lab::FAULTS.to_vec()
     }
 
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        lab::setting_notes(parameters)
+    }
+
     fn settings(parameters: &Parameters) -> Settings {
         Settings::read(parameters)
     }

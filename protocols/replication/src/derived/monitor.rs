@@ -26,11 +26,7 @@ impl sim::Monitor<Derived> for Monitor {
     ) {
         let Happening::Fact(fact) = happening else { return };
         match fact {
-            Fact::Answered { document, source, .. } => {
-                if let Some((broken, sentence)) = mistaken(actor, *document, *source) {
-                    report.broken(broken, sentence);
-                }
-            }
+            Fact::Answered { document, source, .. } => check_answer(actor, *document, *source, report),
             Fact::Behind { .. } => report.reached(Invariant::Behind),
             Fact::Refuses { .. } => report.reached(Invariant::Refused),
             Fact::Late { .. } => report.reached(Invariant::Late),
@@ -43,16 +39,17 @@ impl sim::Monitor<Derived> for Monitor {
     }
 }
 
-/// What is wrong where a client asked for one document and was told what another says.
-pub(super) fn mistaken(client: ActorId, asked: Document, told: Document) -> Option<(Invariant, String)> {
+/// Checks the answer to a client that asked for one document and was shown `told`. One answer can break both invariants.
+fn check_answer(client: ActorId, asked: Document, told: Document, report: &mut Report) {
     if told.customer != asked.customer {
         let (own, other, subject) = (asked.customer(), told.customer(), told.subject());
         let sentence =
             format!("{client} belongs to the {own}, and was told what the {other}'s {subject} says");
-        return Some((Invariant::Own, sentence));
+        report.broken(Invariant::Own, sentence);
     }
-    (told != asked)
-        .then(|| (Invariant::Asked, format!("{client} asked for {asked}, and was told what {told} says")))
+    if told.subject != asked.subject {
+        report.broken(Invariant::Asked, format!("{client} asked for {asked}, and was told what {told} says"));
+    }
 }
 
 #[cfg(test)]
@@ -67,9 +64,10 @@ mod tests {
         let mut monitor = Monitor::new(&Settings::read(&parameters), &parameters);
         let document = |customer, subject| Document { customer, subject };
         for (source, broken) in [
-            (document(0, 0), None),
-            (document(0, 1), Some(Invariant::Asked)),
-            (document(1, 0), Some(Invariant::Own)),
+            (document(0, 0), &[][..]),
+            (document(0, 1), &[Invariant::Asked]),
+            (document(1, 0), &[Invariant::Own]),
+            (document(1, 1), &[Invariant::Own, Invariant::Asked]),
         ] {
             let mut report = Report::default();
             let (text, answer) = ("ask menu".into(), "milk".into());
@@ -78,7 +76,7 @@ mod tests {
             let happening = Happening::Fact(&fact);
             monitor.observe(Time::ZERO, ActorId::client(1), &happening, None, &mut report);
             let found: Vec<usize> = report.all_broken().map(|(place, _)| place).collect();
-            assert_eq!(found, broken.map(Place::place).into_iter().collect::<Vec<_>>());
+            assert_eq!(found, broken.iter().copied().map(Place::place).collect::<Vec<_>>());
         }
     }
 }

@@ -1,13 +1,27 @@
-//! The same by looking at what each client remembers of its last answer.
+//! Checks what each client remembers of its last answer. It shares no logic with the monitor, and takes a client's customer
+//! from the settings instead of from the client's request.
 
 use super::invariants::Invariant;
-use super::{Actor, Derived, monitor};
+use super::{Actor, Derived};
 use sim::protocol::Cluster;
 
 pub(super) fn scan(cluster: &Cluster<'_, Derived>) -> Vec<(Invariant, String)> {
-    let told = cluster.actors.iter().filter_map(|(id, actor, _)| match actor {
-        Some(Actor::Client(client)) => client.memory.told.map(|(asked, told)| (*id, asked, told)),
-        _ => None,
-    });
-    told.filter_map(|(client, asked, told)| monitor::mistaken(client, asked, told)).collect()
+    let mut broken = Vec::new();
+    for (id, actor, _) in &cluster.actors {
+        let Some(Actor::Client(client)) = actor else { continue };
+        let Some((asked, source)) = client.memory.told else { continue };
+        if source.customer != cluster.settings.customer_of(*id) {
+            broken.push((
+                Invariant::Own,
+                format!("{id} was shown {source}, which belongs to another customer"),
+            ));
+        }
+        if source.subject() != asked.subject() {
+            broken.push((
+                Invariant::Asked,
+                format!("{id} asked about the {} and was shown {source}", asked.subject()),
+            ));
+        }
+    }
+    broken
 }

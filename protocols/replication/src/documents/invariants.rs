@@ -8,16 +8,17 @@ pub enum Invariant {
     /// A device carries out a change only after all that its author had seen.
     #[always("causal")]
     Causal,
-    /// What somebody put on the list, and nobody deleted, stands on it at every device that has heard of it.
+    /// A device shows every item, tag, value and increment that it has received or acknowledged, unless somebody has removed or
+    /// replaced it. Of two concurrent values for one key, only one is kept.
     #[always("nothing is lost")]
     NothingLost,
-    /// Who sets a value after seeing another one is not overruled by that.
+    /// If a value is set after its author saw another one, no device that has received it shows the earlier value.
     #[always("later beats earlier")]
     LaterWins,
     /// Between two items that one person typed next to each other stands only what came from somebody who had seen one of them.
     #[always("words stay whole")]
     Whole,
-    /// What somebody deleted is not on the list of any device that has heard of that.
+    /// A device that has received a deletion does not show the deleted item or the removed tag.
     #[always("deleted stays deleted")]
     Deleted,
     /// Some time after everything was mended each device has every change (the report's “eventual delivery”, section 2.2).

@@ -3,8 +3,9 @@
 use super::invariants::Invariant;
 use super::settings::{Potholes, Settings};
 use super::{Timer, figures, measure};
-use sim::LabInfo;
+use crate::notes::Notes;
 use sim::lab::{About, Claim, FaultClass, Verb};
+use sim::{LabInfo, Parameters};
 
 pub(super) const INFO: LabInfo = LabInfo {
     parameters: Settings::PARAMETERS,
@@ -104,4 +105,16 @@ pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
         claims.push(Claim::progress(settings.recovery(), false, FAULTS));
     }
     claims
+}
+
+pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+    let settings = Settings::read(parameters);
+    let mut notes = Notes::new(parameters);
+    notes.overruled(
+        !settings.potholes.forget_deletes_by_age,
+        "forget_after",
+        "forget_deletes_by_age",
+        "a device keeps each tombstone until every device has received it",
+    );
+    notes.finish()
 }

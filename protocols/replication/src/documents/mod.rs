@@ -33,6 +33,7 @@ pub mod change;
 mod client;
 pub mod device;
 pub mod document;
+mod expected;
 mod fact;
 mod figures;
 pub mod invariants;
@@ -113,6 +114,10 @@ impl Protocol for Documents {
 
     fn faults(_: &Parameters) -> Vec<FaultClass> {
         lab::FAULTS.to_vec()
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        lab::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

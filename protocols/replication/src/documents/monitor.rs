@@ -2,13 +2,15 @@
 
 use super::change::{Change, Edit, Id, Version};
 use super::device::Device;
+use super::expected::Expected;
 use super::fact::Fact;
 use super::invariants::Invariant;
+use super::message::Answer;
 use super::settings::Settings;
 use super::{Actor, Documents};
 use sim::ordered::SortedMap;
 use sim::protocol::{Happening, Report};
-use sim::{ActorId, Parameters, Time};
+use sim::{ActorId, Chunks, Message as _, Parameters, Time};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -26,10 +28,26 @@ struct Last {
     told: Arc<str>,
 }
 
+/// What one device has done for its user.
+#[derive(Clone, Debug, Default)]
+struct Session {
+    /// The number of the open request.
+    request: u64,
+    /// The change that carries out the open request, if it adds something, and whether a crash has undone it.
+    pending: Option<(Arc<Change>, bool)>,
+    /// The latest such change that the device has acknowledged.
+    acknowledged: Option<Arc<Change>>,
+}
+
 #[derive(Clone, Debug)]
 pub struct Monitor {
     settings: Settings,
     items: Arc<SortedMap<Id, Fate>>,
+    /// Items that are no longer in `items` because every device has received their deletion, each with that deletion.
+    buried: Chunks<(Id, Id)>,
+    expected: Expected,
+    /// By device.
+    sessions: SortedMap<ActorId, Session>,
     last: SortedMap<ActorId, Last>,
     /// While nothing is broken: which changes all devices must have by when, the earliest first.
     due: Option<VecDeque<(Time, Version)>>,
@@ -38,7 +56,23 @@ pub struct Monitor {
 impl sim::Monitor<Documents> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
         let due = Some(VecDeque::new());
-        Self { settings: settings.clone(), items: Arc::default(), last: SortedMap::new(), due }
+        Self {
+            settings: settings.clone(),
+            items: Arc::default(),
+            buried: Chunks::new(),
+            expected: Expected::default(),
+            sessions: SortedMap::new(),
+            last: SortedMap::new(),
+            due,
+        }
+    }
+
+    fn due(&self) -> Option<Time> {
+        self.due.as_ref()?.front().map(|(by, _)| *by)
+    }
+
+    fn on_due(&mut self, at: Time, report: &mut Report) {
+        self.overdue(at, report);
     }
 
     fn observe(
@@ -59,7 +93,7 @@ impl sim::Monitor<Documents> for Monitor {
         match happening {
             Happening::Started => {
                 if let Some(device) = device {
-                    self.started(actor, device);
+                    self.started(actor, device, report);
                     if self.due.take().is_some() {
                         self.mended(at);
                     }
@@ -93,6 +127,13 @@ impl sim::Monitor<Documents> for Monitor {
                     self.look(actor, device, report);
                 }
             }
+            Happening::Fact(Fact::Asked { node, .. }) => {
+                if let Some(Actor::Person(person)) = state {
+                    let session = self.sessions.entry(*node).or_default();
+                    (session.request, session.pending) = (person.number(), None);
+                }
+            }
+            Happening::Fact(Fact::Answered { answer, node, .. }) => self.answered(*node, answer, report),
             Happening::Fact(Fact::Waits { .. }) => report.reached(Invariant::Waits),
             Happening::Fact(Fact::Forgets { .. }) => {
                 report.reached(Invariant::Forgotten);
@@ -109,24 +150,70 @@ impl sim::Monitor<Documents> for Monitor {
 
 impl Monitor {
     /// What had not become durable never happened: its name is free again.
-    fn started(&mut self, actor: ActorId, device: &Device) {
+    fn started(&mut self, actor: ActorId, device: &Device, report: &mut Report) {
         let have = device.replica().have;
         let is_void = |id: Id| id.device() == actor && !have.has(id);
+        self.expected.roll_back(actor, &have);
+        if self.buried.iter().any(|(_, by)| is_void(*by)) {
+            self.buried = self.buried.iter().filter(|(_, by)| !is_void(*by)).copied().collect();
+        }
         let items = Arc::make_mut(&mut self.items);
         items.retain(|id, fate| {
             fate.deleted.retain(|by| !is_void(*by));
             !is_void(*id)
         });
         self.last.insert(actor, Last { have, told: device.replica().document.told().into() });
+        let session = self.sessions.entry(actor).or_default();
+        if let Some((change, undone)) = &mut session.pending {
+            *undone |= is_void(change.id);
+        }
+        if let Some(change) = session.acknowledged.take_if(|change| is_void(change.id)) {
+            self.report_forgotten(&change, report);
+        }
     }
 
-    fn made(&mut self, change: &Change) {
+    /// A device's user receives the response to the open request.
+    fn answered(&mut self, device: ActorId, answer: &str, report: &mut Report) {
+        let session = self.sessions.entry(device).or_default();
+        let is_done = answer == Answer::Done { list: Arc::default() }.label();
+        match session.pending.take().filter(|_| is_done) {
+            Some((change, true)) => self.report_forgotten(&change, report),
+            Some((change, false)) => session.acknowledged = Some(change),
+            None => {}
+        }
+    }
+
+    /// A device has restarted without a change that it acknowledged. The change is lost unless another device has it.
+    fn report_forgotten(&self, change: &Change, report: &mut Report) {
+        if self.last.values().all(|last| !last.have.has(change.id)) {
+            let device = change.id.device();
+            let sentence = format!(
+                "{device} acknowledged the change “{}” and restarted without it, and no other device has received it",
+                change.edit.told()
+            );
+            report.broken(Invariant::NothingLost, sentence);
+        }
+    }
+
+    fn made(&mut self, change: &Arc<Change>) {
+        self.expected.made(change);
+        let session = self.sessions.entry(change.id.device()).or_default();
+        // A removal that is retried after a crash may find nothing to remove, and is then acknowledged without a change.
+        if change.request == session.request
+            && !matches!(change.edit, Edit::Delete { .. } | Edit::Untag { .. })
+        {
+            session.pending = Some((Arc::clone(change), false));
+        }
         let heard = |id: Id| {
             self.last.len() >= self.settings.nodes.into() && self.last.values().all(|it| it.have.has(id))
         };
         let is_over = |fate: &Fate| !fate.deleted.is_empty() && fate.deleted.iter().all(|by| heard(*by));
         let items = Arc::make_mut(&mut self.items);
-        items.retain(|_, fate| !is_over(fate));
+        items.retain(|id, fate| {
+            let Some(by) = fate.deleted.first().filter(|_| is_over(fate)) else { return true };
+            self.buried.push((*id, *by));
+            false
+        });
         match &change.edit {
             Edit::Insert { text, .. } => {
                 items.insert(change.id, Fate { text: Arc::clone(text), deleted: Vec::new() });
@@ -219,6 +306,17 @@ impl Monitor {
                 report.broken(Invariant::NothingLost, sentence);
             }
         }
+        let untracked = document.list.all().filter(|(id, _)| !self.items.contains_key(id));
+        for (id, text) in untracked.filter_map(|(id, item)| Some((id, item.shows()?))) {
+            if let Some((_, by)) = self.buried.iter().rev().find(|(item, by)| *item == id && have.has(*by)) {
+                let sentence = format!(
+                    "{text} is back on {actor}'s list, although every device knew that {} had deleted it",
+                    by.device()
+                );
+                report.broken(Invariant::Deleted, sentence);
+            }
+        }
+        self.expected.check(actor, document, have, report);
         if let Some([one, stranger, other]) = document.list.torn() {
             let sentence = format!("{stranger} stands between {one} and {other}, which were typed together");
             report.broken(Invariant::Whole, sentence);

@@ -2,6 +2,7 @@
 
 use super::Documents;
 use super::invariants::Invariant;
+use super::list::List;
 use super::replica::Replica;
 use sim::ActorId;
 use sim::protocol::Cluster;
@@ -17,10 +18,21 @@ pub(super) fn scan(cluster: &Cluster<'_, Documents>) -> Vec<(Invariant, String)>
             let sentence = format!("{a} and {b} have the same changes, and show another document");
             broken.push((Invariant::Convergent, sentence));
         }
-        if one.document.list.torn().is_some() {
+        if is_interleaved(&one.document.list) {
             broken
                 .push((Invariant::Whole, format!("on {a} something stands between what was typed together")));
         }
     }
     broken
+}
+
+/// Whether an item lies between two that were typed together, although its author had seen neither.
+fn is_interleaved(list: &List) -> bool {
+    let shown = list.shown();
+    shown.iter().filter(|(_, item)| item.goes_on).any(|(second, _)| {
+        let pair = [second.before(), *second];
+        let mut pieces = shown.split(|(id, _)| pair.contains(id));
+        let (Some(between), Some(_)) = (pieces.nth(1), pieces.next()) else { return false };
+        between.iter().any(|(_, item)| pair.iter().all(|id| !item.seen.has(*id)))
+    })
 }

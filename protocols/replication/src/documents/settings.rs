@@ -44,7 +44,13 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// Devices send the whole document, and keep the one that was changed last.
-    #[breaks("the newest file wins", Invariant::NothingLost, Invariant::Deleted, Invariant::Convergent)]
+    #[breaks(
+        "the newest file wins",
+        Invariant::NothingLost,
+        Invariant::Deleted,
+        Invariant::Convergent,
+        Invariant::LaterWins
+    )]
     pub newest_file_wins: bool,
     /// Of two values the one with the later wall clock stays, though clocks differ.
     #[breaks("the wall clock decides", Invariant::LaterWins)]
@@ -56,7 +62,13 @@ pub struct Potholes {
     #[breaks("deletes are forgotten by their age", Invariant::Deleted, Invariant::Convergent)]
     pub forget_deletes_by_age: bool,
     /// A change is sent before it is on the disk. After a crash its name is given to another one.
-    #[breaks("sent before it is durable", Invariant::Convergent, Invariant::NothingLost, Invariant::Deleted)]
+    #[breaks(
+        "sent before it is durable",
+        Invariant::Convergent,
+        Invariant::NothingLost,
+        Invariant::Deleted,
+        Invariant::LaterWins
+    )]
     pub send_before_durable: bool,
     /// A change is carried out as soon as it comes, though its author had seen others that are not here yet.
     #[breaks(

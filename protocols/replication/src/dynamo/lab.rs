@@ -1,11 +1,12 @@
 //! What the lab says about itself: what it is, its verbs, its words, what it promises.
 
 use super::invariants::Invariant;
-use super::settings::{Potholes, Settings};
+use super::settings::{Links, Load, Potholes, Settings};
 use super::{Timer, figures, measure};
-use sim::LabInfo;
+use crate::notes::Notes;
 use sim::figure::{Line, Plot, Quantity};
 use sim::lab::{About, Claim, FaultClass, Verb};
+use sim::{LabInfo, Parameters, Span};
 
 pub(super) const INFO: LabInfo = LabInfo {
     parameters: Settings::PARAMETERS,
@@ -184,13 +185,15 @@ pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
     if settings.promises_convergence() && settings.is_timely() {
         claims.push(always(Invariant::Alike, &stands));
     }
-    if settings.promises_fresh() {
+    // Once its tombstone is purged, a read can miss an acknowledged deletion.
+    let keeps_tombstones = settings.grace == Span::ZERO;
+    if keeps_tombstones && settings.promises_fresh() {
         claims.push(always(Invariant::Fresh, &faults));
     }
-    if settings.promises_monotonic() {
+    if keeps_tombstones && settings.promises_monotonic() {
         claims.push(always(Invariant::Forward, &faults));
     }
-    if settings.overlaps() && settings.promises_siblings() && settings.is_timely() {
+    if keeps_tombstones && settings.overlaps() && settings.promises_siblings() && settings.is_timely() {
         claims.push(always(Invariant::Calm, &[]));
     }
     if settings.is_timely() && settings.timeout >= settings.patience && settings.give_up > settings.timeout {
@@ -209,11 +212,71 @@ pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
     claims
 }
 
+pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+    let settings = Settings::read(parameters);
+    let mut notes = Notes::new(parameters);
+    let effective = Settings::of(parameters);
+    notes.conflict(
+        settings.n > settings.nodes + settings.spares,
+        "n",
+        "is more than",
+        "nodes",
+        "each key is stored on every member, which makes fewer than n replicas",
+    );
+    for (id, size, request) in [("r", effective.r, "read"), ("w", effective.w, "write")] {
+        let result = format!("a {request} waits for all of the key's replicas, and no more");
+        let limit = if settings.n <= settings.nodes + settings.spares { "n" } else { "nodes" };
+        notes.conflict(
+            size > settings.n.min(settings.nodes + settings.spares),
+            id,
+            "is more than",
+            limit,
+            &result,
+        );
+    }
+    notes.conflict(
+        settings.deadline < settings.patience,
+        "deadline",
+        "is shorter than",
+        "patience",
+        "the run raises deadline to the value of patience",
+    );
+    let Potholes { weak_quorum, newest_wins, no_repair, no_tombstones, .. } = settings.potholes;
+    notes.overruled(weak_quorum && settings.r != 1, "r", "weak_quorum", "the run uses r=1");
+    notes.overruled(weak_quorum && settings.w != 1, "w", "weak_quorum", "the run uses w=1");
+    notes.overruled(
+        newest_wins && effective.conflicts != settings.conflicts,
+        "conflicts",
+        "newest_wins",
+        "the run uses conflicts=cassandra",
+    );
+    let never_repaired = "replicas are never repaired";
+    notes.overruled(
+        no_repair && effective.read_repair != settings.read_repair,
+        "read_repair",
+        "no_repair",
+        never_repaired,
+    );
+    notes.overruled(no_repair && settings.handoff > Span::ZERO, "handoff", "no_repair", never_repaired);
+    notes.overruled(no_repair && settings.compare > Span::ZERO, "compare", "no_repair", never_repaired);
+    notes.overruled(effective.keys != settings.keys, "keys", "no_repair", "clients use all 8 keys");
+    notes.overruled(no_tombstones, "grace", "no_tombstones", "a deletion leaves no tombstone to keep");
+    for id in ["latency_min", "latency_max"] {
+        notes.overruled(
+            settings.links == Links::LnkdSsd,
+            id,
+            "links",
+            "latencies follow LinkedIn's measurements",
+        );
+    }
+    notes.overruled(settings.load != Load::Probe, "lag", "load", "only load=probe reads its writes back");
+    notes.finish()
+}
+
 #[cfg(test)]
 mod tests {
     use super::super::version::Conflicts;
     use super::*;
-    use sim::Parameters;
 
     const SURVIVES: &str = Invariant::Survives.name();
     const GONE: &str = Invariant::Gone.name();
@@ -236,6 +299,10 @@ mod tests {
         assert_eq!(claimed(&["r=1"]), [SURVIVES, GONE, UNDONE, ALIKE, "progress"]);
         assert_eq!(claimed(&["grace=10s", "r=1"]), [SURVIVES, ALIKE, "progress"]);
         assert!(claimed(&["quorum=strict"]).contains(&FRESH));
+        assert_eq!(
+            claimed(&["grace=10s", "quorum=strict", "read_repair=before"]),
+            [SURVIVES, ALIKE, "progress"]
+        );
         assert!(!claimed(&["quorum=strict"]).contains(&FORWARD));
         assert!(claimed(&["quorum=strict", "read_repair=before"]).contains(&FORWARD));
         assert!(!claimed(&["compare=0s"]).contains(&ALIKE));

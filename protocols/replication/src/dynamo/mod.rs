@@ -149,6 +149,10 @@ impl Protocol for Dynamo {
         lab::faults(&Settings::of(parameters))
     }
 
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        lab::setting_notes(parameters)
+    }
+
     fn settings(parameters: &Parameters) -> Settings {
         Settings::of(parameters)
     }

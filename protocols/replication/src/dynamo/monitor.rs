@@ -97,8 +97,6 @@ pub struct Monitor {
     /// All that taken together.
     members: Members,
     ring: Ring,
-    /// Somebody has joined or left: then quorums of before and after may not meet.
-    moved: bool,
     n: u16,
     points: u16,
     /// What is promised as long as it was at every answer so far.
@@ -133,7 +131,6 @@ impl sim::Monitor<Dynamo> for Monitor {
             ring: ring_of(&members, settings.points),
             believed: Arc::default(),
             members,
-            moved: false,
             n: settings.n,
             points: settings.points,
             promised,
@@ -171,7 +168,23 @@ impl sim::Monitor<Dynamo> for Monitor {
         }
         self.overdue(at, report);
     }
+
+    fn set(&mut self, settings: &Settings) {
+        self.deletions &= settings.promises_deletions();
+    }
+
+    fn due(&self) -> Option<Time> {
+        self.due.front().map(|(due, ..)| self.settled.max(*due))
+    }
+
+    fn on_due(&mut self, at: Time, report: &mut Report) {
+        self.overdue(at, report);
+    }
 }
+
+/// Why a deleted value can come back when tombstones expire.
+const PURGED: &str =
+    "; its tombstone was purged after the grace period, before every replica had received it";
 
 /// A write as a person says it who has not learned our notation.
 fn in_words(dot: Dot, key: &Key) -> String {
@@ -238,7 +251,7 @@ impl Monitor {
         };
         if let Some(dot) = missed {
             report.reached(Invariant::Stale);
-            if self.promised.fresh && !self.moved {
+            if self.promised.fresh {
                 report.broken(Invariant::Fresh, told(dot));
             }
             if self.promised.overlaps && self.untouched {
@@ -246,7 +259,6 @@ impl Monitor {
             }
         }
         if self.promised.forward
-            && !self.moved
             && let Some(dot) = asked.returned.missing_from(clock).find(|dot| !forgotten.contains(*dot))
         {
             let sentence =
@@ -266,19 +278,21 @@ impl Monitor {
         report: &mut Report,
     ) {
         let (within, settled) = (self.within.filter(|_| self.calm), self.settled);
+        let purged = if self.deletions { Clock::new() } else { self.key(key).forgotten.clone() };
         let is_over = |replaced: &Replaced| {
             let alike = within.map(|within| settled.max(replaced.at + within));
-            clock.contains(replaced.name) || alike.is_some_and(|alike| alike < asked)
+            clock.contains(replaced.name)
+                || purged.contains(replaced.name)
+                || alike.is_some_and(|alike| alike < asked)
         };
         let Some((value, replaced)) = self.key(key).undone.read(client, values, is_over) else { return };
-        if self.deletions {
-            let Replaced { by, name, at, deleted } = replaced;
-            let did = if deleted { "deleting it" } else { "another write in its place" };
-            let sentence = format!(
-                "{client} was answered {value} for {key}, and {by}, who knew it, had heard ok for {did} ({name}) at {at}"
-            );
-            report.broken(Invariant::Undone, sentence);
-        }
+        let Replaced { by, name, at, deleted } = replaced;
+        let did = if deleted { "deleting it" } else { "another write in its place" };
+        let cause = if purged.contains(name) { PURGED } else { "" };
+        let sentence = format!(
+            "{client} was answered {value} for {key}, and {by}, who knew it, had heard ok for {did} ({name}) at {at}{cause}"
+        );
+        report.broken(Invariant::Undone, sentence);
     }
 
     // --- nodes ---
@@ -333,7 +347,6 @@ impl Monitor {
         let mut all = Members::default();
         self.believed.values().for_each(|members| drop(all.merge(members)));
         if all != self.members {
-            self.moved = true;
             self.untouched = false;
             self.settled = self.settled.max(at + self.within.unwrap_or_default());
             self.ring = ring_of(&all, self.points);
@@ -397,19 +410,19 @@ impl Monitor {
             }
         }
         let deletions = self.deletions;
-        let held = self.held(who, key);
+        let Watched { nodes, forgotten, .. } = self.key(key);
+        let held = nodes.entry(who).or_default();
         let is_back = |dot: Dot| held.ever.contains(dot) && !held.current.contains(&dot);
         // A tombstone that was thrown away may come by once more: that is no value.
         let is_told = |version: &Version| deletions || version.value.is_some();
         let back = entry.versions().iter().find(|version| is_back(version.dot) && is_told(version));
         if let Some(version) = back {
+            let cause = if !deletions && forgotten.contains(version.dot) { PURGED } else { "" };
             let sentence = format!(
-                "{version}, {}, is back on {who}, which had seen it replaced or deleted",
+                "{version}, {}, is back on {who}, which had seen it replaced or deleted{cause}",
                 in_words(version.dot, key)
             );
-            if deletions {
-                report.broken(Invariant::Gone, sentence);
-            }
+            report.broken(Invariant::Gone, sentence);
         }
         let lets_go = !seen.covers(&held.seen) || !hinted.covers(&held.hinted);
         held.ever.join(&seen);

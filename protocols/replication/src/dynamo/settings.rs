@@ -42,7 +42,8 @@ pub struct Settings {
     /// time-stamp (Dynamo offers both). In Cassandra the newest time-stamp stays, whatever its writer knew.
     #[choice]
     pub conflicts: Conflicts,
-    /// How long a tombstone is kept, as Cassandra's gc_grace_seconds; 0s is for ever.
+    /// How long a tombstone is kept, like Cassandra's gc_grace_seconds (10 days by default). Unlike in Cassandra, 0s means
+    /// forever.
     #[span(0s, 0s..=864000s)]
     #[live]
     pub grace: Span,

@@ -147,12 +147,12 @@ impl Broker {
         self.kept.logs.get(&partition).map_or(0, |log| log.records.end())
     }
 
-    /// Writes to a partition's log. Without `no_flush` it is synced at once.
+    /// Writes to a partition's log. Unless the settings leave it in the page cache, it is synced at once.
     pub(super) fn write(&mut self, partition: u16, write: Write, context: &mut Context<'_>) {
         self.kept.apply(&write);
         context.write(write);
         let end = self.end(partition);
-        if context.settings().potholes.no_flush {
+        if !context.settings().syncs_each_record() {
             if let Some(replica) = self.replicas.get_mut(&partition) {
                 replica.durable = end;
             }

@@ -179,6 +179,9 @@ impl Consumer {
                     self.go_on(partition, context);
                 }
             }
+            (Answer::TooFew, Some(_)) => {
+                context.note(|| format!("too few replicas are in sync: request {number} will be retried"));
+            }
             _ => context.note(|| format!("an answer to request {number}, which is over, means nothing")),
         }
     }

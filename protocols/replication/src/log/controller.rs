@@ -58,13 +58,21 @@ impl Controller {
             Event::Synced(sync) => self.unsynced.on_synced(sync),
             Event::Verb { words, .. } => {
                 if let Some(Ok(broker)) = words.first().map(|word| word.parse()) {
-                    let mut map = Map::clone(&self.map);
-                    map.prefer(broker);
-                    self.adopt(map, context);
+                    self.on_elect(broker, context);
                 }
             }
             _ => {}
         }
+    }
+
+    /// Carries out `elect`, or says why it changes nothing.
+    fn on_elect(&mut self, broker: ActorId, context: &mut Context<'_>) {
+        if let Some(reason) = self.map.why_not_elected(broker) {
+            return context.fact(Fact::Declined { reason: reason.into() });
+        }
+        let mut map = Map::clone(&self.map);
+        map.prefer(broker);
+        self.adopt(map, context);
     }
 
     /// A broker that has started again has lost what it knew as a leader: it is fenced first, so that whoever leads next does so

@@ -84,7 +84,11 @@ impl Broker {
     ) {
         let upto = self.end(LOG);
         if let Some(leader) = self.leader(LOG) {
-            leader.waiting.retain(|waiting| (waiting.client, waiting.number) != (client, number));
+            // A producer has one request open at a time; a consumer may have several.
+            let is_replaced = |waiting: &Waiting| {
+                waiting.client == client && (client.is_client() || waiting.number == number)
+            };
+            leader.waiting.retain(|waiting| !is_replaced(waiting));
             leader.waiting.push(Waiting { client, number, upto, wants: Wants::Answer(answer) });
         }
         self.advance(LOG, context);

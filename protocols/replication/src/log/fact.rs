@@ -129,4 +129,8 @@ pub enum Fact {
     #[values(producer, if *committed { "committed" } else { "aborted" })]
     #[says("the transaction of {producer} is {}", if *committed { "committed" } else { "aborted" })]
     Decided { producer: ActorId, committed: bool },
+    /// A command had no effect.
+    #[says("{me} declined: {reason}")]
+    #[matters]
+    Declined { reason: Arc<str> },
 }

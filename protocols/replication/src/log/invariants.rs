@@ -9,20 +9,28 @@ pub enum Invariant {
     /// replication, 6.6: log matching).
     #[always("logs agree")]
     Agree,
-    /// A record that was sent once stands once among those that are committed, and after all that its producer sent before.
+    /// Idempotent writes: a record appears in the committed log once, after its producer's earlier records. Whether consumers
+    /// process it once is a separate guarantee, “processed once”.
     #[always("once")]
     Once,
     /// What clients are told of a partition fits one log, in which every request happened at one moment between question and
-    /// answer.
+    /// answer. An empty poll is not judged: as in Kafka, a stale or newly elected leader may not show a committed record yet.
     #[always("linearizable")]
     Linearizable,
     /// A transaction's records count all or not at all: no partition has one behind its transaction's end, and all have the
-    /// same end, which is the one that the producer hears.
+    /// same end, which is the one that the producer hears. Readers see no record of an uncommitted transaction.
     #[always("whole transactions")]
     Whole,
-    /// A consumer of the group works on a record only where somebody has done all before it.
+    /// At-least-once delivery: the consumer group never moves past a record that none of its members has processed.
     #[always("nothing skipped")]
     Skipped,
+    /// With acks=all, a record or a transaction's commit is acknowledged only after min_insync brokers have stored it.
+    #[always("replicated before acknowledged")]
+    Replicated,
+    /// At-most-once delivery: the consumer group processes no record twice. A group that commits its offsets after processing
+    /// does not guarantee this, because a rebalance redelivers the records that were processed but not yet committed.
+    #[always("processed once", only_claimed)]
+    ProcessedOnce,
     /// All others were too slow, or dead.
     #[sometimes("one copy is in sync")]
     OneInSync,

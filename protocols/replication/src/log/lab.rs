@@ -1,15 +1,17 @@
 //! What the lab says about itself: what it is, its verbs, its words, what it promises.
 
 use super::invariants::Invariant;
-use super::settings::{Acks, Potholes, Settings};
+use super::settings::{Acks, Fsync, Potholes, Settings};
 use super::{Timer, figures, measure};
+use crate::notes::{Notes, is_set};
 use sim::lab::{About, Arrangement, Claim, FaultClass, Verb};
-use sim::{ActorId, LabInfo};
+use sim::{ActorId, LabInfo, Parameters};
 
 pub(super) const INFO: LabInfo = LabInfo {
     parameters: Settings::PARAMETERS,
     potholes: Potholes::ALL,
     invariants: Invariant::ALL,
+    only_claimed: Invariant::ONLY_CLAIMED,
     verbs: VERBS,
     measures: measure::Measures::ALL,
     plots: measure::PLOTS,
@@ -30,7 +32,7 @@ const ABOUT: About = About {
     summary: "Producers append records to a log, and brokers keep copies of it. \
               A leader says ok once every copy that is in sync has the record; who is too slow is in sync no more. \
               So what an ok is worth depends on how many are left.",
-    revision: 1,
+    revision: 2,
     lesson: "in-sync-until-not",
     model: "kafka",
     version: "epoch",
@@ -106,7 +108,7 @@ const GLOSSARY: &[(&str, &str)] = &[
 
 /// The faults that the lab stands, and that chaos draws from. A disk that forgets what it had synced is not among them: a copy
 /// would be in sync without its records.
-pub(super) const FAULTS: &[FaultClass] = &[
+const FAULTS: &[FaultClass] = &[
     FaultClass::Crash,
     FaultClass::Partition,
     FaultClass::OneWay,
@@ -125,15 +127,86 @@ pub(super) const FAULTS: &[FaultClass] = &[
     FaultClass::Verb("cut @leader for 1s"),
 ];
 
+/// The faults that the safety guarantees tolerate. Without an fsync per record, these exclude whatever stops a broker and so
+/// loses its page cache: one such fault is enough if that broker is the last in-sync replica (KIP-966).
+pub(super) fn faults(settings: &Settings) -> Vec<FaultClass> {
+    let loses_cache = |fault: &FaultClass| {
+        settings.fsync == Fsync::Checkpoint
+            && matches!(fault, FaultClass::Crash | FaultClass::FailingDisk | FaultClass::FullDisk)
+    };
+    FAULTS.iter().filter(|fault| !loses_cache(fault)).cloned().collect()
+}
+
+pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+    let settings = Settings::read(parameters);
+    let mut notes = Notes::new(parameters);
+    notes.conflict(
+        settings.min_insync > settings.brokers,
+        "min_insync",
+        "is more than",
+        "brokers",
+        "records with acks=all, transactions and offset commits are always refused",
+    );
+    notes.conflict(
+        settings.session <= settings.heartbeat,
+        "session",
+        "is not longer than",
+        "heartbeat",
+        "the controller may fence healthy brokers between two heartbeats",
+    );
+    let waits_for_all = settings.acks == Acks::All;
+    notes.conflict(
+        !waits_for_all && settings.min_insync > 1 && is_set(parameters, "min_insync"),
+        "min_insync",
+        "does not apply to records sent with",
+        "acks",
+        "they are acknowledged however few replicas are in sync",
+    );
+    notes.overruled(
+        !waits_for_all && settings.transactions > 0,
+        "transactions",
+        "acks",
+        "clients start transactions on their own only with acks=all",
+    );
+    let Potholes { join_at_watermark, one_epoch, .. } = settings.potholes;
+    let effective = Settings::of(parameters);
+    notes.overruled(
+        join_at_watermark && effective.batch != settings.batch,
+        "batch",
+        "join_at_watermark",
+        "followers fetch one record at a time",
+    );
+    notes.overruled(
+        one_epoch && effective.transactions != settings.transactions,
+        "transactions",
+        "one_epoch",
+        "clients send only transactions",
+    );
+    notes.overruled(
+        one_epoch && effective.think != settings.think,
+        "think",
+        "one_epoch",
+        "clients use think=10ms",
+    );
+    notes.finish()
+}
+
 /// What is promised. An ok that waits for the leader alone, or for nobody, promises nothing; nor do producers count their
 /// records then, so one that is sent again may stand twice.
 pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
-    let always = |invariant: Invariant| Claim::always(invariant.name(), FAULTS);
+    let tolerated = faults(settings);
+    let always = |invariant: Invariant| Claim::always(invariant.name(), &tolerated);
     let mut claims = Vec::new();
     if settings.acks == Acks::All {
-        claims.extend([Invariant::Survives, Invariant::Once, Invariant::Linearizable].map(always));
+        claims.extend(
+            [Invariant::Survives, Invariant::Once, Invariant::Linearizable, Invariant::Replicated]
+                .map(always),
+        );
     }
     claims.extend([Invariant::Agree, Invariant::Whole, Invariant::Skipped].map(always));
+    if settings.potholes.commit_before_work {
+        claims.push(always(Invariant::ProcessedOnce));
+    }
     let enough = settings.acks != Acks::All || settings.min_insync <= settings.brokers;
     if enough && settings.is_timely() {
         claims.push(Claim::progress(settings.recovery(), false, FAULTS));
@@ -156,7 +229,6 @@ pub(super) fn arrangement(settings: &Settings) -> Arrangement {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim::Parameters;
 
     #[test]
     fn what_is_promised_follows_from_the_parameters() {
@@ -170,15 +242,16 @@ mod tests {
             "ok survives",
             "once",
             "linearizable",
+            "replicated before acknowledged",
             "logs agree",
             "whole transactions",
             "nothing skipped",
             "progress",
         ];
         assert_eq!(claimed(&[]), all);
-        assert_eq!(claimed(&["acks=1"]), all[3..]);
-        assert_eq!(claimed(&["acks=0"]), all[3..]);
-        assert_eq!(claimed(&["min_insync=4"]), all[..6]);
-        assert_eq!(claimed(&["session=50ms"]), all[..6], "who works is taken for dead");
+        assert_eq!(claimed(&["acks=1"]), all[4..]);
+        assert_eq!(claimed(&["acks=0"]), all[4..]);
+        assert_eq!(claimed(&["min_insync=4"]), all[..7]);
+        assert_eq!(claimed(&["session=50ms"]), all[..7], "who works is taken for dead");
     }
 }

@@ -232,6 +232,9 @@ impl Broker {
 
     /// Rule 3: the watermark is the smallest end of all who are in sync, or are to be (KRP 6.5.2, the maximal ISR). Then
     /// producers and followers hear of what is new.
+    ///
+    /// The watermark may pass a write because the in-sync set shrank. If fewer than `min_insync` replicas are left, the write
+    /// is not acknowledged (Kafka's `NOT_ENOUGH_REPLICAS_AFTER_APPEND`).
     pub(super) fn advance(&mut self, partition: u16, context: &mut Context<'_>) {
         let Some(it) = self.map.partitions.get(&partition) else { return };
         let (id, epoch, records) = (self.id, it.epoch, self.records(partition));
@@ -247,7 +250,8 @@ impl Broker {
             None => 0,
         };
         let reached = members.iter().map(end).min().unwrap_or(0);
-        let grows = reached > replica.watermark;
+        let may_grow = it.in_sync.len() >= usize::from(context.settings().min_insync_for_watermark());
+        let grows = may_grow && reached > replica.watermark;
         if grows {
             replica.watermark = reached;
             context.fact(Fact::Watermark { partition, offset: reached });
@@ -259,6 +263,9 @@ impl Broker {
         leader.waiting.retain(|Waiting { client, number, upto, wants }| {
             let answer = match wants {
                 Wants::Ok(Acks::All) if *upto <= watermark && !enough => Some(Answer::TooFew),
+                Wants::Answer(answer) if *upto <= watermark && !enough && answer.confirms_write() => {
+                    Some(Answer::TooFew)
+                }
                 Wants::Ok(acks) => {
                     let kept = if *acks == Acks::All { watermark } else { durable };
                     (*upto <= kept).then(|| Answer::Stored { offset: upto.saturating_sub(1) })

@@ -121,6 +121,24 @@ impl Map {
         true
     }
 
+    /// Why [`Map::prefer`] would change nothing for this node, if that is so.
+    pub fn why_not_elected(&self, node: ActorId) -> Option<String> {
+        let mut others =
+            self.partitions.values().filter(|partition| partition.leader != Some(node)).peekable();
+        let reason = if !self.brokers.contains_key(&node) {
+            "is not a broker, and only brokers can lead a partition"
+        } else if !self.is_live(node) {
+            "is fenced, because the controller has stopped receiving its heartbeats"
+        } else if others.peek().is_none() {
+            "is already the leader"
+        } else if !others.any(|partition| partition.in_sync.contains(&node)) {
+            "is not an in-sync replica"
+        } else {
+            return None;
+        };
+        Some(format!("{node} {reason}"))
+    }
+
     /// Somebody in sync is to lead, wherever it can (Kafka's preferred leader election).
     pub fn prefer(&mut self, broker: ActorId) {
         let live = self.is_live(broker);

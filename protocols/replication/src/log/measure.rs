@@ -4,6 +4,7 @@ use sim::figure::{Line, Plot, Quantity};
 use sim::kit::{Answers, facts};
 use sim::story::{Operation, Outcome, Value};
 use sim::{Time, Trace};
+use std::collections::BTreeSet;
 
 #[derive(sim::Measures)]
 pub(super) struct Measures {
@@ -19,7 +20,7 @@ pub(super) struct Measures {
     /// 99 of 100 records were acknowledged within this time.
     #[unit("ms")]
     ok_p99: f64,
-    /// Records that were acknowledged, and that a later leader did not have.
+    /// Records that were acknowledged (with acks=0: sent) and are not in the latest leader's log.
     lost: f64,
     /// Leaders elected, after the first.
     elections: f64,
@@ -27,6 +28,8 @@ pub(super) struct Measures {
     cut: f64,
     /// Messages for each answered request.
     messages: f64,
+    /// How often the consumer group processed a record that it had already processed.
+    reprocessed: f64,
 }
 
 pub(super) fn is_acknowledged(operation: &Operation) -> bool {
@@ -46,29 +49,17 @@ pub(super) fn measure(trace: &Trace, end: Time) -> Measures {
         availability: all.percent(),
         ok_p50: sent.latency(50),
         ok_p99: sent.latency(99),
-        lost: lost(trace),
+        lost: super::lost::count(trace) as f64,
         elections: facts(trace, "elected"),
-        cut: gone.sum(),
+        cut: gone.fold(0.0, |sum, records| sum + records),
         messages: all.messages(),
+        reprocessed: reprocessed(trace),
     }
 }
 
-/// How many records have an offset at which the log of somebody who led afterwards had ended.
-fn lost(trace: &Trace) -> f64 {
-    let leads = trace.facts.iter().filter(|fact| fact.name == "leads");
-    let leads = leads.filter_map(|fact| match fact.values[..] {
-        [Value::Int(partition), _, Value::Int(end), _] => Some((fact.at, format!("p{partition}"), end)),
-        _ => None,
-    });
-    let leads: Vec<_> = leads.collect();
-    let is_lost = |operation: &&Operation| {
-        let (Some(told), Some(Value::Int(offset))) = (operation.completed, operation.output.first()) else {
-            return false;
-        };
-        leads.iter().any(|(at, key, end)| *at > told && **key == *operation.key && end <= offset)
-    };
-    trace.story.operations.iter().filter(|operation| is_acknowledged(operation)).filter(is_lost).count()
-        as f64
+fn reprocessed(trace: &Trace) -> f64 {
+    let mut seen = BTreeSet::new();
+    trace.facts.iter().filter(|fact| fact.name == "done" && !seen.insert(fact.values.to_vec())).count() as f64
 }
 
 pub(super) const PLOTS: &[Plot] = &[Plot {

@@ -77,6 +77,19 @@ pub enum Answer {
 }
 
 impl Answer {
+    /// Whether this answer from a coordinator or leader tells its receiver that a write is stored.
+    pub fn confirms_write(&self) -> bool {
+        matches!(
+            self,
+            Self::Stored { .. }
+                | Self::Joined { .. }
+                | Self::Committed
+                | Self::Begun { .. }
+                | Self::Ended { .. }
+                | Self::Marked { .. }
+        )
+    }
+
     /// What a poll brings.
     pub fn found((offset, record): (u64, &Record)) -> Self {
         Self::Found { offset, value: record.text(), by: record.by }

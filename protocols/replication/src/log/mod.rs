@@ -25,8 +25,8 @@
 //! partition (KIP-98, KIP-890).
 //!
 //! # Other than in Kafka
-//! The controller is given: one node with a disk, where Kafka has a Raft cluster. Every record is synced before anybody hears
-//! of it, where Kafka leaves it to the system's cache and trusts in the other copies (KIP-966); a pothole brings that back. A
+//! The controller is given: one node with a disk, where Kafka has a Raft cluster. By default a broker syncs every record
+//! before acknowledging it; `fsync=checkpoint` leaves records in the page cache, as Kafka does (KIP-966). A
 //! request carries one record, and a client asks one thing at a time. One log serves the group and transactions, and its
 //! newest record has all that counts, where Kafka has two that are compacted. A transaction is marked in all partitions, also
 //! where it has no record. The coordinator shares the partitions out itself, and knows a consumer by its node, also after a
@@ -34,6 +34,7 @@
 //! transaction and is silent for `give_up` has it aborted.
 //!
 //! # Left out
+//! Eligible leader replicas, which Kafka 4 adds to the strict min-ISR rule (`strict_min_insync`).
 //! Offsets that are committed as part of a transaction; retention and compaction; moving partitions to other brokers; reading from
 //! followers.
 
@@ -47,13 +48,16 @@ mod fact;
 mod figures;
 mod follower;
 pub mod group;
+mod holders;
 pub mod invariants;
 mod lab;
 pub mod leader;
+mod lost;
 pub mod map;
 mod measure;
 pub mod message;
 pub mod monitor;
+mod processing;
 pub mod records;
 mod scan;
 pub mod settings;
@@ -134,8 +138,12 @@ impl Protocol for InSync {
         lab::claims(&Settings::of(parameters))
     }
 
-    fn faults(_: &Parameters) -> Vec<FaultClass> {
-        lab::FAULTS.to_vec()
+    fn faults(parameters: &Parameters) -> Vec<FaultClass> {
+        lab::faults(&Settings::of(parameters))
+    }
+
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        lab::setting_notes(parameters)
     }
 
     fn settings(parameters: &Parameters) -> Settings {

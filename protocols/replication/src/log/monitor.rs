@@ -7,10 +7,13 @@
 //! to search for: each record was appended between the moment at which it was sent and the first at which anybody knew of it,
 //! and these moments must not run backwards along the log. A poll that finds nothing says nothing.
 
+use super::coordinator::LOG;
 use super::fact::{Fact, Learned};
+use super::holders::{Holders, Kind};
 use super::invariants::Invariant;
+use super::processing::{Processing, first_visible};
 use super::records::{Content, Record, Records};
-use super::settings::Settings;
+use super::settings::{Acks, Settings};
 use super::{Actor, InSync};
 use sim::ordered::SortedMap;
 use sim::protocol::{Happening, Report};
@@ -21,7 +24,7 @@ type Name = (ActorId, u64);
 
 #[derive(Clone, Debug, Default)]
 struct Seen {
-    /// The newest leader, its epoch, and its log when it began.
+    /// The newest leader, its epoch, and its log as of its latest append.
     leader: Option<(ActorId, u64, Records)>,
     /// Offsets and names of records for which a client heard ok.
     acknowledged: Chunks<(u64, Name)>,
@@ -41,8 +44,7 @@ struct Seen {
     open: SortedMap<ActorId, Vec<(Name, u64)>>,
     /// Of each producer the latest transaction that has ended here.
     ended: SortedMap<ActorId, u64>,
-    /// All before this offset was done by consumers of the group, and by whom the last.
-    done: (u64, Option<ActorId>),
+    processing: Processing,
 }
 
 #[derive(Clone, Debug)]
@@ -51,6 +53,8 @@ pub struct Monitor {
     /// When each record was sent that nobody has known of so far.
     asked: SortedMap<Name, Time>,
     transactions: Transactions,
+    holders: Holders,
+    settings: Settings,
 }
 
 /// Transactions are named as requests are: by the one that began them.
@@ -69,7 +73,15 @@ impl sim::Monitor<InSync> for Monitor {
             partitions: settings.logs().map(|number| (number, seen.clone())).collect(),
             asked: SortedMap::new(),
             transactions: Transactions::default(),
+            holders: Holders::default(),
+            settings: settings.clone(),
         }
+    }
+
+    fn set(&mut self, settings: &Settings) {
+        self.holders.relax(settings.min_insync);
+        // A batch of the old size may still be in flight.
+        self.settings = Settings { batch: settings.batch.max(self.settings.batch), ..settings.clone() };
     }
 
     fn observe(
@@ -81,6 +93,17 @@ impl sim::Monitor<InSync> for Monitor {
         report: &mut Report,
     ) {
         match happening {
+            Happening::Crashed | Happening::Fact(Fact::Joined { .. }) => {
+                for (partition, seen) in self.partitions.iter_mut() {
+                    let resumes = match state {
+                        Some(Actor::Consumer(consumer)) => {
+                            consumer.tasks.get(partition).map(|task| task.next)
+                        }
+                        _ => None,
+                    };
+                    seen.processing.restarted(actor, (*partition, resumes), &seen.counts, report);
+                }
+            }
             Happening::Fact(fact) => {
                 let log = |partition| match state {
                     Some(Actor::Broker(broker)) => broker.records(partition),
@@ -119,7 +142,24 @@ impl Monitor {
                     seen.leads(*partition, report);
                 }
             }
-            Fact::Asked { sends: Some(sent), .. } => {
+            Fact::Appended { partition, .. } => {
+                let (seen, log) = (self.partitions.entry(*partition).or_default(), log(*partition));
+                self.holders.stored_records(actor, &log, 1);
+                if let Some((_, _, known)) = seen.leader.as_mut().filter(|(leader, ..)| *leader == actor) {
+                    *known = log;
+                }
+            }
+            Fact::Copied { partition: LOG, .. } | Fact::Decided { .. } => {
+                self.holders.stored_decisions(actor, &log(LOG));
+            }
+            Fact::Copied { partition, .. } => {
+                self.holders.stored_records(actor, &log(*partition), self.settings.batch);
+            }
+            Fact::Asked { sends, .. } => {
+                let is_plain_record = sends.is_some_and(|sent| sent.transaction.is_none());
+                let waits_for_all = !is_plain_record || self.settings.acks == Acks::All;
+                self.holders.sent(actor, if waits_for_all { self.settings.min_insync } else { 0 });
+                let Some(sent) = sends else { return };
                 self.asked.insert((actor, sent.number), at);
                 if let Some(transaction) = sent.transaction {
                     self.transactions.parts.insert((actor, sent.number), transaction);
@@ -127,15 +167,27 @@ impl Monitor {
             }
             Fact::Transacted { began, committed, .. } => {
                 self.transactions.end((actor, *began), *committed, "its producer", report);
+                if *committed && let Some(sentence) = self.holders.acknowledged(actor, Kind::Commit, *began) {
+                    report.broken(Invariant::Replicated, sentence);
+                }
+            }
+            Fact::Committed { partition, offset, node } => {
+                self.partitions.entry(*partition).or_default().processing.committed(*node, *offset);
             }
             Fact::Done { value, partition, offset, from } => {
                 let seen = self.partitions.entry(*partition).or_default();
-                seen.work(actor, value, (*partition, *from, *offset), report);
+                seen.read(actor, *partition, *offset, report);
+                seen.processing.processed(actor, value, (*partition, *from, *offset), &seen.counts, report);
             }
             Fact::Answered { learned: Some(learned), node, .. } => {
                 let seen = self.partitions.entry(learned.partition).or_default();
                 if learned.stored {
                     seen.acknowledge(learned, *node, report);
+                    if let Some(sentence) = self.holders.acknowledged(actor, Kind::Record, learned.by.1) {
+                        report.broken(Invariant::Replicated, sentence);
+                    }
+                } else {
+                    seen.read(actor, learned.partition, learned.offset, report);
                 }
                 let sent = self.asked.remove(&learned.by);
                 seen.learn(at, actor, learned, sent, report);
@@ -188,12 +240,12 @@ impl Seen {
         }
     }
 
-    /// A producer hears ok. Where that comes from a leader that has been replaced, the new one must have had the record.
+    /// A producer hears ok. The newest leader must have the record, whichever leader or epoch sent the acknowledgement.
     fn acknowledge(&mut self, learned: &Learned, by: ActorId, report: &mut Report) {
         let Learned { partition, offset, by: name, .. } = *learned;
         self.acknowledged.push((offset, name));
         let Some((leader, epoch, log)) = &self.leader else { return };
-        if *leader != by && log.get(offset).is_none_or(|record| record.by != name) {
+        if log.get(offset).is_none_or(|record| record.by != name) {
             let sentence = format!(
                 "{by} told {} ok for a record at {offset} of p{partition}, and {leader}, which leads in epoch {epoch}, does not \
                  have it",
@@ -216,7 +268,7 @@ impl Seen {
         while self.known.len() <= offset {
             self.known.push(None);
         }
-        let passed = self.passed(from, offset);
+        let passed = first_visible(&self.counts, from, offset);
         let mut broken = |how: &str| {
             let sentence = format!("{client} is told what stands at {offset} of p{partition}: {how}");
             report.broken(Invariant::Linearizable, sentence);
@@ -314,35 +366,18 @@ impl Seen {
         }
     }
 
-    /// A record that counts, between where somebody began to read and what was found.
-    fn passed(&self, from: u64, offset: u64) -> Option<u64> {
-        (from..offset).find(|at| self.counts.get(*at) == Some(&true))
-    }
-
-    /// A consumer of the group is done with the record at an offset. From `from` on there must have been nothing that counts.
-    fn work(
-        &mut self,
-        consumer: ActorId,
-        value: &str,
-        (partition, from, offset): (u16, u64, u64),
-        report: &mut Report,
-    ) {
-        let (done, last) = self.done;
-        if let Some(passed) = self.passed(from, offset) {
+    /// A client or a consumer reads the record at an offset, which must not belong to an uncommitted transaction.
+    fn read(&self, reader: ActorId, partition: u16, offset: u64, report: &mut Report) {
+        if let Some(record) = self.committed.get(offset)
+            && record.transaction().is_some()
+            && self.counts.get(offset) == Some(&false)
+        {
             let sentence = format!(
-                "{consumer} has done {value}, at {offset} of p{partition}, and passed over what stands at {passed}"
+                "{reader} read {}, at offset {offset} of p{partition}, but its transaction was not committed",
+                record.text()
             );
-            report.broken(Invariant::Skipped, sentence);
-        } else if from > done {
-            let sentence = format!(
-                "{consumer} has done {value}, at {offset} of p{partition}, and nobody in the group what stands at {done}"
-            );
-            report.broken(Invariant::Skipped, sentence);
+            report.broken(Invariant::Whole, sentence);
         }
-        if last.is_some_and(|last| last != consumer) {
-            report.reached(Invariant::GoesOn);
-        }
-        self.done = (done.max(offset + 1), Some(consumer));
     }
 }
 
@@ -362,5 +397,107 @@ impl Transactions {
         }
         // What is long over is heard of no more.
         self.ends.retain(|(producer, began), _| *producer != name.0 || began + 100 > name.1);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::coordinator::State;
+    use super::super::fact::Sent;
+    use super::super::records::Sequence;
+    use super::super::transaction::Transaction;
+    use super::*;
+    use sim::Monitor as _;
+    use sim::story::{Rank, Role};
+
+    const N1: ActorId = ActorId::node(1);
+    const N2: ActorId = ActorId::node(2);
+    const C1: ActorId = ActorId::client(1);
+
+    /// The invariants that these facts break. Each fact comes with the log that its actor has then.
+    fn broken(facts: &[(ActorId, Fact, &[Record])]) -> Vec<&'static str> {
+        let parameters = Parameters::defaults(Settings::PARAMETERS);
+        let mut monitor = Monitor::new(&Settings::of(&parameters), &parameters);
+        let mut report = Report::default();
+        for (actor, fact, records) in facts {
+            let mut log = Records::default();
+            records.iter().cloned().for_each(|record| log.push(record));
+            monitor.on_fact(Time::ZERO, *actor, fact, |_| log.clone(), &mut report);
+        }
+        report.all_broken().map(|(place, _)| Invariant::ALL[place].name).collect()
+    }
+
+    fn milk(sequence: Option<Sequence>) -> Record {
+        Record { epoch: 1, by: (C1, 1), sequence, content: Content::Value("milk".into()) }
+    }
+
+    fn asked(sends: Option<Sent>) -> (ActorId, Fact, &'static [Record]) {
+        (C1, Fact::Asked { text: "".into(), node: N1, sends }, &[])
+    }
+
+    fn sent() -> (ActorId, Fact, &'static [Record]) {
+        asked(Some(Sent { number: 1, transaction: None }))
+    }
+
+    fn answered(stored: bool) -> (ActorId, Fact, &'static [Record]) {
+        let learned = Some(Learned { partition: 1, from: 0, offset: 0, by: (C1, 1), stored });
+        (C1, Fact::Answered { text: "".into(), answer: "".into(), node: N1, learned }, &[])
+    }
+
+    fn appended() -> Fact {
+        Fact::Appended { value: "milk".into(), offset: 0, partition: 1 }
+    }
+
+    #[test]
+    fn a_record_must_be_on_min_insync_brokers_when_it_is_acknowledged() {
+        let log = &[milk(None)][..];
+        let (leader, follower) = ((N1, appended(), log), (N2, Fact::Copied { partition: 1, end: 1 }, log));
+        assert_eq!(broken(&[sent(), leader.clone(), follower, answered(true)]), [""; 0]);
+        assert_eq!(broken(&[sent(), leader, answered(true)]), [Invariant::Replicated.name()]);
+    }
+
+    #[test]
+    fn a_commit_must_be_on_min_insync_brokers_when_it_is_acknowledged() {
+        let mut state = State::default();
+        state
+            .transactions
+            .insert(C1, Transaction { began: 1, epoch: 1, next: 2, end: Some(true), marked: false });
+        let log =
+            &[Record { epoch: 1, by: (N1, 0), sequence: None, content: Content::State(state.into()) }][..];
+        let leader = (N1, Fact::Decided { producer: C1, committed: true }, log);
+        let follower = (N2, Fact::Copied { partition: LOG, end: 1 }, log);
+        let told =
+            Fact::Transacted { text: "".into(), answer: "".into(), node: N1, began: 1, committed: true };
+        let told = (C1, told, &[][..]);
+        assert_eq!(broken(&[asked(None), leader.clone(), follower, told.clone()]), [""; 0]);
+        assert_eq!(broken(&[asked(None), leader, told]), [Invariant::Replicated.name()]);
+    }
+
+    #[test]
+    fn a_late_acknowledgement_is_checked_when_the_same_broker_leads_again() {
+        let log = &[milk(None)][..];
+        let role = Role { rank: Rank::Leader, label: "leader", version: 0 };
+        let leads = |epoch| (N1, Fact::Leads { partition: 1, epoch, end: 0, watermark: 0, role }, &[][..]);
+        let stored =
+            [leads(1), sent(), (N1, appended(), log), (N2, Fact::Copied { partition: 1, end: 1 }, log)];
+        assert_eq!(broken(&[&stored[..], &[answered(true)]].concat()), [""; 0]);
+        assert_eq!(
+            broken(&[&stored[..], &[leads(2), answered(true)]].concat()),
+            [Invariant::Survives.name()]
+        );
+    }
+
+    #[test]
+    fn reading_a_record_of_an_aborted_transaction_is_reported() {
+        let after = |committed| {
+            let end = Content::End { producer: C1, epoch: 2, committed };
+            let log = [
+                milk(Some(Sequence { epoch: 1, number: 0, in_transaction: true })),
+                Record { epoch: 1, by: (N1, 1), sequence: None, content: end },
+            ];
+            broken(&[sent(), (N1, Fact::Watermark { partition: 1, offset: 2 }, &log[..]), answered(false)])
+        };
+        assert_eq!(after(true), [""; 0]);
+        assert_eq!(after(false), [Invariant::Whole.name()]);
     }
 }

@@ -1,7 +1,7 @@
 //! The parameters, the mistakes that can be put in, and what follows from them.
 
 use super::coordinator;
-use super::invariants::Invariant::{Agree, Linearizable, Once, Skipped, Survives, Whole};
+use super::invariants::Invariant::{Agree, Linearizable, Once, Replicated, Skipped, Survives, Whole};
 use serde::Serialize;
 use sim::{ActorId, Parameters, Span};
 
@@ -16,6 +16,15 @@ pub enum Acks {
     /// Once it is sent.
     #[named("0")]
     None,
+}
+
+/// When a broker forces its log to disk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
+pub enum Fsync {
+    /// After every record, before the broker acknowledges it (`flush.messages=1`).
+    Record,
+    /// Only at each checkpoint. Until then records are in the page cache, which is Kafka's default.
+    Checkpoint,
 }
 
 /// A lab run's parameters.
@@ -41,9 +50,19 @@ pub struct Settings {
     #[live]
     pub acks: Acks,
     /// With acks=all, how many copies must be in sync (min.insync.replicas): with fewer, records are refused.
+    /// Transactions and offset commits need as many, whatever acks is. Kafka's default is 1.
     #[count(2, 1..=7, "copies")]
     #[live]
     pub min_insync: u16,
+    /// Kafka 4's strict min-ISR rule (KIP-966): the high watermark does not advance while fewer than min_insync replicas are
+    /// in sync, so consumers never see an under-replicated record, whatever acks is. Off is Kafka 3's behaviour.
+    #[switch(off)]
+    #[live]
+    pub strict_min_insync: bool,
+    /// When a broker forces its log to disk: after every record, or only at each checkpoint. Kafka does not fsync each record
+    /// by default, and relies on replication instead. A crash here is a power failure, so it loses the page cache.
+    #[choice]
+    pub fsync: Fsync,
     /// After which a follower that has not caught up is no longer in sync (replica.lag.time.max.ms).
     #[span(500ms, 10ms..=60s)]
     pub lag: Span,
@@ -78,7 +97,8 @@ pub struct Settings {
     pub think: Span,
     #[common(40)]
     pub reads_share: u64,
-    /// Of what clients send of their own accord, transactions of two records.
+    /// Of what clients send of their own accord, transactions of two records. Every reader here uses
+    /// isolation.level=read_committed; Kafka's default is read_uncommitted.
     #[count(10, 0..=100, "%")]
     pub transactions: u64,
     /// After which a client without an answer asks another broker.
@@ -103,7 +123,8 @@ pub struct Potholes {
     /// Where nobody in sync is there, anybody may lead (unclean.leader.election.enable, on by default until KIP-106).
     #[breaks("unclean leader election", Survives, Agree, Once, Linearizable, Whole, Skipped)]
     pub unclean_election: bool,
-    /// Records are left to the system's cache, and on the disk only after a checkpoint (as in Kafka; see KIP-966).
+    /// Brokers behave as with fsync=checkpoint, but the operator still expects acknowledged records to survive power
+    /// failures (see KIP-966).
     #[breaks("acknowledged before it is on disk", Survives, Agree, Once, Linearizable, Whole, Skipped)]
     pub no_flush: bool,
     /// A follower that differs from its leader cuts once, to where the leader's epoch ends, and then takes what comes
@@ -115,7 +136,8 @@ pub struct Potholes {
         Once,
         Linearizable,
         Whole,
-        Skipped
+        Skipped,
+        Replicated
     )]
     pub cut_to_leaders_end: bool,
     /// Leaders do not compare sequences: a record that is sent again is a new one (enable.idempotence=false).
@@ -127,7 +149,7 @@ pub struct Potholes {
     pub commit_before_work: bool,
     /// All transactions of a producer have the same epoch: a “commit” that comes late ends the next one, and a record may be
     /// taken for one of an earlier one (KAFKA-17754).
-    #[breaks("one epoch for all transactions", Whole, Survives, Linearizable)]
+    #[breaks("one epoch for all transactions", Whole, Survives, Linearizable, Replicated)]
     pub one_epoch: bool,
 }
 
@@ -175,6 +197,17 @@ impl Settings {
     /// Whether producers count their records. Kafka's do so only with acks=all.
     pub fn counts(&self, acks: Acks) -> bool {
         acks == Acks::All && !self.potholes.no_sequences
+    }
+
+    /// Whether a broker syncs each record before it acknowledges it.
+    pub fn syncs_each_record(&self) -> bool {
+        self.fsync == Fsync::Record && !self.potholes.no_flush
+    }
+
+    /// How many replicas must be in sync for the high watermark to advance. Like Kafka, the strict rule never asks for more
+    /// replicas than there are.
+    pub fn min_insync_for_watermark(&self) -> u16 {
+        if self.strict_min_insync { self.min_insync.min(self.brokers) } else { 1 }
     }
 
     /// A message's way, and what a node does before and after.

@@ -21,10 +21,10 @@ use sim::{ActorId, Time};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Transaction {
     /// The producer's request that began it.
-    began: u64,
+    pub(super) began: u64,
     pub epoch: u64,
     /// Of the producer's next one.
-    next: u64,
+    pub(super) next: u64,
     /// Whether it was committed; none while it is open.
     pub end: Option<bool>,
     /// Every partition has its marker.
@@ -118,6 +118,10 @@ impl Broker {
     /// Has partitions put in the markers of what is decided for good: of what is new, or `again` of all that is not marked
     /// everywhere.
     pub(super) fn mark(&mut self, again: bool, context: &mut Context<'_>) {
+        // With too few replicas in sync, the watermark may cover a decision that only this broker has.
+        if self.has_too_few(LOG, context) {
+            return;
+        }
         let decided = State::of(&self.records(LOG), self.watermark(LOG));
         let markers = &mut self.coordinator.marking.marked;
         for (producer, it) in decided.transactions.iter().filter(|(_, it)| !it.marked) {
@@ -196,8 +200,13 @@ impl Broker {
         }
         let upto = self.end(partition);
         if let Some(leader) = self.leader(partition) {
-            let wants = Wants::Answer(Answer::Marked { partition, marker });
-            leader.waiting.push(Waiting { client: from, number: 0, upto, wants });
+            let answer = Answer::Marked { partition, marker };
+            let is_retried = |waiting: &Waiting| {
+                waiting.client == from && matches!(&waiting.wants, Wants::Answer(other) if *other == answer)
+            };
+            if !leader.waiting.iter().any(is_retried) {
+                leader.waiting.push(Waiting { client: from, number: 0, upto, wants: Wants::Answer(answer) });
+            }
         }
         self.advance(partition, context);
     }

@@ -116,12 +116,12 @@ impl Requests for Customer {
         let (text, told) = (open.request.ask.label().into(), answer.label().into());
         let is_open = Rows::of(open.request.ask.key()) == Rows::Open;
         let (outcome, output, wrote): (Outcome, Option<Value>, Id) = match answer {
-            Answer::Done { id } if is_open => (Outcome::Ok, None, id),
-            Answer::Done { .. } => (Outcome::Ok, None, Id::default()),
+            Answer::Done { id } => (Outcome::Ok, None, id),
             Answer::Found(value) => (Outcome::Ok, Some(value.to_value()), Id::default()),
             Answer::TooOld => (Outcome::Failed, None, Id::default()),
         };
-        context.fact(Fact::Answered { text, answer: told, node, wrote });
+        let (wrote, wrote_bound) = if is_open { (wrote, Id::default()) } else { (Id::default(), wrote) };
+        context.fact(Fact::Answered { text, answer: told, node, wrote, wrote_bound });
         client.complete(open.id, outcome, output, node, context);
     }
 }

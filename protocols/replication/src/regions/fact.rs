@@ -92,11 +92,19 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId },
     #[says("{me} asks {node} instead: {text}")]
     Retried { text: Arc<str>, node: ActorId },
-    /// Of a write to an open row its place as well; of anything else 0.
+    /// `wrote` identifies a write to an open row, and `wrote_bound` a write to a bound row. Each is 0 otherwise.
     #[says("{node} answered {me}: {text}, {answer}")]
-    #[values(text, answer, node, wrote.place, wrote.config)]
+    #[values(text, answer, node, wrote.place, wrote.config, wrote_bound.place, wrote_bound.config)]
     #[matters]
-    Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, wrote: Id },
+    Answered {
+        text: Arc<str>,
+        answer: Arc<str>,
+        node: ActorId,
+        wrote: Id,
+        /// Left out of the trace hash, which already covers the reply that carried it.
+        #[serde(skip)]
+        wrote_bound: Id,
+    },
     #[says("{me} gave up on {text}, and does not know what became of it")]
     #[matters]
     GaveUp { text: Arc<str> },

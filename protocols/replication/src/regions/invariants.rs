@@ -5,11 +5,12 @@ pub enum Invariant {
     /// Once a new leader has told a client ok, the old one tells nobody ok any more.
     #[always("one leader says ok")]
     OneLeader,
-    /// Whoever leads the open rows next has every write for which a client heard ok. Not promised with a standby, for which no
-    /// ok waits.
+    /// Every later leader has every acknowledged write, to open rows and to bound rows. Not guaranteed with copies=standby,
+    /// where writes to open rows are replicated asynchronously.
     #[always("an acknowledged write survives", only_claimed)]
     Survives,
-    /// Of a row that is bound to Europe nothing is kept elsewhere: no copy, no key, no backup.
+    /// Of a row that is bound to Europe nothing is kept elsewhere: no copy, no key, no backup. Requests that only pass
+    /// through a node abroad are not judged.
     #[always("bound rows stay at home")]
     AtHome,
     /// A region was lost, or cut off for long.

@@ -2,11 +2,12 @@
 
 use super::invariants::Invariant;
 use super::region::{NODES, Region};
-use super::settings::{Copies, Potholes, Settings};
+use super::settings::{Copies, Potholes, Reads, Settings};
 use super::{Timer, figures, measure};
+use crate::notes::Notes;
 use sim::lab::{About, Claim, FaultClass, Verb};
 use sim::sites::Sites;
-use sim::{ActorId, LabInfo};
+use sim::{ActorId, LabInfo, Parameters};
 use std::sync::Arc;
 
 pub(super) const INFO: LabInfo = LabInfo {
@@ -142,10 +143,42 @@ pub(super) fn sites(settings: &Settings) -> Sites {
     sites
 }
 
+pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+    let settings = Settings::read(parameters);
+    let mut notes = Notes::new(parameters);
+    let Potholes { stale_without_bound, promote_unfenced, .. } = settings.potholes;
+    let any_age = "the nearest replica answers reads, however stale it is";
+    notes.overruled(stale_without_bound, "reads", "stale_without_bound", any_age);
+    for id in ["max_age", "close_after"] {
+        notes.overruled(!settings.reads_near(), id, "reads", "the leader answers every read");
+    }
+    notes.conflict(
+        settings.reads == Reads::Near && !stale_without_bound && settings.close_after >= settings.max_age,
+        "close_after",
+        "is not shorter than",
+        "max_age",
+        "followers are never fresh enough, so they forward reads to the leader",
+    );
+    notes.conflict(
+        settings.patience <= settings.beat,
+        "patience",
+        "is not longer than",
+        "beat",
+        "the leader's lease expires between two heartbeats",
+    );
+    notes.conflict(
+        promote_unfenced && settings.copies == Copies::Zones,
+        "copies",
+        "is partly overruled by",
+        "promote_unfenced",
+        "the leader acknowledges writes without waiting for another zone",
+    );
+    notes.finish()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim::Parameters;
 
     #[test]
     fn what_an_ok_is_worth_depends_on_the_copies_it_waits_for() {

@@ -1,6 +1,6 @@
 //! The figures one may ask of a run, and the curves over its time.
 
-use super::region::Region;
+use super::region::{Region, Rows};
 use crate::chain::history::Id;
 use crate::chain::lost::Lost;
 use crate::chain::measure::{number, unanswered};
@@ -11,7 +11,7 @@ use sim::{Time, Trace};
 
 #[derive(sim::Measures)]
 pub(super) struct Measures {
-    /// Writes to open rows for which clients had heard ok, and that whoever led later did not have.
+    /// Acknowledged writes that a later leader did not have.
     lost: f64,
     /// The longest time in which no write was answered.
     #[unit("ms")]
@@ -50,7 +50,7 @@ pub(super) fn measure(trace: &Trace, end: Time) -> Measures {
     let (ages, count) =
         near.fold((0.0, 0.0), |(sum, count), fact| (sum + number(&fact, 1) as f64, count + 1.0));
     Measures {
-        lost: lost(trace) as f64,
+        lost: Rows::ALL.into_iter().map(|rows| lost(trace, rows)).sum::<u64>() as f64,
         unanswered: unanswered(trace, end),
         write_east: writes(Region::East),
         write_west: writes(Region::West),
@@ -61,27 +61,27 @@ pub(super) fn measure(trace: &Trace, end: Time) -> Measures {
     }
 }
 
-/// Of the open rows.
-fn lost(trace: &Trace) -> u64 {
+fn lost(trace: &Trace, rows: Rows) -> u64 {
     let (mut seen, mut count) = (Lost::default(), 0);
+    let name = rows.to_string();
+    // Where the fact `answered` has the ID of a write to these rows.
+    let wrote = if rows == Rows::Open { 3 } else { 5 };
     for fact in &trace.facts {
         let id = |at| Id { place: number(&fact, at), config: number(&fact, at + 1) };
         let has =
             |at: usize, word: &str| fact.values.get(at).is_some_and(|value| *value == Value::from(word));
+        let writes_these_rows =
+            || matches!(fact.values.first(), Some(Value::Text(key)) if Rows::of(key) == rows);
         count += match fact.name {
-            "stands" if has(0, "open") => seen.stands(fact.actor, has(1, "leader"), number(&fact, 2), id(3)),
-            "takes" if fact.values.get(2) == Some(&Value::Nil) && !is_bound(fact.values.first()) => {
+            "stands" if has(0, &name) => seen.stands(fact.actor, has(1, "leader"), number(&fact, 2), id(3)),
+            "takes" if fact.values.get(2) == Some(&Value::Nil) && writes_these_rows() => {
                 seen.ordered(fact.actor, id(3))
             }
-            "answered" if number(&fact, 3) > 0 => u64::from(seen.answered(id(3))),
+            "answered" if number(&fact, wrote) > 0 => u64::from(seen.answered(id(wrote))),
             _ => 0,
         };
     }
     count
-}
-
-fn is_bound(key: Option<&Value>) -> bool {
-    matches!(key, Some(Value::Text(key)) if super::region::Rows::of(key) == super::region::Rows::Bound)
 }
 
 pub(super) const PLOTS: &[Plot] = &[Plot {

@@ -115,6 +115,10 @@ impl Protocol for Regions {
         lab::faults(&Settings::read(parameters))
     }
 
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        lab::setting_notes(parameters)
+    }
+
     fn settings(parameters: &Parameters) -> Settings {
         Settings::read(parameters)
     }

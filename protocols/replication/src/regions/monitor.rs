@@ -16,13 +16,12 @@ use std::sync::Arc;
 pub struct Monitor {
     /// The newest epoch in which a client was told ok, and by whom.
     newest: SortedMap<Rows, (u64, ActorId)>,
-    /// Of the open rows.
-    lost: Arc<Lost>,
+    lost: SortedMap<Rows, Arc<Lost>>,
 }
 
 impl sim::Monitor<Regions> for Monitor {
     fn new(_: &Settings, _: &Parameters) -> Self {
-        Self { newest: SortedMap::new(), lost: Arc::default() }
+        Self { newest: SortedMap::new(), lost: SortedMap::new() }
     }
 
     fn observe(
@@ -88,27 +87,33 @@ impl sim::Monitor<Regions> for Monitor {
 }
 
 impl Monitor {
+    fn lost(&mut self, rows: Rows) -> &mut Lost {
+        Arc::make_mut(self.lost.entry(rows).or_default())
+    }
+
     fn look_for_lost(&mut self, actor: ActorId, fact: &Fact, report: &mut Report) {
         let sentence = match fact {
-            Fact::Stands { rows: Rows::Open, post, epoch, last } => {
-                let lost = Arc::make_mut(&mut self.lost).stands(actor, *post == Post::Leader, *epoch, *last);
+            Fact::Stands { rows, post, epoch, last } => {
+                let lost = self.lost(*rows).stands(actor, *post == Post::Leader, *epoch, *last);
+                let leads = if *rows == Rows::Bound { "leads the bound rows" } else { "leads" };
                 (lost > 0).then(|| {
                     format!(
-                        "{actor} leads in epoch {epoch}, and lacks {} for which clients had heard ok",
+                        "{actor} {leads} in epoch {epoch}, and lacks {} for which clients had heard ok",
                         writes(lost)
                     )
                 })
             }
-            Fact::Takes { id, key, from: None, .. } if Rows::of(key) == Rows::Open => {
-                (Arc::make_mut(&mut self.lost).ordered(actor, *id) > 0).then(|| {
+            Fact::Takes { id, key, from: None, .. } => (self.lost(Rows::of(key)).ordered(actor, *id) > 0)
+                .then(|| {
                     format!(
                         "{actor} puts another write in place {}, for which a client had heard ok",
                         id.place
                     )
-                })
-            }
-            Fact::Answered { text, node, wrote, .. } if wrote.place > 0 => {
-                Arc::make_mut(&mut self.lost).answered(*wrote).then(|| {
+                }),
+            Fact::Answered { text, node, wrote, wrote_bound, .. } => {
+                let (rows, id) =
+                    if wrote.place > 0 { (Rows::Open, wrote) } else { (Rows::Bound, wrote_bound) };
+                (id.place > 0 && self.lost(rows).answered(*id)).then(|| {
                     format!("{node} told {actor} ok for “{text}”, and others had gone on without that write")
                 })
             }

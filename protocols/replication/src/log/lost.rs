@@ -1,0 +1,103 @@
+//! Counts the records that a producer took as written and that are not in the log of their partition's latest leader.
+//!
+//! A trace has facts but no logs. A broker's log is always a prefix of the log of some epoch's leader, though, so the latest
+//! leader's log can be traced back through the epochs.
+
+use sim::ordered::SortedMap;
+use sim::story::{Operation, Outcome, Value};
+use sim::{ActorId, Time, Trace};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What the facts say about one broker's copy of a partition.
+#[derive(Clone, Copy, Default)]
+struct Replica {
+    /// The epoch in which it leads or follows.
+    epoch: i64,
+    /// Its log is a prefix of the log of this epoch's leader.
+    source: i64,
+}
+
+#[derive(Default)]
+struct Partition {
+    replicas: SortedMap<ActorId, Replica>,
+    /// For each epoch, the earlier epoch whose log its leader started from, and how much of that log it had.
+    inherited: SortedMap<i64, (i64, i64)>,
+    /// The epoch, offset and value of every record that a leader appended.
+    appended: Vec<(i64, i64, Value)>,
+}
+
+impl Partition {
+    /// The values in the latest leader's log.
+    fn surviving(self) -> impl Iterator<Item = Value> {
+        let mut ends = BTreeMap::new();
+        let mut next = self.inherited.last_key_value().map(|(epoch, _)| (*epoch, i64::MAX));
+        while let Some((epoch, end)) = next {
+            ends.insert(epoch, end);
+            let earlier = self.inherited.get(&epoch).filter(|(source, _)| *source < epoch);
+            next = earlier.map(|(source, length)| (*source, end.min(*length)));
+        }
+        let survives = move |epoch, offset| ends.get(&epoch).is_some_and(|end| offset < *end);
+        let kept = self.appended.into_iter().filter(move |(epoch, offset, _)| survives(*epoch, *offset));
+        kept.map(|(.., value)| value)
+    }
+}
+
+fn partitions(trace: &Trace) -> BTreeMap<i64, Partition> {
+    let mut partitions: BTreeMap<i64, Partition> = BTreeMap::new();
+    let is_relevant = |name| matches!(name, "leads" | "follows" | "copied" | "appended");
+    for fact in trace.facts.iter().filter(|fact| is_relevant(fact.name)) {
+        let number = if fact.name == "appended" { fact.values.last() } else { fact.values.first() };
+        let Some(Value::Int(number)) = number else { continue };
+        let partition = partitions.entry(*number).or_default();
+        let replica = partition.replicas.entry(fact.actor).or_default();
+        match (fact.name, &fact.values[..]) {
+            ("leads", [_, Value::Int(epoch), Value::Int(end), ..]) => {
+                partition.inherited.insert(*epoch, (replica.source, *end));
+                *replica = Replica { epoch: *epoch, source: *epoch };
+            }
+            ("follows", [_, Value::Int(epoch), ..]) => replica.epoch = *epoch,
+            ("copied", _) => replica.source = replica.epoch,
+            ("appended", [value, Value::Int(offset), _]) => {
+                partition.appended.push((replica.epoch, *offset, value.clone()));
+            }
+            _ => {}
+        }
+    }
+    partitions
+}
+
+/// The partition and value of each record that an operation writes.
+fn records(operation: &Operation) -> Vec<(Value, Value)> {
+    let step = |step: &Value| match step {
+        Value::List(parts) => Some((parts.get(1)?.clone(), parts.get(2)?.clone())),
+        _ => None,
+    };
+    match (operation.function, operation.input.first()) {
+        ("send", Some(value)) => vec![(Value::from(&*operation.key), value.clone())],
+        ("txn", Some(Value::List(steps))) => steps.iter().filter_map(step).collect(),
+        _ => Vec::new(),
+    }
+}
+
+pub(super) fn count(trace: &Trace) -> u64 {
+    let mut surviving: BTreeMap<(Value, Value), u64> = BTreeMap::new();
+    for (number, partition) in partitions(trace) {
+        let name = Value::from(&*format!("p{number}"));
+        partition.surviving().for_each(|value| *surviving.entry((name.clone(), value)).or_default() += 1);
+    }
+    // With acks=0 a send completes at once, so its record may still be in flight.
+    let in_flight = trace.story.arrows.iter().filter(|arrow| arrow.ended == Time::MAX);
+    let in_flight: BTreeSet<_> = in_flight.map(|arrow| arrow.sent_by).collect();
+    let is_written = |operation: &&Operation| {
+        operation.outcome == Outcome::Ok
+            && !(operation.output.is_empty() && in_flight.contains(&operation.invoked_by))
+    };
+    let mut lost = 0;
+    for record in trace.story.operations.iter().filter(is_written).flat_map(records) {
+        match surviving.get_mut(&record) {
+            Some(copies) if *copies > 0 => *copies -= 1,
+            _ => lost += 1,
+        }
+    }
+    lost
+}

@@ -1,0 +1,93 @@
+//! Watches what the consumer group does with one partition: whether it skips a record, or processes one twice.
+
+use super::invariants::Invariant;
+use sim::protocol::Report;
+use sim::{ActorId, Chunks};
+use std::sync::Arc;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Processing {
+    /// The consumer that first processed each offset, and the value that it found there.
+    first: Chunks<Option<(ActorId, Arc<str>)>>,
+    /// The consumer that processed a record most recently.
+    latest: Option<ActorId>,
+    /// A consumer that has committed the offset of a record that it is still processing.
+    unfinished: Option<ActorId>,
+    /// The furthest offset at which a consumer has resumed after a rebalance.
+    resumed: u64,
+}
+
+/// The first offset in `from..to` whose record consumers should see. `visible` has an entry for each committed offset.
+pub(super) fn first_visible(visible: &Chunks<bool>, from: u64, to: u64) -> Option<u64> {
+    (from..to).find(|offset| visible.get(*offset) == Some(&true))
+}
+
+impl Processing {
+    /// The offset after the furthest record that has been processed.
+    fn end(&self) -> u64 {
+        self.first.len()
+    }
+
+    /// A consumer has processed the record at `offset`, after polling from `from`.
+    pub fn processed(
+        &mut self,
+        consumer: ActorId,
+        value: &Arc<str>,
+        (partition, from, offset): (u16, u64, u64),
+        visible: &Chunks<bool>,
+        report: &mut Report,
+    ) {
+        let what = || format!("{consumer} processed {value}, at offset {offset} of p{partition}");
+        if let Some(passed) = first_visible(visible, from, offset) {
+            report
+                .broken(Invariant::Skipped, format!("{}, but skipped the record at offset {passed}", what()));
+        } else if from > self.end() {
+            let sentence = format!("{}, but no consumer has processed offset {}", what(), self.end());
+            report.broken(Invariant::Skipped, sentence);
+        }
+        if self.latest.replace(consumer).is_some_and(|latest| latest != consumer) {
+            report.reached(Invariant::GoesOn);
+        }
+        while self.first.len() <= offset {
+            self.first.push(None);
+        }
+        match self.first.get(offset) {
+            Some(Some((first, earlier))) if earlier == value => {
+                let sentence = format!("{}, again: {first} had already processed that record", what());
+                report.broken(Invariant::ProcessedOnce, sentence);
+            }
+            _ => {
+                self.first.set(offset, Some((consumer, Arc::clone(value))));
+            }
+        }
+    }
+
+    /// The coordinator accepts a consumer's offset commit.
+    pub fn committed(&mut self, consumer: ActorId, offset: u64) {
+        if offset > self.end() {
+            self.unfinished = Some(consumer);
+        }
+    }
+
+    /// A consumer has crashed or rejoined the group, so it will not finish the record that it held. `resumes` is its new
+    /// position in this partition, if it has one.
+    pub fn restarted(
+        &mut self,
+        consumer: ActorId,
+        (partition, resumes): (u16, Option<u64>),
+        visible: &Chunks<bool>,
+        report: &mut Report,
+    ) {
+        self.unfinished.take_if(|holder| *holder == consumer);
+        self.resumed = self.resumed.max(resumes.unwrap_or(0));
+        if self.unfinished.is_none()
+            && let Some(passed) = first_visible(visible, self.end(), self.resumed)
+        {
+            let sentence = format!(
+                "the group resumed at offset {} of p{partition}, but no consumer has processed offset {passed}",
+                self.resumed
+            );
+            report.broken(Invariant::Skipped, sentence);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+//! Helpers for the labs' notes on settings that contradict each other or are overruled.
+
+use sim::Parameters;
+
+/// Whether a setting differs from its default.
+pub(crate) fn is_set(parameters: &Parameters, id: &str) -> bool {
+    parameters.find(id).is_ok_and(|(index, spec)| parameters.value(index) != Some(spec.default))
+}
+
+/// A setting as it is written on the command line: `brokers=3`.
+fn assignment(parameters: &Parameters, id: &str) -> String {
+    let Ok((index, spec)) = parameters.find(id) else { return id.to_owned() };
+    format!("{id}={}", spec.write(parameters.value(index).unwrap_or(spec.default)))
+}
+
+/// Collects the notes on one run's settings.
+pub(crate) struct Notes<'a> {
+    parameters: &'a Parameters,
+    notes: Vec<String>,
+}
+
+impl<'a> Notes<'a> {
+    pub fn new(parameters: &'a Parameters) -> Self {
+        Self { parameters, notes: Vec::new() }
+    }
+
+    /// If `applies` and the user has changed `id`, notes that the setting `by` overrules it.
+    pub fn overruled(&mut self, applies: bool, id: &str, by: &str, instead: &str) {
+        self.conflict(applies && is_set(self.parameters, id), id, "has no effect with", by, instead);
+    }
+
+    /// If `applies`, notes how two settings conflict and what the run does as a result.
+    pub fn conflict(&mut self, applies: bool, id: &str, relation: &str, other: &str, result: &str) {
+        if applies {
+            let [one, other] = [id, other].map(|id| assignment(self.parameters, id));
+            self.notes.push(format!("{one} {relation} {other}: {result}."));
+        }
+    }
+
+    pub fn finish(self) -> Vec<String> {
+        self.notes
+    }
+}

@@ -1,0 +1,99 @@
+//! Notes on settings that contradict each other or are overruled.
+
+use replication::{chain, derived, documents, dynamo, log, regions};
+use sim::Lab;
+use tests::play::parameters;
+
+fn notes(lab: &dyn Lab, set: &str) -> Vec<String> {
+    lab.setting_notes(&parameters(lab, &set.split_whitespace().collect::<Vec<_>>()))
+}
+
+/// Each list of assignments gets one note, which quotes all of them.
+fn each_is_noted(lab: &dyn Lab, conflicts: &[&str]) {
+    for set in conflicts {
+        let notes = notes(lab, set);
+        assert_eq!(notes.len(), 1, "{set}: {notes:?}");
+        assert!(set.split(' ').all(|assignment| notes[0].contains(assignment)), "{set}: {notes:?}");
+    }
+}
+
+#[test]
+fn defaults_and_single_potholes_get_no_note() {
+    let labs: [&dyn Lab; 6] =
+        [&chain::LAB, &derived::LAB, &documents::LAB, &dynamo::LAB, &log::LAB, &regions::LAB];
+    for lab in labs {
+        for set in lab.potholes().iter().map(|pothole| pothole.set).chain([""]) {
+            assert_eq!(notes(lab, set), [""; 0], "{} {set}", lab.about().id);
+        }
+    }
+}
+
+#[test]
+fn log_conflicts_are_noted() {
+    each_is_noted(
+        &log::LAB,
+        &[
+            "min_insync=7 brokers=3",
+            "brokers=1",
+            "session=50ms",
+            "acks=1 min_insync=3",
+            "acks=0 transactions=50",
+            "join_at_watermark=on batch=5",
+            "one_epoch=on transactions=50",
+            "one_epoch=on think=1s",
+        ],
+    );
+    assert_eq!(notes(&log::LAB, "acks=1 min_insync=1 transactions=0"), [""; 0]);
+}
+
+#[test]
+fn chain_conflicts_are_noted() {
+    each_is_noted(&chain::LAB, &["wait=none copies=chain", "promote=next", "dead_after=50ms"]);
+    assert_eq!(notes(&chain::LAB, "copies=primary wait=none promote=next"), [""; 0]);
+    assert!(notes(&chain::LAB, "copies=primary wait=one nodes=1")[0].contains("nodes=1"));
+    assert!(notes(&chain::LAB, "copies=primary wait=one ok_from_head=on")[0].contains("ok_from_head=on"));
+}
+
+#[test]
+fn regions_conflicts_are_noted() {
+    each_is_noted(
+        &regions::LAB,
+        &[
+            "reads=home stale_without_bound=on",
+            "reads=home max_age=1s",
+            "reads=home close_after=1s",
+            "max_age=1s",
+            "patience=100ms",
+            "copies=zones promote_unfenced=on",
+        ],
+    );
+}
+
+#[test]
+fn dynamo_conflicts_are_noted() {
+    each_is_noted(
+        &dynamo::LAB,
+        &[
+            "n=7 nodes=5",
+            "r=4 n=3",
+            "w=4 n=3",
+            "deadline=100ms",
+            "weak_quorum=on r=3",
+            "weak_quorum=on w=3",
+            "newest_wins=on conflicts=newest",
+            "no_repair=on read_repair=before",
+            "no_repair=on handoff=1s",
+            "no_repair=on compare=1s",
+            "no_repair=on keys=1",
+            "no_tombstones=on grace=2s",
+            "links=lnkd-ssd latency_max=1s",
+            "lag=1s",
+        ],
+    );
+}
+
+#[test]
+fn derived_and_documents_conflicts_are_noted() {
+    each_is_noted(&derived::LAB, &["fresh=any max_age=2s", "no_lease=on lease=1s", "poll=2s"]);
+    each_is_noted(&documents::LAB, &["forget_after=1s"]);
+}

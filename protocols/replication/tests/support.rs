@@ -1,0 +1,36 @@
+//! Runs without load or chaos that are driven by a list of commands.
+
+use sim::chaos::Level;
+use sim::story::Outcome;
+use sim::{Lab, Time};
+use tests::play::{Played, play, setup};
+
+/// `set` is a list of assignments separated by spaces.
+pub fn scripted(lab: &'static dyn Lab, seconds: u64, set: &str, commands: &[&str]) -> Played {
+    let set: Vec<&str> = ["load=off"].into_iter().chain(set.split_whitespace()).collect();
+    play(lab, setup(lab, 1, Level::None, Time::millis(seconds * 1_000), &set, commands))
+}
+
+/// The names of the broken invariants, in the order in which they broke.
+pub fn broken(played: &Played) -> Vec<&'static str> {
+    played.broken().into_iter().map(|(name, _)| name).collect()
+}
+
+pub fn measure(played: &Played, id: &str) -> f64 {
+    let index = played.lab.measures().iter().position(|measure| measure.id == id).unwrap();
+    played.lab.measure(&played.trace, played.running.setup().end)[index]
+}
+
+pub fn outcomes(played: &Played) -> Vec<Outcome> {
+    played.trace.story.operations.iter().map(|operation| operation.outcome).collect()
+}
+
+/// The first value that the last operation returned.
+pub fn last_output(played: &Played) -> Option<String> {
+    played.trace.story.operations.last()?.output.first().map(ToString::to_string)
+}
+
+/// The sentences of all facts with this name.
+pub fn facts(played: &Played, name: &str) -> Vec<String> {
+    played.trace.facts.iter().filter(|fact| fact.name == name).map(|fact| fact.sentence.to_string()).collect()
+}
