@@ -8,6 +8,7 @@ mod random;
 #[path = "cli_support/mod.rs"]
 mod support;
 
+mod authoring;
 mod class;
 mod cli;
 mod cli_node;

@@ -136,33 +136,51 @@ pub fn names(lesson: &Lesson) -> Vec<Wrong> {
         }
     }
     for step in &lesson.steps {
-        let mut look = |line: usize, asked: Result<(), String>| {
-            if let Err(reason) = asked {
+        for (line, condition, usage) in conditions(step) {
+            let checked = match usage {
+                Usage::Truth => names.check(condition),
+                Usage::Value => names.check_value(condition),
+            };
+            if let Err(reason) = checked {
                 wrong.push(Wrong { line, reason: format!("step “{}”: {reason}", step.id) });
             }
-        };
-        let truth = |condition: &Condition| names.check(condition);
-        let value = |expression: &Condition| names.check_value(expression);
-        step.play.iter().for_each(|play| look(step.lines.play, truth(play)));
-        step.until.iter().for_each(|until| look(step.lines.until, truth(until)));
-        for action in &step.solution {
-            match action {
-                Action::Until(condition) => look(step.lines.solution, truth(condition)),
-                Action::Look(moment) => look(step.lines.solution, value(moment)),
-                _ => {}
-            }
-        }
-        let choices = step.predict.iter().flat_map(|prediction| &prediction.choices);
-        for choice in choices.clone() {
-            choice.when.iter().for_each(|when| look(choice.line, truth(when)));
-            choice.see.iter().for_each(|see| look(choice.reply.line, value(see)));
-        }
-        let replies = choices.map(|choice| &choice.reply);
-        for paragraph in step.prose.iter().chain(&step.then).chain(replies) {
-            paragraph.values().for_each(|(_, is)| look(paragraph.line, value(is)));
         }
     }
     wrong
+}
+
+/// What a step needs from an expression.
+#[derive(Clone, Copy)]
+pub(crate) enum Usage {
+    /// It must be true or false.
+    Truth,
+    /// It may have any value.
+    Value,
+}
+
+/// Every condition and expression in a step, with its line.
+pub(crate) fn conditions(step: &Step) -> Vec<(usize, &Condition, Usage)> {
+    let mut found = Vec::new();
+    found.extend(step.play.iter().map(|play| (step.lines.play, play, Usage::Truth)));
+    found.extend(step.until.iter().map(|until| (step.lines.until, until, Usage::Truth)));
+    for (line, actions) in [(step.line, &step.first), (step.lines.solution, &step.solution)] {
+        for action in actions {
+            match action {
+                Action::Until(condition) => found.push((line, condition, Usage::Truth)),
+                Action::Look(moment) => found.push((line, moment, Usage::Value)),
+                _ => {}
+            }
+        }
+    }
+    let choices = step.predict.iter().flat_map(|prediction| &prediction.choices);
+    for choice in choices.clone() {
+        found.extend(choice.when.iter().map(|when| (choice.line, when, Usage::Truth)));
+        found.extend(choice.see.iter().map(|see| (choice.reply.line, see, Usage::Value)));
+    }
+    for paragraph in step.prose.iter().chain(&step.then).chain(choices.map(|choice| &choice.reply)) {
+        found.extend(paragraph.values().map(|(_, is)| (paragraph.line, is, Usage::Value)));
+    }
+    found
 }
 
 /// Whether the end of a lesson can lead there: to a lesson that comes with the program, to one of the gallery's failures, or to a

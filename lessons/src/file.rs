@@ -266,7 +266,7 @@ impl Lesson {
             let reason = format!("longer than {SIZE_LIMIT} bytes");
             return Err(BadLesson { file: file_name(id), line: 1, reason });
         }
-        let text = crate::markdown::without_comments(text);
+        let text = crate::markdown::without_comments(text.trim_start_matches('\u{feff}'));
         let lines = text.lines().map(str::trim_end).collect();
         let mut reader = Reader { file: id, lines, at: 0, paragraph: 0 };
         let mut lesson = reader.header()?;
@@ -297,6 +297,29 @@ impl Lesson {
     }
 }
 
+/// The rest of a text that starts with `word` and any kind of space.
+fn after_word<'t>(text: &'t str, word: &str) -> Option<&'t str> {
+    text.strip_prefix(word).filter(|rest| rest.starts_with(char::is_whitespace)).map(str::trim_start)
+}
+
+/// Whether a line starts with a tab, or with two spaces of any kind.
+fn is_indented(line: &str) -> bool {
+    line.starts_with('\t') || line.chars().take_while(|c| c.is_whitespace()).count() >= 2
+}
+
+/// The text after the bullet, if the line is a choice of a question.
+fn choice(line: &str) -> Option<&str> {
+    let rest = line.strip_prefix(crate::markdown::BULLETS)?;
+    rest.starts_with(char::is_whitespace).then(|| rest.trim_start())
+}
+
+/// Splits `text | if condition`.
+fn split_condition(choice: &str) -> Option<(&str, &str)> {
+    choice
+        .match_indices('|')
+        .find_map(|(at, _)| Some((&choice[..at], after_word(choice[at + 1..].trim_start(), "if")?)))
+}
+
 struct Reader<'a> {
     file: &'a str,
     lines: Vec<&'a str>,
@@ -323,6 +346,7 @@ impl Reader<'_> {
     }
 
     fn header(&mut self) -> Result<Lesson, BadLesson> {
+        self.skip_blank();
         if self.line() != Some("---") {
             return Err(self.wrong("a lesson begins with a header between two lines “---”"));
         }
@@ -346,6 +370,7 @@ impl Reader<'_> {
         };
         let mut seen = SortedSet::new();
         loop {
+            self.skip_blank();
             let Some(line) = self.line() else { return Err(self.wrong("the header has no end: “---”")) };
             if line == "---" {
                 break;
@@ -380,8 +405,8 @@ impl Reader<'_> {
         match key {
             "title" => lesson.title = value.to_owned(),
             "path" => {
-                let (path, number) = value.rsplit_once(' ').unwrap_or((value, "1"));
-                lesson.path = path.replace('-', " ");
+                let (path, number) = value.rsplit_once(char::is_whitespace).unwrap_or((value, "1"));
+                lesson.path = path.trim_end().replace('-', " ");
                 lesson.number =
                     number.parse().map_err(|_| self.wrong("“path:” is a path and a number: “first 1”"))?;
             }
@@ -415,7 +440,7 @@ impl Reader<'_> {
 
     /// A program, where one begins here.
     fn program(&mut self, lesson: &mut Lesson) -> Result<bool, BadLesson> {
-        let Some(name) = self.line().and_then(|line| line.strip_prefix("```program ")) else {
+        let Some(name) = self.line().and_then(|line| after_word(line, "```program")) else {
             return Ok(false);
         };
         let name = name.trim().to_owned();
@@ -430,7 +455,7 @@ impl Reader<'_> {
 
     fn step(&mut self) -> Result<Step, BadLesson> {
         let line = self.line().unwrap_or_default();
-        let heading = line.strip_prefix("## ").and_then(|rest| rest.strip_suffix('}'));
+        let heading = after_word(line, "##").and_then(|rest| rest.strip_suffix('}'));
         let Some((title, id)) = heading.and_then(|rest| rest.split_once("{#")) else {
             return Err(self.wrong("expected a step: “## Title {#id}”"));
         };
@@ -440,7 +465,7 @@ impl Reader<'_> {
         let mut last = 0;
         let mut paragraph = String::new();
         while let Some(line) = self.line().map(str::to_owned) {
-            if line.starts_with("## ") {
+            if after_word(&line, "##").is_some() {
                 break;
             }
             let Some((key, value)) = self.key(&line)? else {
@@ -481,13 +506,19 @@ impl Reader<'_> {
 
     /// The instruction a line begins with, if it is one.
     fn key(&self, line: &str) -> Result<Option<(String, String)>, BadLesson> {
-        let Some((key, value)) = line.split_once(':') else { return Ok(None) };
-        let word = key.split(' ').next().unwrap_or_default();
-        if line.starts_with(' ') || key.split(' ').count() > 2 || !key.is_ascii() {
+        let Some((key, value)) = line.split_once([':', '：']) else { return Ok(None) };
+        let words: Vec<&str> = key.split_whitespace().collect();
+        let (key, word) = (words.join(" "), words.first().copied().unwrap_or_default());
+        if words.len() > 2 || !key.is_ascii() {
             return Ok(None);
         }
         if STEP_KEYS.contains(&word) && (word == "hint" || key == word) {
-            return Ok(Some((key.to_owned(), value.trim().to_owned())));
+            return Ok(Some((key, value.trim().to_owned())));
+        }
+        // Indented prose, and prose with a space before its colon as in French, may resemble an instruction.
+        let is_plain = line.strip_prefix(word).is_some_and(|rest| rest.starts_with(':'));
+        if !is_plain && !STEP_KEYS.contains(&word.to_lowercase().as_str()) {
+            return Ok(None);
         }
         match meant(word, STEP_KEYS.iter().copied()).filter(|_| key == word) {
             Some(known) => Err(self.wrong(format!("“{word}:” is no instruction; did you mean “{known}:”?"))),
@@ -585,7 +616,7 @@ impl Reader<'_> {
             hint => {
                 let after = hint.strip_prefix("hint ").and_then(|span| span.parse().ok());
                 let after = after.ok_or_else(|| self.wrong("a hint says after how long: “hint 20s: …”"))?;
-                let kind = match value.strip_prefix("point ") {
+                let kind = match after_word(value, "point") {
                     Some(name) => HintKind::Point(name.trim().to_owned()),
                     None if value == "offer" => HintKind::Offer,
                     None => HintKind::Words(value.to_owned()),
@@ -599,13 +630,14 @@ impl Reader<'_> {
 
     /// The next line, where it goes on with this one.
     fn indented(&self) -> Option<&str> {
-        self.lines.get(self.at + 1).copied().filter(|line| line.starts_with("  ") || line.starts_with('\t'))
+        self.lines.get(self.at + 1).copied().filter(|line| is_indented(line))
     }
 
     fn actions(&self, value: &str) -> Result<Vec<Action>, BadLesson> {
         let mut actions = Vec::new();
         for part in value.split(';').map(str::trim).filter(|part| !part.is_empty()) {
-            let action = match part.split_once(' ') {
+            let words = part.split_once(char::is_whitespace).map(|(verb, rest)| (verb, rest.trim_start()));
+            let action = match words {
                 Some(("wait", span)) => {
                     Action::Wait(span.parse().map_err(|e: sim::time::NotASpan| self.wrong(e.to_string()))?)
                 }
@@ -634,7 +666,7 @@ impl Reader<'_> {
 
     fn choices(&mut self) -> Result<Vec<Choice>, BadLesson> {
         let mut choices = Vec::new();
-        let is_choice = |line: &&str| line.starts_with("- ");
+        let is_choice = |line: &&str| choice(line).is_some();
         // Blank lines may stand between them.
         let skip = |reader: &mut Self| {
             let blank = reader.lines[reader.at..].iter().take_while(|line| line.is_empty()).count();
@@ -642,12 +674,12 @@ impl Reader<'_> {
             reader.at += if goes_on { blank } else { 0 };
         };
         skip(self);
-        while let Some(rest) = self.line().and_then(|line| line.strip_prefix("- ")).map(str::to_owned) {
-            let (text, when) = match rest.split_once(" | if ") {
+        while let Some(rest) = self.line().and_then(choice).map(str::to_owned) {
+            let (text, when) = match split_condition(&rest) {
                 Some((text, condition)) => (text.to_owned(), Some(self.condition(condition)?)),
                 None => (rest.clone(), None),
             };
-            let (right, text) = match text.strip_prefix("* ") {
+            let (right, text) = match after_word(&text, "*") {
                 Some(text) => (true, text.trim().to_owned()),
                 None => (false, text.trim().to_owned()),
             };

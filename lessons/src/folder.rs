@@ -5,6 +5,7 @@
 
 use crate::file::{BadLesson, Lesson, SIZE_LIMIT};
 use crate::header::file_name;
+use crate::markdown::{BULLETS, without_comments};
 use serde::{Deserialize, Serialize};
 
 /// The file that gives a folder its title and its order.
@@ -60,7 +61,7 @@ impl File {
     /// A lesson's file. One that does not read is called as the file is, until it is mended.
     pub fn new(name: &str, text: &str) -> File {
         let title = Lesson::parse(name, text).map_or_else(|_| name.to_owned(), |lesson| lesson.title);
-        File { name: name.to_owned(), title, text: crate::markdown::without_comments(text) }
+        File { name: name.to_owned(), title, text: without_comments(text) }
     }
 
     /// The lesson.
@@ -163,21 +164,23 @@ impl List {
     pub fn read(text: &str) -> Result<List, BadLesson> {
         let wrong = |line, reason: String| BadLesson { file: file_name(LIST), line, reason };
         let mut list = List { title: String::new(), files: Vec::new() };
+        let text = without_comments(text.trim_start_matches('\u{feff}'));
         for (line, text) in (1..).zip(text.lines()) {
             let text = text.trim();
-            if let Some(title) = text.strip_prefix("# ").filter(|_| list.title.is_empty()) {
-                list.title = title.trim().to_owned();
-            }
-            let numbered = text.trim_start_matches(|c: char| c.is_ascii_digit()).strip_prefix(". ");
-            let item = text.strip_prefix("- ").or_else(|| text.strip_prefix("* "));
-            let Some(item) = item.or(numbered.filter(|_| text.starts_with(|c: char| c.is_ascii_digit())))
-            else {
+            if let Some(title) = text.strip_prefix('#').filter(|title| !title.starts_with('#')) {
+                if list.title.is_empty() {
+                    list.title = title.trim().to_owned();
+                }
                 continue;
-            };
-            // `[The quorum](quorum.md)`, or the name alone.
-            let linked =
-                item.rsplit_once("](").and_then(|(_, rest)| rest.split_once(')')).map(|(name, _)| name);
-            let name = linked.unwrap_or(item).trim().trim_start_matches("./").replace("%20", " ");
+            }
+            let Some(item) = list_item(text) else { continue };
+            if item.matches(".md)").count() > 1 {
+                return Err(wrong(
+                    line,
+                    "this line names several lessons: give each a line of its own".to_owned(),
+                ));
+            }
+            let name = linked_file(item);
             if !is_beside(&name) {
                 let shown: String = name.chars().take(40).collect();
                 return Err(wrong(
@@ -196,6 +199,40 @@ impl List {
             _ => Ok(list),
         }
     }
+}
+
+/// The text of a line that lists a lesson, without its bullet or number. Returns `None` for prose.
+fn list_item(line: &str) -> Option<&str> {
+    let is_unquoted = !line.starts_with('>');
+    let line = line.trim_start_matches(|c: char| c == '>' || c.is_whitespace());
+    let digits = line.trim_start_matches(|c: char| c.is_ascii_digit());
+    let numbered = digits.strip_prefix(['.', ')']).filter(|rest| digits.len() < line.len() && *rest != "md");
+    let is_file = |text: &str| is_beside(&linked_file(text));
+    if let Some(rest) = line.strip_prefix(BULLETS).or(numbered) {
+        let item =
+            ["[ ]", "[x]"].iter().find_map(|mark| rest.trim_start().strip_prefix(mark)).unwrap_or(rest);
+        // `**bold**`, `---` and `* * *` are not items.
+        let is_rule = item.chars().all(|c| c.is_whitespace() || BULLETS.contains(&c));
+        let is_item = rest.starts_with(char::is_whitespace) || is_file(item) && !item.starts_with(BULLETS);
+        // Other bullets also start dialogue and notes, so their item must look like a file.
+        let is_markdown = is_unquoted && (line.starts_with(['-', '*']) || digits.starts_with('.'));
+        let is_prose = !is_markdown && !item.contains(".md") && item.trim().contains(char::is_whitespace);
+        return (is_item && !is_rule && !is_prose).then(|| item.trim());
+    }
+    // A file or a link alone on its line, or after a marker such as `a)` or `→`.
+    let is_marker = |word: &str| word.chars().count() <= 3 && !word.ends_with(char::is_alphanumeric);
+    let marked = line
+        .split_once(char::is_whitespace)
+        .filter(|(first, _)| is_marker(first) && !first.starts_with(['[', '#']));
+    let item = marked.map_or(line, |(_, rest)| rest.trim_start());
+    let is_link = item.starts_with('[') && item.ends_with(')');
+    ((is_link || !item.contains(char::is_whitespace)) && is_file(item)).then_some(item)
+}
+
+/// The file that an item names: `[The quorum](quorum.md)`, or the name alone.
+fn linked_file(item: &str) -> String {
+    let linked = item.rsplit_once("](").and_then(|(_, rest)| rest.split_once(')')).map(|(name, _)| name);
+    linked.unwrap_or(item).trim().trim_matches('`').trim_start_matches("./").replace("%20", " ")
 }
 
 #[cfg(test)]

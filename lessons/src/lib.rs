@@ -22,6 +22,7 @@ pub mod packed;
 pub mod prose;
 pub mod session;
 pub mod text;
+pub mod warnings;
 pub mod write;
 
 pub use assignment::Assignment;

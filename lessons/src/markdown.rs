@@ -1,6 +1,9 @@
-//! The two parts of Markdown that decide what students may see of a teacher's file: fenced code blocks and comments.
+//! The parts of Markdown that a teacher's file may use around its text: bullets, fenced code blocks and comments.
 
 use std::ops::Range;
+
+/// Characters that start an item of a list, including those that word processors substitute for a hyphen.
+pub(crate) const BULLETS: [char; 13] = ['-', '*', '+', '‐', '‑', '–', '—', '−', '•', '◦', '▪', '‣', '·'];
 
 /// A fenced code block.
 #[derive(Debug, PartialEq, Eq)]

@@ -8,3 +8,4 @@ mod random;
 
 mod fuzz;
 mod lessons;
+mod typed;

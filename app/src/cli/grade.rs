@@ -52,7 +52,7 @@ const HEADS: [&str; 9] =
 
 /// Grades each hand-in: a link, a file that holds one, or a folder of such files.
 pub(crate) fn grade(asked: &Grade, out: &mut Out<'_, '_>) -> Result<u8, Bad> {
-    let assignment = asked.assignment.as_deref().map(teachers).transpose()?;
+    let assignment = asked.assignment.as_deref().map(|path| teachers(path, out)).transpose()?;
     let all = listed(&asked.handed_in, asked.assignment.as_deref())?;
     if all.is_empty() {
         return Err(Bad::Said(format!("{}: no file is in there", asked.handed_in.join(", "))));
@@ -88,11 +88,12 @@ pub(crate) fn grade(asked: &Grade, out: &mut Out<'_, '_>) -> Result<u8, Bad> {
 }
 
 /// The teacher's file. One whose goal is reached before anything was done would pass everybody.
-fn teachers(path: &Path) -> Result<Assignment, Bad> {
+fn teachers(path: &Path, out: &mut Out<'_, '_>) -> Result<Assignment, Bad> {
     let said = |wrong: String| Bad::Said(format!("{}: {wrong}", path.display()));
     let text = super::lessons::text(path)?;
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let assignment = Assignment::parse(&name, &text).map_err(Bad::said)?;
+    super::lessons::warn(path, &assignment, out);
     assignment.check_goal().map_err(said)?;
     Ok(assignment)
 }
@@ -194,6 +195,9 @@ fn marked(
     let assignment = assignment.ok_or("no assignment stands in this link: say --assignment FILE")?;
     let mut mark = Judging::new(assignment, &run, shown).judge();
     mark.remarks.extend(warning);
+    if let Some(goal) = own.as_ref().and_then(|own| own.goal.as_ref()) {
+        mark.remarks.extend(::lessons::warnings::of_condition(goal, &run));
+    }
     Ok((assignment.title.clone(), mark, Substance::of(assignment, &run)))
 }
 

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use ::lessons::folder::List;
-use ::lessons::{Assignment, BadLesson, Form, Held, Lesson, check, meant, packed};
+use ::lessons::{Assignment, BadLesson, Form, Held, Lesson, check, meant, packed, warnings};
 use serde_json::json;
 
 use super::args::LessonOrder;
@@ -53,6 +53,8 @@ struct Outcome {
     steps: usize,
     events: u64,
     wrong: Vec<Wrong>,
+    /// What is probably a mistake, but does not keep the file from being used.
+    warnings: Vec<Wrong>,
     /// What is not wrong, and good to know.
     remark: Option<String>,
 }
@@ -66,7 +68,7 @@ impl Outcome {
 fn checked(names: &[String], json: bool, out: &mut Out<'_, '_>) -> Result<u8, Bad> {
     let mut code = HELD;
     for piece in asked_for(names)? {
-        let (name, file, Outcome { steps, events, wrong, remark }) = match &piece {
+        let (name, file, Outcome { steps, events, wrong, warnings, remark }) = match &piece {
             Piece::Ours(lesson) => {
                 (lesson.id.clone(), format!("{}.md", lesson.id), of_lesson((*lesson).into()))
             }
@@ -76,8 +78,9 @@ fn checked(names: &[String], json: bool, out: &mut Out<'_, '_>) -> Result<u8, Ba
             code = VIOLATION;
         }
         if json {
-            let lines: Vec<_> =
-                wrong.iter().map(|wrong| json!({ "line": wrong.line, "reason": wrong.reason })).collect();
+            let located = |all: &[Wrong]| -> Vec<_> {
+                all.iter().map(|wrong| json!({ "line": wrong.line, "reason": wrong.reason })).collect()
+            };
             let reasons: Vec<&str> = wrong.iter().map(|wrong| wrong.reason.as_str()).collect();
             let document = json!({
                 "schema": 1,
@@ -86,7 +89,8 @@ fn checked(names: &[String], json: bool, out: &mut Out<'_, '_>) -> Result<u8, Ba
                 "steps": steps,
                 "events": events,
                 "wrong": reasons,
-                "lines": lines,
+                "lines": located(&wrong),
+                "warnings": located(&warnings),
                 "remark": remark,
             });
             out.document(&document)?;
@@ -98,6 +102,9 @@ fn checked(names: &[String], json: bool, out: &mut Out<'_, '_>) -> Result<u8, Ba
         for wrong in wrong.iter().filter(|_| !json) {
             out.line(&format!("{file}:{}: {}", wrong.line, wrong.reason))?;
         }
+        for warning in warnings.iter().filter(|_| !json) {
+            out.line(&format!("{file}:{}: warning: {}", warning.line, warning.reason))?;
+        }
     }
     Ok(code)
 }
@@ -105,7 +112,7 @@ fn checked(names: &[String], json: bool, out: &mut Out<'_, '_>) -> Result<u8, Ba
 fn of_lesson(lesson: ::lessons::Held) -> Outcome {
     let checked = check::check(lesson);
     let wrong = checked.wrong.into_iter().map(|wrong| Wrong { line: wrong.line, reason: wrong.reason });
-    Outcome { steps: checked.steps, events: checked.events, wrong: wrong.collect(), remark: None }
+    Outcome { steps: checked.steps, events: checked.events, wrong: wrong.collect(), ..Outcome::default() }
 }
 
 /// It must ask for something, and the teacher's own solution must do it.
@@ -129,13 +136,25 @@ fn of_file(path: &str, text: &str) -> Outcome {
     let name = Path::new(path).file_name().unwrap_or_default().to_string_lossy().into_owned();
     match Form::of(&name, text) {
         Some(Form::Assignment) => match Assignment::parse(&name, text) {
-            Ok(asked) => of_assignment(&asked),
+            Ok(asked) => {
+                let is_goal = |line: &str| {
+                    line.split(':').next().is_some_and(|key| key.trim().eq_ignore_ascii_case("goal"))
+                };
+                let line = text.lines().position(is_goal).map_or(1, |index| index + 1);
+                let warnings =
+                    warnings::of_assignment(&asked).into_iter().map(|reason| Wrong { line, reason });
+                Outcome { warnings: warnings.collect(), ..of_assignment(&asked) }
+            }
             Err(bad) => Outcome::alone(Some(bad.into())),
         },
         Some(Form::Course) => Outcome::alone(List::read(text).err().map(Wrong::from)),
         Some(Form::Lesson) | None => match Lesson::parse(&name, text) {
             Ok(lesson) => {
-                let mut outcome = of_lesson(lesson.into());
+                let lesson = Held::from(lesson);
+                let mut outcome = of_lesson(lesson.clone());
+                let warnings = warnings::of_lesson(lesson).into_iter();
+                outcome.warnings =
+                    warnings.map(|warning| Wrong { line: warning.line, reason: warning.reason }).collect();
                 let left = ::lessons::write::unwritten(text).into_iter().map(|(line, sentence)| {
                     let reason = format!("“{sentence}” is still there: write it in your own words");
                     Wrong { line, reason }
@@ -175,6 +194,13 @@ fn asked_for(names: &[String]) -> Result<Vec<Piece>, Bad> {
         }
     }
     Ok(pieces)
+}
+
+/// Prints the warnings for an assignment that is about to be handed out or graded.
+pub(super) fn warn(path: &Path, assignment: &Assignment, out: &mut Out<'_, '_>) {
+    for warning in warnings::of_assignment(assignment) {
+        out.complain(&format!("potholes: {}: warning: {warning}", path.display()));
+    }
 }
 
 /// The text of a lesson's or an assignment's file.
@@ -240,6 +266,7 @@ fn link(path: &Path, page: &str, stage: Option<Stage>, out: &mut Out<'_, '_>) ->
         }
         (Some(Form::Assignment), None) => {
             let asked = Assignment::parse(&name, &text).map_err(Bad::said)?;
+            warn(path, &asked, out);
             format!("assignment={}", packed::pack(&asked.text))
         }
         (_, Some(stage)) => {

@@ -33,7 +33,8 @@ const COLLECTS: &str = "<meta name=\"potholes-collects\" content=\"\">\n</head>"
 /// Serves the page until Ctrl-C.
 pub(crate) fn serve(asked: &Serve, out: &mut Out<'_, '_>) -> Result<u8, Bad> {
     let files = page(asked.folder.as_deref())?;
-    let Opened { words, beside } = asked.open.as_deref().map(opened).transpose()?.unwrap_or_default();
+    let Opened { words, beside } =
+        asked.open.as_deref().map(|from| opened(from, out)).transpose()?.unwrap_or_default();
     let (told, heard) = mpsc::channel();
     let collector = asked.collect.as_deref().map(|folder| Collector::new(folder, told)).transpose()?;
     let site = Site {
@@ -91,7 +92,7 @@ struct Opened {
     beside: Vec<(String, String)>,
 }
 
-fn opened(from: &str) -> Result<Opened, Bad> {
+fn opened(from: &str, out: &mut Out<'_, '_>) -> Result<Opened, Bad> {
     let path = Path::new(from);
     let own = if path.exists() { written::read(path).map_err(Bad::Said)? } else { None };
     let Some(own) = own else {
@@ -99,6 +100,7 @@ fn opened(from: &str) -> Result<Opened, Bad> {
     };
     Ok(match own {
         Own::Assignment(asked) => {
+            super::lessons::warn(path, &asked, out);
             let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
             Opened { words: format!("#assignment={}", encoded(&name)), beside: vec![(name, asked.text)] }
         }

@@ -429,10 +429,15 @@ impl State {
         let is_run = run::text::is_run(&text);
         let opened = if name.to_lowercase().ends_with(".rhai") && !is_run {
             self.open_program(bytes).map_err(|wrong| format!("{name}: {wrong}"))
-        } else if is_run || run::pasted::link(&text) != Err(run::pasted::NoLink::Missing) {
+        } else if is_run {
             self.open_text(&text).map_err(|wrong| format!("{name}: {wrong}"))
         } else {
-            History::open(name, bytes).map(|history| self.show_history(history))
+            match History::open(name, bytes) {
+                Err(_) if run::pasted::link(&text) != Err(run::pasted::NoLink::Missing) => {
+                    self.open_text(&text).map_err(|wrong| format!("{name}: {wrong}"))
+                }
+                history => history.map(|history| self.show_history(history)),
+            }
         };
         match opened {
             Ok(()) => self.saved.layout.first = false,

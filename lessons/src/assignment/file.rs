@@ -175,14 +175,14 @@ impl Assignment {
             "change" => {
                 let settings = run.lab().parameters().iter().map(|parameter| parameter.id);
                 let known: Vec<&'static str> = KINDS.iter().copied().chain(settings).collect();
-                for word in value.split([',', ' ']).filter(|word| !word.is_empty()) {
+                for word in value.split(is_separator).filter(|word| !word.is_empty()) {
                     given.change.push(named("setting or mistake", word, &known)?.to_owned());
                 }
             }
             "faults" => {
                 let faults = KERNEL_WORDS.iter().copied().filter(|word| !NO_FAULTS.contains(word));
                 let faults: Vec<&'static str> = faults.collect();
-                for word in value.split([',', ' ']).filter(|word| !matches!(*word, "" | "of" | "and")) {
+                for word in value.split(is_separator).filter(|word| !matches!(*word, "" | "of" | "and")) {
                     match word.parse::<u32>() {
                         Ok(most) => self.faults = Some(most),
                         Err(_) if word == "none" => self.faults = Some(0),
@@ -230,6 +230,10 @@ impl Assignment {
     }
 }
 
+fn is_separator(c: char) -> bool {
+    c == ',' || c.is_whitespace()
+}
+
 /// The teacher's own run: what the header says of it, and its program with its line.
 fn solution(
     head: &[(usize, String, &str)],
@@ -241,8 +245,9 @@ fn solution(
         solution.line = if solution.line == 0 { *line } else { solution.line };
         let Solution { run, shown, .. } = &mut solution;
         // A command has blanks, a link has none.
-        if !value.contains(' ') {
-            let opened = Run::from_link(value, catalog::LABS).map_err(|e| (*line, e.to_string()))?;
+        if !value.contains(char::is_whitespace) {
+            let link = run::pasted::link(value).unwrap_or_else(|_| (*value).to_owned());
+            let opened = Run::from_link(&link, catalog::LABS).map_err(|e| (*line, e.to_string()))?;
             (*run, *shown) = (opened.run, Some(opened.shown));
             continue;
         }

@@ -390,8 +390,8 @@ impl Asked<'_> {
         let now = self.playback.shown().at;
         let mut last: Option<Time> = None;
         for arrow in &story.arrows {
-            let right_kind =
-                kind.is_empty() || story.kinds.get(usize::from(arrow.kind)).is_some_and(|k| *k == kind);
+            let right_kind = matches!(kind.as_str(), "" | "*")
+                || story.kinds.get(usize::from(arrow.kind)).is_some_and(|k| *k == kind);
             if !right_kind || !from.contains(&arrow.from) || !(to.is_empty() || to.contains(&arrow.to)) {
                 continue;
             }

@@ -3,7 +3,7 @@
 //!
 //! What stands where it must be true or false must be able to be both: a bare word never is. Names are looked up in the lab:
 //! nodes and clients, promises, settings, commands. Which facts, messages and fields there are only runs can tell; of those
-//! a word is refused that is almost one of them.
+//! a word is refused that is almost one of them. [`crate::warnings`] reports the other unknown words.
 
 use super::{Comparison, Condition, Node, eval};
 use crate::meant::{meant, unknown};
@@ -219,7 +219,9 @@ impl<'a> Names<'a> {
         let word = words.join(" ");
         match place {
             Place::Anything => Ok(()),
-            _ if word == "*" => Ok(()),
+            Place::Who | Place::Message | Place::Command if word == "*" => Ok(()),
+            // A program invents its own messages and fields, however much they resemble known ones.
+            Place::Message | Place::Field if run.lab().code(&run.parameters).is_some() => Ok(()),
             Place::Who => words.iter().try_for_each(|who| is_there(run, function, who)),
             Place::Promise => {
                 let promises = self.promises.get_or_init(|| promises(run));
