@@ -105,6 +105,7 @@ impl<P: Protocol> Context<'_, P> {
             asks: message.asks(),
             routine: message.routine(),
             bytes: message.bytes(),
+            heap_bytes: message.heap_bytes(),
             after,
             worked: self.worked,
             event: self.event,
@@ -168,15 +169,10 @@ impl<P: Protocol> Context<'_, P> {
         self.kernel.buckets.spend(budget, amount, now)
     }
 
-    /// The number of undelivered messages in the whole cluster. This is for enforcing resource limits; a real node could not
-    /// know it.
-    pub fn messages_in_flight(&self) -> u64 {
-        self.kernel.flights.count() as u64
-    }
-
-    /// The total size of the messages that [`Context::messages_in_flight`] counts.
+    /// The [heap memory](Message::heap_bytes) of all undelivered messages in the cluster. This is for enforcing resource
+    /// limits; a real node could not know it.
     pub fn bytes_in_flight(&self) -> u64 {
-        self.kernel.flights.bytes()
+        self.kernel.flights.heap_bytes()
     }
 
     /// Something became so.

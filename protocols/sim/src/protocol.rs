@@ -40,6 +40,11 @@ pub trait Message: Clone + Debug + Serialize + Send + Sync + 'static {
         100
     }
 
+    /// Heap memory that it occupies in the host, in bytes. Only labs whose messages can be large need to report it.
+    fn heap_bytes(&self) -> u32 {
+        0
+    }
+
     /// Whether it is routine (an empty heartbeat), drawn fainter.
     fn routine(&self) -> bool {
         false
@@ -417,6 +422,11 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     /// How many events may wait at a busy actor before what arrives is lost.
     fn queue_limit(_settings: &Self::Settings) -> u32 {
         10_000
+    }
+
+    /// Heap memory that an actor and its disk occupy in the host, in bytes. Playback keeps fewer keyframes of large states.
+    fn heap_bytes(_actor: Option<&Self::Actor>, _durable: &Self::Durable) -> u64 {
+        0
     }
 
     /// Folds one write into what the disk holds. Only a lab without disks can leave this out.

@@ -37,6 +37,8 @@ pub(crate) struct Flight {
     pub asks: bool,
     pub routine: bool,
     pub bytes: u32,
+    /// See [`crate::Message::heap_bytes`].
+    pub heap_bytes: u32,
     /// Its sender's event.
     pub sent_by: EventId,
     pub sent: Time,
@@ -56,8 +58,8 @@ pub(crate) struct Flight {
 pub(crate) struct Flights {
     slab: Vec<Flight>,
     free: Vec<u32>,
-    /// The total size of the messages that are not over.
-    bytes: u64,
+    /// The heap memory of the messages that are not over.
+    heap_bytes: u64,
 }
 
 impl Flights {
@@ -79,7 +81,7 @@ impl Flights {
 
     #[inline]
     pub fn add(&mut self, flight: Flight) -> u32 {
-        self.bytes += u64::from(flight.bytes);
+        self.heap_bytes += u64::from(flight.heap_bytes);
         match self.free.pop() {
             Some(at) => {
                 self.slab[at as usize] = flight;
@@ -95,7 +97,7 @@ impl Flights {
     /// Its way is over. What it says stays with the world until the handle is used again.
     #[inline]
     pub fn remove(&mut self, at: u32) {
-        self.bytes = self.bytes.saturating_sub(u64::from(self.get(at).bytes));
+        self.heap_bytes = self.heap_bytes.saturating_sub(u64::from(self.get(at).heap_bytes));
         self.get_mut(at).stage = Stage::Over;
         self.free.push(at);
     }
@@ -106,9 +108,9 @@ impl Flights {
         self.slab.len() - self.free.len()
     }
 
-    /// The total size of the messages that [`Flights::count`] counts.
-    pub fn bytes(&self) -> u64 {
-        self.bytes
+    /// The heap memory of the messages that [`Flights::count`] counts.
+    pub fn heap_bytes(&self) -> u64 {
+        self.heap_bytes
     }
 
     /// Those on their way that fit, in no order.

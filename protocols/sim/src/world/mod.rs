@@ -489,7 +489,12 @@ impl<P: Protocol> Running for World<P> {
     fn weight(&self) -> u64 {
         let actors = self.actors.len() as u64;
         let messages = self.stores.messages.len() as u64;
-        actors * (size_of::<P::Actor>() as u64 + 600) + messages * (size_of::<P::Message>() as u64 + 120)
+        let states = self.actors.iter().zip(&self.stores.disks);
+        let heap: u64 = states.map(|(actor, disk)| P::heap_bytes(actor.as_ref(), disk.durable())).sum();
+        actors * (size_of::<P::Actor>() as u64 + 600)
+            + messages * (size_of::<P::Message>() as u64 + 120)
+            + heap
+            + self.kernel.flights.heap_bytes()
     }
 }
 
