@@ -11,6 +11,7 @@ mod support;
 mod authoring;
 mod class;
 mod cli;
+mod cli_check_reported;
 mod cli_node;
 mod cli_overwrite;
 mod cli_process;
