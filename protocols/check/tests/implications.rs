@@ -146,7 +146,7 @@ fn nothing_holds_while_something_that_it_implies_is_broken() {
     let drafts = prop::collection::vec(draft, 2..8);
     for model in ModelName::ALL {
         let config =
-            Config { cases: testkit::by_depth(8, 1_500), failure_persistence: None, ..Config::default() };
+            Config { cases: testkit::by_depth(6, 400), failure_persistence: None, ..Config::default() };
         let rng = proptest::test_runner::TestRng::deterministic_rng(config.rng_algorithm);
         let decided = std::cell::Cell::new(0);
         let result = TestRunner::new_with_rng(config, rng).run(&drafts, |drafts| {

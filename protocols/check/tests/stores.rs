@@ -310,6 +310,50 @@ fn a_unicode_space_may_straddle_two_blocks_of_the_file() {
 }
 
 #[test]
+fn a_number_mangled_by_a_spreadsheet_is_refused_in_plume() {
+    for value in ["1E+0", "1.0", "\u{ff11}", "#N/A", "n/a", "NaN", "", "about 1"] {
+        let text = format!("r(1,1,0,0)\nw(1,{value},1,1)\n");
+        let wrong = import("", text.as_bytes(), &Options::default()).unwrap_err();
+        assert_eq!(wrong.line, Some(2), "{value}");
+    }
+    assert_eq!(read("w(x,18446744073709551615,0,0)\nw(key_2,-1,0,0)", &Options::default()).subject.len(), 1);
+}
+
+#[test]
+fn an_anomaly_is_reported_before_the_remaining_levels_are_decided() {
+    let mut lines =
+        vec!["0 txn [[:w :x 1]] -> !".to_owned(), "1 txn [[:r :x nil]] -> [[:r :x 1]]".to_owned()];
+    lines.extend((2..50).map(|n| format!("2 txn [[:w :y {n}]]")));
+    let lines: Vec<&str> = lines.iter().map(String::as_str).collect();
+    let mut checking = Checking::new(read(&edn(&lines), &Options::default()), &Request::default()).unwrap();
+    let count =
+        |checking: &Checking, holds| checking.claims().iter().filter(|claim| claim.holds == holds).count();
+    while count(&checking, Some(false)) == 0 {
+        assert!(!checking.advance(5));
+    }
+    assert!(count(&checking, None) > 0);
+}
+
+#[test]
+fn the_memory_limit_applies_to_transactions_and_to_vector_clocks() {
+    let undecided = |text: &str, guarantee: &str, memory| {
+        let request = Request { guarantees: vec![guarantee.parse().unwrap()], memory, ..Request::default() };
+        let mut checking = Checking::new(read(text, &Options::default()), &request).unwrap();
+        while !checking.advance(1) {}
+        checking.claims().remove(0).undecided
+    };
+    let stale = edn(&["0 txn [[:w :x 1]]", "1 txn [[:w :x 2]]", "2 txn [[:r :x nil]] -> [[:r :x 1]]"]);
+    let chain = edn(&["0 write 1", "1 read nil -> 1", "1 write 2", "2 read nil -> 2", "2 write 3"]);
+    for (text, guarantee) in [(stale, "serializable"), (chain, "causal")] {
+        assert_eq!(undecided(&text, guarantee, None), None);
+        assert!(
+            undecided(&text, guarantee, Some(10)).is_some_and(|why| why.contains("memory")),
+            "{guarantee}"
+        );
+    }
+}
+
+#[test]
 fn only_models_that_fit_are_suggested() {
     let refused =
         |lines: &[&str]| import("", edn(lines).as_bytes(), &Options::default()).unwrap_err().to_string();

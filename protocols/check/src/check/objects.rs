@@ -43,11 +43,18 @@ pub(super) fn jobs(
     if imported.model == ModelName::Bank {
         jobs.push(examination(vec![Guarantee::Conservation]));
     }
-    jobs.extend(in_time.map(|job| Box::new(job) as Box<dyn Job>));
     let is_left = |one: &Guarantee| searched.contains(one) && *one != Guarantee::Conservation;
     let weaker = known(imported.model).into_iter().filter(is_left);
     let (sequential, others): (Vec<_>, Vec<_>) = weaker.partition(|one| *one == Guarantee::Sequential);
-    jobs.extend([others, sequential].into_iter().filter(|asked| !asked.is_empty()).map(examination));
+    let [sequential, others] =
+        [sequential, others].map(|asked| (!asked.is_empty()).then(|| examination(asked)));
+    let in_time = in_time.map(|job| Box::new(job) as Box<dyn Job>);
+    // Sets and counters are often only eventually consistent, and their search is slow, so it must not delay the rest.
+    let order = match imported.model {
+        ModelName::Set | ModelName::Counter => [others, in_time, sequential],
+        _ => [in_time, others, sequential],
+    };
+    jobs.extend(order.into_iter().flatten());
     Ok(jobs)
 }
 

@@ -105,6 +105,17 @@ fn word(interner: &mut Interner, word: &str) -> Value {
     }
 }
 
+/// Whether a word is a whole number or a name. Anything else, such as `1E+0`, `#N/A` or an empty field, is what a
+/// spreadsheet made of a number, and would count as a different value.
+fn is_plume_word(word: &str) -> bool {
+    let digits = word.strip_prefix('-').unwrap_or(word);
+    let is_number = !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit());
+    let is_name = word.starts_with(|c: char| c.is_alphabetic() || c == '_')
+        && word.chars().all(|c| c.is_alphanumeric() || "_-.:".contains(c))
+        && word.parse::<f64>().is_err();
+    is_number || is_name
+}
+
 /// Plume's and PolySI's text: `w(key,value,session,transaction)`. A transaction before all others wrote 0 to every key,
 /// unless the file itself says who wrote it; the steps of transaction -1 were aborted.
 pub(super) fn plume(source: &mut Source<'_>, options: &Options) -> Result<Imported, ReadError> {
@@ -125,6 +136,9 @@ pub(super) fn plume(source: &mut Source<'_>, options: &Options) -> Result<Import
         else {
             return Err(wrong());
         };
+        if !is_plume_word(key) || !is_plume_word(value) {
+            return Err(bad(line, "a whole number or a name as key and as value", text));
+        }
         let session: u32 = session.parse().map_err(|_| wrong())?;
         let number: i64 = number.parse().map_err(|_| wrong())?;
         let (key, value) = (word(&mut interner, key), word(&mut interner, value));

@@ -52,17 +52,29 @@ impl<M: Model> Search<M> {
             }
             *entered += 1;
         }
+        let mut some_began = false;
         while *entered > first {
             *entered -= 1;
-            if first_begun[*entered as usize] != NONE {
-                for list in [&mut *seers, &mut *doers] {
-                    list.retain(|answer| answers[*answer as usize].begun < *entered);
-                }
-            }
+            some_began |= first_begun[*entered as usize] != NONE;
             if let Some(passed) = entered.checked_sub(1) {
                 if is_pure(passed) { &mut *seers } else { &mut *doers }.push_front(passed);
             }
         }
+        if some_began {
+            for list in [seers, doers] {
+                list.retain(|answer| answers[*answer as usize].begun < first);
+            }
+        }
+    }
+
+    /// Moves back to `first` answers if more than that have been looked at.
+    pub(super) fn rewind_to(&mut self, first: u32) {
+        self.look_at(first.min(self.open.entered));
+    }
+
+    /// The extra steps that one try costs when very many operations are open, because it compares them in pairs.
+    pub(super) fn crowding(&self) -> u64 {
+        ((self.open.seers.len() + self.open.doers.len()) as u64 / 64).pow(2)
     }
 }
 

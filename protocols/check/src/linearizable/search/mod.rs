@@ -283,7 +283,7 @@ impl<M: Model> Search<M> {
                     self.has_no_order();
                 }
             } else if let Some(tried) = self.try_on() {
-                *budget = budget.saturating_sub(tried);
+                *budget = budget.saturating_sub(tried + self.crowding());
             } else {
                 self.has_no_order();
             }
@@ -362,7 +362,7 @@ impl<M: Model> Search<M> {
     fn answer(&mut self, op: u32, event: u32) {
         let Op { class, begun, .. } = self.ops[op as usize];
         let number = self.answers.len() as u32;
-        self.look_at(begun);
+        self.rewind_to(begun);
         let alongside = std::mem::replace(&mut self.first_begun[begun as usize], number);
         self.ops[op as usize].answer = number;
         self.calls.answered(class, begun, number);
