@@ -127,3 +127,9 @@ fn open_jobs_do_not_pile_up_while_a_tool_is_down() {
     assert!(played.trace.story.operations.len() > 200);
     assert_eq!(jobs, 100);
 }
+
+#[test]
+fn a_blank_order_beyond_the_limit_is_declined() {
+    let played = one_order(&[], &["1s blank n1"; 17]);
+    assert_eq!(played.trace.facts.iter().filter(|fact| fact.name == "declined").count(), 1);
+}

@@ -83,6 +83,11 @@ pub enum Fact {
     #[says("{me} gives up: {what}")]
     #[matters]
     GivesUp { what: Arc<str> },
+
+    /// A command did nothing.
+    #[says("{me} declined: {reason}")]
+    #[matters]
+    Declined { reason: Arc<str> },
 }
 
 fn again(times: u32) -> String {

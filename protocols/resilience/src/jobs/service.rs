@@ -132,7 +132,8 @@ impl Service {
             }
             Event::Verb { verb, .. } if &*verb == "blank" => {
                 if self.places.keys().filter(|job| job.is_blank()).count() >= BLANKS {
-                    return context.note(|| format!("{BLANKS} blank orders are open: no more are taken"));
+                    let reason = format!("{BLANKS} blank orders are already open").into();
+                    return context.fact(Fact::Declined { reason });
                 }
                 self.begin(self.store.next_blank(), None, context);
             }
