@@ -109,3 +109,22 @@ fn a_promotion_that_changes_nothing_says_why() {
         assert_eq!(facts(&played, "promotes"), [""; 0]);
     }
 }
+
+#[test]
+fn a_long_backlog_is_not_resent_at_every_heartbeat() {
+    // The manager, n3, is down, so it never removes the dead tail. The client gives up on each write.
+    let run = |more: &[&str]| {
+        let puts: Vec<String> =
+            (0..250).map(|write| format!("{}ms put c1 list=v{write}", 500 + write * 10)).collect();
+        let faults = ["0.4s crash n3", "0.4s crash n2", "4s hold n1->n2"];
+        let commands: Vec<&str> =
+            puts.iter().map(String::as_str).chain(faults).chain(more.iter().copied()).collect();
+        scripted(&LAB, 5, "nodes=2 give_up=10ms", &commands)
+    };
+    let flights = run(&[]).running.view().flights;
+    let resent: Vec<&str> = flights.iter().filter(|it| it.kind == "updates").map(|it| &*it.label).collect();
+    assert!(!resent.is_empty() && resent.iter().all(|label| *label == "v249"), "{resent:?}");
+    let taken = facts(&run(&["4.2s restart n2", "4.3s release"]), "takes");
+    let [head, tail] = ["n1", "n2"].map(|node| taken.iter().filter(|fact| fact.starts_with(node)).count());
+    assert!(head > 200 && tail == head, "n2 has {tail} of {head} writes");
+}

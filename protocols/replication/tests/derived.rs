@@ -1,5 +1,6 @@
 //! A store and its copies under every fault they claim to stand.
 
+use crate::support::{facts, scripted};
 use replication::derived::LAB;
 use tests::conformance::scan_finds;
 use tests::play::sound;
@@ -16,4 +17,10 @@ fn nothing_breaks_where_all_want_the_same() {
 fn a_scan_finds_what_is_broken() {
     scan_finds(&LAB, &["no_customer=on"], &["answers stay with their customer"]);
     scan_finds(&LAB, &["mixed_models=on"], &["the answer is to the question"]);
+}
+
+#[test]
+fn a_second_upgrade_during_the_first_says_why_it_does_nothing() {
+    let played = scripted(&LAB, 2, "", &["1s upgrade n4", "1.1s upgrade n4"]);
+    assert_eq!(facts(&played, "declined"), ["n4 declined: the upgrade to model 2 is still in progress"]);
 }

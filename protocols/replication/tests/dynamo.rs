@@ -1,6 +1,6 @@
 //! Dynamo under every fault it claims to stand.
 
-use crate::support::{broken, last_output, scripted};
+use crate::support::{broken, facts, last_output, scripted};
 use replication::dynamo::LAB;
 use replication::dynamo::invariants::Invariant;
 use sim::chaos::Level;
@@ -129,4 +129,11 @@ fn a_stale_read_after_a_membership_change_is_reported() {
         is_stale
     });
     assert!(stale.contains(&true));
+}
+
+#[test]
+fn a_membership_command_that_changes_nothing_says_why() {
+    let played = scripted(&LAB, 3, "", &["0.5s join n1", "1s leave n5", "2s leave n5"]);
+    let reasons = ["n1 declined: n1 is already a member", "n5 declined: n5 is not a member"];
+    assert_eq!(facts(&played, "declined"), reasons);
 }

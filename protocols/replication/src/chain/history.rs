@@ -102,7 +102,8 @@ impl History {
 
     /// What follows this place; none where some of that is folded.
     pub fn after(&self, place: u64) -> Option<Arc<[Update]>> {
-        let later = || self.updates.iter().filter(|update| update.id.place > place).cloned().collect();
+        let first = self.updates.partition_point(|update| update.id.place <= place);
+        let later = || self.updates.range(first..).cloned().collect();
         (place >= self.folded.place).then(later)
     }
 

@@ -221,7 +221,14 @@ impl Server {
         for follower in self.followers(context) {
             let behind =
                 |known: &Progress| known.has < has || self.committed < has || known.told < self.committed;
-            if self.followers.get(&follower).is_none_or(behind) {
+            if let Some(known) =
+                self.followers.get_mut(&follower).filter(|known| known.has + (FAR as u64) < has)
+            {
+                // Resending a long backlog at every heartbeat would take quadratic time. The follower gets only the last
+                // write; if it is up, it notices the gap and asks for the rest.
+                known.sent = has - 1;
+                self.send_updates(follower, false, context);
+            } else if self.followers.get(&follower).is_none_or(behind) {
                 self.send_updates(follower, true, context);
             }
         }

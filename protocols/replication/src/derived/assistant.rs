@@ -53,7 +53,10 @@ impl Assistant {
                 }
             }
             Event::Verb { verb, .. } if &*verb == lab::UPGRADE => {
-                if self.next.is_none() {
+                if let Some(next) = &self.next {
+                    let reason = format!("the upgrade to model {} is still in progress", next.model);
+                    context.fact(Fact::Redundant(reason.into()));
+                } else {
                     let model = self.vectors.model + 1;
                     context.fact(Fact::Embeds { model });
                     self.next = Some(Vectors { model, of: SortedMap::new() });

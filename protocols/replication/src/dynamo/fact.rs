@@ -155,6 +155,12 @@ pub enum Fact {
     #[says("{me} gave up on {text}, and does not know what became of it")]
     #[matters]
     GaveUp { text: Arc<str> },
+    /// A command asked for what was already the case. It changes nothing, so it adds nothing to the trace hash.
+    #[named("declined")]
+    #[says("{me} declined: {it}")]
+    #[values(it)]
+    #[serde(untagged)]
+    Redundant(#[serde(skip)] Arc<str>),
 }
 
 fn names(nodes: &[ActorId]) -> String {

@@ -334,6 +334,9 @@ impl Node {
         let mut members = Members::clone(&self.members);
         if members.order(node, joins) {
             self.believe(members, &[node], context);
+        } else {
+            let status = if joins { "is already a member" } else { "is not a member" };
+            context.fact(Fact::Redundant(format!("{node} {status}").into()));
         }
     }
 

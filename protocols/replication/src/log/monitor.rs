@@ -176,7 +176,7 @@ impl Monitor {
             }
             Fact::Done { value, partition, offset, from } => {
                 let seen = self.partitions.entry(*partition).or_default();
-                seen.read(actor, *partition, *offset, report);
+                seen.read(actor, (*partition, *offset), |record| record.text() == *value, report);
                 seen.processing.processed(actor, value, (*partition, *from, *offset), &seen.counts, report);
             }
             Fact::Answered { learned: Some(learned), node, .. } => {
@@ -187,7 +187,12 @@ impl Monitor {
                         report.broken(Invariant::Replicated, sentence);
                     }
                 } else {
-                    seen.read(actor, learned.partition, learned.offset, report);
+                    seen.read(
+                        actor,
+                        (learned.partition, learned.offset),
+                        |record| record.by == learned.by,
+                        report,
+                    );
                 }
                 let sent = self.asked.remove(&learned.by);
                 seen.learn(at, actor, learned, sent, report);
@@ -367,8 +372,16 @@ impl Seen {
     }
 
     /// A client or a consumer reads the record at an offset, which must not belong to an uncommitted transaction.
-    fn read(&self, reader: ActorId, partition: u16, offset: u64, report: &mut Report) {
+    /// `was_read` recognises that record, because logs that have diverged hold different records at one offset.
+    fn read(
+        &self,
+        reader: ActorId,
+        (partition, offset): (u16, u64),
+        was_read: impl Fn(&Record) -> bool,
+        report: &mut Report,
+    ) {
         if let Some(record) = self.committed.get(offset)
+            && was_read(record)
             && record.transaction().is_some()
             && self.counts.get(offset) == Some(&false)
         {

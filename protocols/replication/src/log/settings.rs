@@ -114,18 +114,45 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// A broker that follows a new leader first cuts its log to its own watermark, which lags (Kafka until KIP-101).
-    #[breaks("a follower cuts to its watermark", Survives, Agree, Once, Linearizable, Whole, Skipped)]
+    #[breaks(
+        "a follower cuts to its watermark",
+        Survives,
+        Agree,
+        Once,
+        Linearizable,
+        Whole,
+        Skipped,
+        Replicated
+    )]
     pub cut_to_watermark: bool,
     /// A follower is in sync again once it has reached the leader's watermark. After an election that lags (KAFKA-7128): here it
     /// is that of the last checkpoint.
-    #[breaks("in sync again at a watermark that lags", Survives, Agree, Once, Linearizable, Whole, Skipped)]
+    #[breaks(
+        "in sync again at a watermark that lags",
+        Survives,
+        Agree,
+        Once,
+        Linearizable,
+        Whole,
+        Skipped,
+        Replicated
+    )]
     pub join_at_watermark: bool,
     /// Where nobody in sync is there, anybody may lead (unclean.leader.election.enable, on by default until KIP-106).
-    #[breaks("unclean leader election", Survives, Agree, Once, Linearizable, Whole, Skipped)]
+    #[breaks("unclean leader election", Survives, Agree, Once, Linearizable, Whole, Skipped, Replicated)]
     pub unclean_election: bool,
     /// Brokers behave as with fsync=checkpoint, but the operator still expects acknowledged records to survive power
     /// failures (see KIP-966).
-    #[breaks("acknowledged before it is on disk", Survives, Agree, Once, Linearizable, Whole, Skipped)]
+    #[breaks(
+        "acknowledged before it is on disk",
+        Survives,
+        Agree,
+        Once,
+        Linearizable,
+        Whole,
+        Skipped,
+        Replicated
+    )]
     pub no_flush: bool,
     /// A follower that differs from its leader cuts once, to where the leader's epoch ends, and then takes what comes
     /// (Kafka until KIP-279).
