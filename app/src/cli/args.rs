@@ -104,7 +104,8 @@ pub(super) enum Order {
     /// Runs a lab under many seeds and says what broke. Ctrl-C ends it with what it has found so far.
     #[command(after_help = COMMANDS)]
     Sweep(Sweep),
-    /// Searches for a run that breaks a promise, and makes it as small as it can.
+    /// Searches for a run that breaks a promise, and makes it as small as it can. Ctrl-C ends it with what it has
+    /// found, or exits with 3 if it has found nothing.
     #[command(after_help = COMMANDS)]
     Break(Break),
     /// Runs what a file or a link says, and says what held.
@@ -204,6 +205,12 @@ pub(super) struct Grade {
     /// A table for a spreadsheet.
     #[arg(long, conflicts_with = "json")]
     pub csv: bool,
+    /// CPU time for one hand-in. A hand-in that needs more is marked "not decided".
+    #[arg(long, value_name = "SECONDS", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
+    pub time_limit: u32,
+    /// Memory for one hand-in, enforced on Linux. One hand-in per core is marked at a time.
+    #[arg(long, value_name = "SIZE", default_value = "900MB", value_parser = bytes)]
+    pub memory_limit: u64,
 }
 
 /// Serving the page.
