@@ -96,9 +96,12 @@ impl Folder {
     /// When its list names what is not there, or there is no lesson.
     pub fn course(named: &str, files: &[(String, String)]) -> Result<Folder, BadLesson> {
         let of = |name: &str| files.iter().find(|(known, _)| known == name);
+        let is_list = |(name, text): &&(String, String)| {
+            name.eq_ignore_ascii_case(LIST) && Form::of(LIST, text) == Some(Form::Course)
+        };
         let whole =
             |line, reason: &str| BadLesson { file: named.to_owned(), line, reason: reason.to_owned() };
-        let (title, files) = match of(LIST) {
+        let (title, files) = match of(LIST).or_else(|| files.iter().find(is_list)) {
             Some((_, text)) => {
                 let list = List::read(text)?;
                 let file = |(line, name): &(usize, String)| {

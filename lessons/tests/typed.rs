@@ -1,6 +1,6 @@
 //! Lessons, assignments and course lists as people type them: each is read as it was meant, or refused with its line.
 
-use lessons::folder::List;
+use lessons::folder::{Folder, List};
 use lessons::{Assignment, Condition, Form, Lesson, warnings};
 use run::{Playback, Run};
 
@@ -34,6 +34,21 @@ fn a_course_list_drops_no_lesson_silently() {
         );
         assert!(read.is_err() || !line.contains("c.md"), "{line}");
     }
+}
+
+#[test]
+fn a_course_list_may_have_a_capital_letter() {
+    let files = [("Course.md", "# Quorums\n- b.md\n"), ("a.md", LESSON), ("b.md", LESSON)];
+    let folder = Folder::course("x", &files.map(|(name, text)| (name.to_owned(), text.to_owned()))).unwrap();
+    assert_eq!((folder.title.as_str(), folder.files.len()), ("Quorums", 1));
+}
+
+#[test]
+fn a_limit_for_each_kind_of_fault_is_refused() {
+    let text = "---\ntitle: T\nlab: raft\nfaults: 1 crash, 2 cut\ngoal: down(n1)\n---\n";
+    assert_eq!(Assignment::parse("t.md", text).unwrap_err().line, 4);
+    let spaced = Assignment::parse("t.md", &text.replace("1 crash, 2 cut", "2\u{a0}crash,\tcut")).unwrap();
+    assert_eq!((spaced.faults, spaced.kinds.len()), (Some(2), 2));
 }
 
 #[test]
@@ -118,9 +133,11 @@ fn a_lesson_is_warned_of_with_its_line() {
 
 #[test]
 fn no_lesson_of_ours_has_a_warning() {
+    let mut found = Vec::new();
     for lesson in testkit::sample(lessons::all(), 30) {
-        assert_eq!(warnings::of_lesson(lesson), [], "{}", lesson.id);
+        found.extend(warnings::of_lesson(lesson).iter().map(|warning| format!("{}: {warning}", lesson.id)));
     }
+    assert!(found.is_empty(), "{}", found.join("\n"));
 }
 
 #[test]

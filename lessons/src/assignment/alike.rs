@@ -6,6 +6,7 @@
 
 use super::Assignment;
 use run::Run;
+use serde::{Deserialize, Serialize};
 use sim::kit::counted;
 use sim::ordered::SortedSet;
 use sim::{ActorId, Span, Time, TimedCommand};
@@ -35,7 +36,7 @@ const KEYWORDS: [&str; 15] = [
 ];
 
 /// What of a hand-in is compared with others.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Substance {
     /// The run as it is judged, whatever stood in it besides.
     run: String,
@@ -45,7 +46,7 @@ pub struct Substance {
 }
 
 /// A command of the learner's.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 struct Done {
     at: Time,
     /// Its first word.

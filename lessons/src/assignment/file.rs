@@ -184,6 +184,11 @@ impl Assignment {
                 let faults: Vec<&'static str> = faults.collect();
                 for word in value.split(is_separator).filter(|word| !matches!(*word, "" | "of" | "and")) {
                     match word.parse::<u32>() {
+                        Ok(most) if self.faults.is_some_and(|other| other != most) => {
+                            return Err(format!(
+                                "“faults: {value}” has several limits. Give one for all kinds together, as in “faults: 3 cut, crash”"
+                            ));
+                        }
                         Ok(most) => self.faults = Some(most),
                         Err(_) if word == "none" => self.faults = Some(0),
                         Err(_) if word == "any" => {}

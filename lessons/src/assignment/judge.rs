@@ -5,6 +5,7 @@ use crate::condition::Scope;
 use run::hunt::{Goal, Hunt, Look};
 use run::promises::Promised;
 use run::{Playback, Progress, Run};
+use serde::{Deserialize, Serialize};
 use sim::lab::Mode;
 use sim::{EventId, Moment};
 use std::collections::VecDeque;
@@ -17,7 +18,7 @@ const MOST_SMALLEST: usize = 30;
 const MOST_EVENTS: u64 = 3_000_000;
 
 /// What became of a run that was handed in.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mark {
     /// Whether it is done; none where that cannot be decided.
     pub done: Option<bool>,

@@ -14,7 +14,7 @@ use sim::story::BandState;
 use sim::trace::Trace;
 use sim::{Parameters, Time};
 
-/// How many sample runs are tried before a name counts as unknown.
+/// How many sample runs, besides one for each pothole, are tried before a name counts as unknown.
 const SAMPLES: u64 = 24;
 /// The length of a sample run.
 const SAMPLE_LENGTH: Time = Time(15_000_000_000);
@@ -77,7 +77,8 @@ impl Vocabulary {
         }
     }
 
-    /// Plays one more sample: first the run itself, then the run under chaos, then the lab with random settings and faults.
+    /// Plays one more sample: first the run itself, then the run under chaos, then the lab with random settings and
+    /// faults, and last the lab with each of its potholes.
     fn add_sample(&mut self) {
         let mut sample = self.run.clone();
         sample.end = SAMPLE_LENGTH;
@@ -87,7 +88,14 @@ impl Vocabulary {
         if self.samples_taken > 1 {
             sample.commands.clear();
             sample.parameters = Parameters::defaults(sample.lab().parameters());
-            sample = vary::varied(&sample, self.samples_taken);
+            match self.samples_taken.checked_sub(SAMPLES) {
+                None => sample = vary::varied(&sample, self.samples_taken),
+                // The conformance tests check that every pothole's assignment is valid.
+                Some(index) => {
+                    let pothole = &self.run.lab().potholes()[index as usize];
+                    let _ = sample.parameters.assign(pothole.set);
+                }
+            }
         }
         self.samples_taken += 1;
         let mut playback = Playback::new(sample);
@@ -110,8 +118,9 @@ impl Vocabulary {
         let mut names = Vec::new();
         collect(&condition.root, &mut names);
         let mut warnings = Vec::new();
+        let max_samples = SAMPLES + self.run.lab().potholes().len() as u64;
         for (category, name) in names {
-            while !self.knows(category, &name) && self.samples_taken < SAMPLES {
+            while !self.knows(category, &name) && self.samples_taken < max_samples {
                 self.add_sample();
             }
             if !self.knows(category, &name) && !warnings.contains(&self.warning(category, &name)) {
