@@ -84,3 +84,20 @@ fn a_change_that_never_arrives_is_reported_when_nothing_else_happens() {
     assert_eq!(broken(&scripted(&LAB, 10, "nodes=2 send_once=on", &commands)), ["every change arrives"]);
     assert_eq!(broken(&scripted(&LAB, 10, "nodes=2", &commands)), [""; 0]);
 }
+
+#[test]
+fn an_item_that_returns_after_every_device_saw_its_deletion_is_reported() {
+    // A copy of the document that still has milk reaches n2 at about 15 s.
+    let commands = [
+        "0.5s cut n1 | n2",
+        "1s add c1 milk",
+        "4.9s link n1->n2 delay 10s",
+        "5s mend",
+        "6s link n1->n2 ok",
+        "8s delete c1 milk",
+        "12s add c1 tea",
+    ];
+    let played = scripted(&LAB, 17, "nodes=2 forget_deletes_by_age=on forget_after=1s", &commands);
+    assert_eq!(broken(&played), ["deleted stays deleted", "convergent"]);
+    assert_eq!(broken(&scripted(&LAB, 17, "nodes=2", &commands)), [""; 0]);
+}
