@@ -69,7 +69,8 @@ pub struct Figure {
     pub x: Axis,
     /// What lies upwards.
     pub y: Axis,
-    /// What was published: curves, or a table's columns. Empty where the paper gives none in numbers.
+    /// The reference curves, or a table's columns. [`crate::Protocol::CURVE_SOURCES`] says whether each is published, derived
+    /// or ours.
     pub published: &'static [Curve],
     /// How ours are made.
     pub ours: Ours,

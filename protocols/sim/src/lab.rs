@@ -278,6 +278,22 @@ impl Claim {
     }
 }
 
+/// A group of replicas that can commit a write only while enough of them can talk to each other.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Quorum {
+    /// The replicas that vote.
+    pub voters: Vec<ActorId>,
+    /// How many of them a write needs. `None` is a majority of those that have been switched on.
+    pub size: Option<u16>,
+}
+
+impl Quorum {
+    /// A majority of these replicas.
+    pub fn majority_of(voters: impl IntoIterator<Item = ActorId>) -> Self {
+        Self { voters: voters.into_iter().collect(), size: None }
+    }
+}
+
 /// How a run begins.
 #[derive(Clone, Debug)]
 pub struct Setup {
@@ -408,6 +424,10 @@ pub trait Lab: Sync + Send {
     fn setting_notes(&self, _parameters: &Parameters) -> Vec<String> {
         Vec::new()
     }
+    /// The groups whose quorums writes need; see [`Protocol::write_quorums`].
+    fn write_quorums(&self, _parameters: &Parameters) -> Vec<Quorum> {
+        Vec::new()
+    }
     /// Where a figure's reference curve comes from, if the lab declares it.
     fn provenance(&self, _figure: &str, _curve: &str) -> Option<Provenance> {
         None
@@ -531,6 +551,9 @@ impl<P: Protocol> Lab for LabOf<P> {
     }
     fn setting_notes(&self, parameters: &Parameters) -> Vec<String> {
         P::setting_notes(parameters)
+    }
+    fn write_quorums(&self, parameters: &Parameters) -> Vec<Quorum> {
+        P::write_quorums(&P::settings(parameters))
     }
     fn provenance(&self, figure: &str, curve: &str) -> Option<Provenance> {
         let find =

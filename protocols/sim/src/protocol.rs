@@ -6,7 +6,7 @@ use crate::code::BadCode;
 use crate::context::Context;
 use crate::figure::{CurveSource, Figure, Plot};
 use crate::ids::{ActorId, EventId, SyncId};
-use crate::lab::{About, Arrangement, Claim, FaultClass, Invariant, LabInfo, Measure, Pothole, Verb};
+use crate::lab::{About, Arrangement, Claim, FaultClass, Invariant, LabInfo, Measure, Pothole, Quorum, Verb};
 use crate::network::Network;
 use crate::parameter::{Parameter, Parameters};
 use crate::random::Draw;
@@ -184,7 +184,7 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
         None
     }
 
-    /// An event has been handled at [`Monitor::due`] or later.
+    /// An event has been handled at [`Monitor::due`] or later, or that time has passed and the run has no events left.
     fn on_due(&mut self, _at: Time, _report: &mut Report) {}
 }
 
@@ -404,6 +404,11 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     fn settings(parameters: &Parameters) -> Self::Settings;
     /// How many nodes, spares, clients.
     fn population(settings: &Self::Settings) -> Population;
+    /// The replica groups that commit writes by quorum. The window uses them to say that writes are blocked even when no
+    /// client is trying. Empty if the lab has no such groups.
+    fn write_quorums(_settings: &Self::Settings) -> Vec<Quorum> {
+        Vec::new()
+    }
     /// The network the lab begins with.
     fn network(settings: &Self::Settings) -> Network;
     /// The places that the lab begins with: who is where, and how far apart they lie. None, unless the lab is about that.

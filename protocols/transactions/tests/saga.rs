@@ -16,3 +16,30 @@ fn a_scan_finds_what_is_broken() {
     scan_finds(&LAB, &["no_keys=on"], &["a step happens once", "conservation"]);
     scan_finds(&LAB, &["undo_without_key=on"], &["a step happens once", "conservation"]);
 }
+
+/// After the heal, nothing is left to happen, so only the passing of time can reveal the unfinished order.
+#[test]
+fn a_deadline_is_checked_even_if_the_cluster_has_gone_quiet() {
+    use sim::{Lab as _, Moment, Recorder, Time, Trace};
+    let commands = ["1s buy c1 jazz from rent", "1.1s cut n1 | n2", "10s heal"];
+    let (set, end) = (["load=off", "undo_once=on", "seats=0"], Time::millis(60_000));
+    let violations = |slices: u64| {
+        let mut running =
+            LAB.start(tests::play::setup(&LAB, 1, sim::chaos::Level::None, end, &set, &commands));
+        let mut trace = Trace::default();
+        for slice in 1..=slices {
+            running.advance(
+                Moment::end_of(Time(end.0 * slice / slices)),
+                u64::MAX,
+                &mut Recorder::into(&mut trace),
+            );
+        }
+        trace
+            .violations
+            .iter()
+            .map(|it| (LAB.invariants()[it.invariant].name, it.at, it.event))
+            .collect::<Vec<_>>()
+    };
+    assert!(violations(1).iter().any(|(name, ..)| *name == "every order ends"), "{:?}", violations(1));
+    assert_eq!(violations(1), violations(600));
+}

@@ -17,7 +17,7 @@ use crate::parameter::Parameters;
 use crate::protocol::{Cluster, Event, Happening, Message, Monitor, Protocol, Recovery, Report, Timer};
 use crate::random::mix;
 use crate::story::{BandState, Lane};
-use crate::time::{Moment, Span};
+use crate::time::{Moment, Span, Time};
 use crate::trace::{EventKind, Recorder, Violation};
 use crate::view::{Aborted, Status, View};
 use smallvec::SmallVec;
@@ -333,7 +333,26 @@ impl<P: Protocol> World<P> {
 
     /// Of each invariant only the first time counts that it is reached, or broken.
     fn record(&mut self, report: Report, event: EventId, recorder: &mut Recorder<'_>) {
-        let now = self.kernel.now();
+        self.record_at(self.kernel.now(), report, event, recorder);
+    }
+
+    /// Lets the monitor check the deadlines that have passed since the run's last event. Without this, a cluster that has
+    /// gone quiet with work unfinished would never be judged.
+    fn check_remaining_deadlines(&mut self, recorder: &mut Recorder<'_>) {
+        let Some(last_event) = self.kernel.events().0.checked_sub(1).map(EventId) else { return };
+        let mut checked = None;
+        while let Some(due) =
+            self.monitor.due().filter(|due| *due <= self.kernel.now() && Some(*due) > checked)
+            && self.kernel.next_time().is_none_or(|(next, _)| next > self.setup.end)
+        {
+            let mut report = Report::at(due, None);
+            self.monitor.on_due(due, &mut report);
+            self.record_at(due, report, last_event, recorder);
+            checked = Some(due);
+        }
+    }
+
+    fn record_at(&mut self, now: Time, report: Report, event: EventId, recorder: &mut Recorder<'_>) {
         for invariant in report.reached {
             if let Some(standing) = self.standings.get_mut(usize::from(invariant)) {
                 standing.reached.get_or_insert((event, now));
@@ -418,6 +437,9 @@ impl<P: Protocol> Running for World<P> {
         let last = self.kernel.events().0.saturating_add(events);
         while self.kernel.events().0.saturating_add(self.kernel.effort) < last {
             if let Some(stop) = self.one_step(until, recorder) {
+                if matches!(stop, Stop::Reached | Stop::Quiet) {
+                    self.check_remaining_deadlines(recorder);
+                }
                 if let Some(trace) = recorder.trace.as_deref_mut() {
                     trace.story.end = self.kernel.now();
                 }
