@@ -45,6 +45,22 @@ fn while_a_majority_is_down_nobody_can_write_whether_anybody_tries_or_not() {
 }
 
 #[test]
+fn each_lab_says_which_quorums_its_writes_need() {
+    let words = |lab, set: &[&str], commands: &[&str]| {
+        headline_of(lab, &[&["load=off"], set].concat(), commands, 2).1
+    };
+    let crashed = ["1s crash n1", "1s crash n2", "1s crash n4", "1s crash n5"];
+    assert_eq!(words("spanner", &["groups=2", "replicas=3"], &crashed), "Nobody can write");
+    assert_eq!(words("spanner", &["groups=2", "replicas=3"], &crashed[..2]), "Some writes are blocked");
+    assert_eq!(words("regions", &[], &["1s cut n1 | n2 | n3 | n4 | n5 | n6 | n7"]), "Nobody can write");
+    // Four of seven are a majority, but PBFT needs five.
+    assert_eq!(words("pbft", &["f=2", "signatures=tags"], &crashed[..3]), "Nobody can write");
+    // A blockchain keeps growing with any number of miners.
+    assert!(!words("blocks", &[], &crashed).contains("write"));
+    assert!(!words("raft", &[], &["1s link n1->n2 loss 1%", "1s link all delay 1ms"]).contains("write"));
+}
+
+#[test]
 fn what_is_lost_is_named() {
     let set = ["nodes=3", "load=off", "ack_before_majority=on"];
     let lost = ["1s cut @leader", "1.1s put c1 list=tea", "2s heal"];

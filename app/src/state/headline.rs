@@ -4,10 +4,10 @@
 use check::names::Guarantee;
 use run::promises::{Promise, Promised};
 use run::{LiveVerdict, Playback};
-use sim::lab::{Invariant, Mode};
+use sim::lab::{Invariant, Mode, Quorum};
 use sim::story::{Operation, Outcome};
-use sim::view::Status;
-use sim::{EventId, Time};
+use sim::view::{Status, View};
+use sim::{ActorId, Command, EventId, Time};
 
 use super::State;
 use crate::theme::Verdict;
@@ -85,8 +85,8 @@ impl Headline {
             };
             return Self::new(Verdict::Open, words, "", About::Service);
         }
-        if lacks_a_majority(playback) {
-            return Self::new(Verdict::Open, "Nobody can write", "", About::Service);
+        if let Some(words) = blocked_writes(playback) {
+            return Self::new(Verdict::Open, words, "", About::Service);
         }
         // Of levels of isolation the weakest one that is broken says most: labs claim the strictest first.
         let unpromised = broken.iter().find(|broken| is_history(playback, broken));
@@ -97,13 +97,33 @@ impl Headline {
     }
 }
 
-/// Whether no majority of the nodes runs and can talk, where the nodes must agree: then nobody can write, whether anybody
-/// has tried or not.
-fn lacks_a_majority(playback: &Playback) -> bool {
-    let nodes = playback.view().actors.iter().filter(|a| a.id.is_node() && a.status != Status::Off);
-    let reached = nodes.clone().map(|node| usize::from(node.reaches)).max().unwrap_or(0);
-    let all = nodes.count();
-    playback.lab().about().family == "consensus" && all > 0 && 2 * reached <= all
+/// Says so if replica groups have lost their quorum, whether or not any client has tried to write.
+fn blocked_writes(playback: &Playback) -> Option<&'static str> {
+    let quorums = playback.lab().write_quorums(&playback.run().parameters);
+    match quorums.iter().filter(|quorum| !is_available(quorum, playback.view())).count() {
+        0 => None,
+        blocked if blocked == quorums.len() => Some("Nobody can write"),
+        _ => Some("Some writes are blocked"),
+    }
+}
+
+/// Whether some running voter can exchange messages with enough running voters, counting itself.
+fn is_available(quorum: &Quorum, view: &View) -> bool {
+    let voters = || quorum.voters.iter().filter_map(|id| view.actor(*id));
+    let running = || voters().filter(|voter| voter.status == Status::Up);
+    let majority = || voters().filter(|voter| voter.status != Status::Off).count() / 2 + 1;
+    let needed = quorum.size.map_or_else(majority, usize::from);
+    let is_partitioned = |a: ActorId, b: ActorId| {
+        a != b
+            && view.broken.iter().filter(|fault| matches!(fault.mend, Command::Mend(_))).any(|fault| {
+                let sides_of =
+                    |id| (0..fault.sides.len()).filter(move |side| fault.sides[*side].contains(&id));
+                sides_of(a).any(|one| sides_of(b).any(|other| one != other))
+            })
+    };
+    // Before the nodes have started, nothing is known.
+    voters().all(|voter| voter.status == Status::Off)
+        || running().any(|one| running().filter(|other| !is_partitioned(one.id, other.id)).count() >= needed)
 }
 
 impl Broken {
@@ -285,6 +305,7 @@ fn words_of(guarantee: Guarantee) -> (&'static str, &'static str) {
         Guarantee::StrictSerializable => ("Strict serializable so far", "Not strict serializable"),
         Guarantee::SnapshotIsolation => ("Snapshots whole so far", "No snapshot isolation"),
         Guarantee::Conservation => ("Money conserved so far", "Money made or lost"),
+        Guarantee::NoNegativeBalance => ("No overdraft so far", "Account overdrawn"),
         _ => ("", ""),
     }
 }

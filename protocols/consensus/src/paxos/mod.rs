@@ -55,7 +55,7 @@ use node::Paxos;
 use serde::Serialize;
 use settings::Settings;
 use sim::client::Client;
-use sim::lab::{Claim, FaultClass};
+use sim::lab::{Claim, FaultClass, Quorum};
 use sim::network::Network;
 use sim::protocol::{Cluster, Place, Population, Protocol, Recovery};
 use sim::story::Operation;
@@ -135,6 +135,10 @@ impl Protocol for PaxosStore {
 
     fn population(settings: &Settings) -> Population {
         Population { nodes: settings.nodes, spares: 0, clients: settings.clients }
+    }
+
+    fn write_quorums(settings: &Settings) -> Vec<Quorum> {
+        vec![Quorum::majority_of((1..=settings.nodes).map(ActorId::node))]
     }
 
     fn network(settings: &Settings) -> Network {

@@ -60,7 +60,7 @@ use replica::{Replica, Role};
 use serde::Serialize;
 use settings::Settings;
 use sim::client::Client;
-use sim::lab::{Claim, FaultClass};
+use sim::lab::{Claim, FaultClass, Quorum};
 use sim::network::Network;
 use sim::protocol::{Cluster, Place, Population, Protocol, Recovery};
 use sim::story::Operation;
@@ -140,6 +140,13 @@ impl Protocol for Pbft {
 
     fn population(settings: &Settings) -> Population {
         Population { nodes: settings.nodes(), spares: 0, clients: settings.clients }
+    }
+
+    fn write_quorums(settings: &Settings) -> Vec<Quorum> {
+        vec![Quorum {
+            voters: (1..=settings.replicas()).map(ActorId::node).collect(),
+            size: Some(settings.quorum()),
+        }]
     }
 
     fn network(settings: &Settings) -> Network {

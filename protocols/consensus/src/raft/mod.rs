@@ -65,7 +65,7 @@ use node::Raft;
 use serde::Serialize;
 use settings::Settings;
 use sim::client::Client;
-use sim::lab::{Claim, FaultClass};
+use sim::lab::{Claim, FaultClass, Quorum};
 use sim::network::Network;
 use sim::protocol::{Cluster, Place, Population, Protocol, Recovery};
 use sim::story::Operation;
@@ -149,6 +149,10 @@ impl Protocol for RaftStore {
 
     fn population(settings: &Settings) -> Population {
         Population { nodes: settings.nodes, spares: settings.spares, clients: settings.clients }
+    }
+
+    fn write_quorums(settings: &Settings) -> Vec<Quorum> {
+        vec![Quorum::majority_of((1..=settings.nodes + settings.spares).map(ActorId::node))]
     }
 
     fn network(settings: &Settings) -> Network {

@@ -61,7 +61,7 @@ use node::Node;
 use serde::Serialize;
 use settings::Settings;
 use sim::client::{Client, Requests};
-use sim::lab::{Claim, FaultClass};
+use sim::lab::{Claim, FaultClass, Quorum};
 use sim::network::Network;
 use sim::protocol::{Cluster, Place, Population, Protocol, Recovery};
 use sim::sites::Sites;
@@ -125,6 +125,10 @@ impl Protocol for Regions {
 
     fn population(settings: &Settings) -> Population {
         Population { nodes: region::NODES, spares: 0, clients: settings.clients }
+    }
+
+    fn write_quorums(settings: &Settings) -> Vec<Quorum> {
+        region::Rows::ALL.map(|rows| Quorum::majority_of(rows.voters(settings.copies).iter().copied())).into()
     }
 
     /// Within a region. Between two the distance comes on top.

@@ -62,7 +62,7 @@ use serde::Serialize;
 use settings::Settings;
 use sim::client::{Client, Requests};
 use sim::clock::Crystal;
-use sim::lab::{Arrangement, Claim, FaultClass};
+use sim::lab::{Arrangement, Claim, FaultClass, Quorum};
 use sim::network::Network;
 use sim::protocol::{Cluster, Place, Population, Protocol, Recovery};
 use sim::random::Draw;
@@ -136,6 +136,11 @@ impl Protocol for Spanner {
 
     fn population(settings: &Settings) -> Population {
         Population { nodes: settings.groups().count(), spares: 0, clients: settings.clients }
+    }
+
+    fn write_quorums(settings: &Settings) -> Vec<Quorum> {
+        let groups = settings.groups();
+        (0..groups.groups).map(|group| Quorum::majority_of(groups.members(group))).collect()
     }
 
     fn network(settings: &Settings) -> Network {
