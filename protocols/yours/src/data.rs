@@ -1,117 +1,51 @@
-//! What programs hold and send: numbers, texts, lists, maps. On the way and on the disk it is JSON, which is copied for nothing.
+//! Converts a program's values to JSON, which is how they travel, and to short text for the screen.
 
-use super::program::ITEMS;
-use rhai::{Array, Dynamic, ImmutableString, Map};
-use serde::ser::{SerializeMap, SerializeSeq};
+use super::lang::Value;
 use serde::{Serialize, Serializer};
 use serde_json::Value as Json;
-use sim::code::BadCode;
 use std::fmt::Write;
 
-/// A node's state, as its program left it.
+/// The longest description of a value, in characters.
+const MAX_TOLD_CHARS: usize = 120;
+
+/// A node's state, or a value on its disk.
 #[derive(Clone, Debug)]
-pub struct State(pub Dynamic);
+pub struct State(pub(crate) Value);
 
 impl Serialize for State {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        serialize(&self.0, to)
-    }
-}
-
-/// One value; what it may be, [`check`] sees to.
-struct Item<'a>(&'a Dynamic);
-
-impl Serialize for Item<'_> {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        serialize(self.0, to)
-    }
-}
-
-fn serialize<S: Serializer>(value: &Dynamic, to: S) -> Result<S::Ok, S::Error> {
-    if let Ok(number) = value.as_int() {
-        to.serialize_i64(number)
-    } else if let Ok(text) = value.as_immutable_string_ref() {
-        to.serialize_str(&text)
-    } else if let Ok(list) = value.as_array_ref() {
-        let mut items = to.serialize_seq(Some(list.len()))?;
-        list.iter().try_for_each(|item| items.serialize_element(&Item(item)))?;
-        items.end()
-    } else if let Ok(map) = value.as_map_ref() {
-        let mut entries = to.serialize_map(Some(map.len()))?;
-        map.iter().try_for_each(|(key, item)| entries.serialize_entry(key.as_str(), &Item(item)))?;
-        entries.end()
-    } else if let Ok(flag) = value.as_bool() {
-        to.serialize_bool(flag)
-    } else {
-        to.serialize_none()
-    }
-}
-
-/// Sees to it that a state is data, and of a size that can be copied often.
-///
-/// # Errors
-/// Says what it holds that it may not.
-pub fn check(state: &Dynamic) -> Result<(), BadCode> {
-    let wrong = |text: String| BadCode { line: 0, column: 0, text };
-    match items(state) {
-        Some(count) if count > 4 * ITEMS => {
-            Err(wrong(format!("a node remembers at most {} items, this one has {count}", 4 * ITEMS)))
-        }
-        Some(_) => Ok(()),
-        None => Err(wrong("“this” holds something that is no number, text, list or map".to_owned())),
-    }
-}
-
-/// How many items it has, those of its items included; nothing where one is no data.
-fn items(value: &Dynamic) -> Option<usize> {
-    if let Ok(list) = value.as_array_ref() {
-        list.iter().try_fold(1, |sum, item| Some(sum + items(item)?))
-    } else if let Ok(map) = value.as_map_ref() {
-        map.values().try_fold(1, |sum, item| Some(sum + items(item)?))
-    } else {
-        let is_plain =
-            value.is_int() || value.is_string() || value.is_unit() || value.is_bool() || value.is_char();
-        is_plain.then_some(1)
-    }
-}
-
-/// As it travels.
-///
-/// # Errors
-/// Says what cannot be sent or written.
-pub fn to_json(value: &Dynamic) -> Result<Json, String> {
-    if let Ok(number) = value.as_int() {
-        Ok(number.into())
-    } else if let Ok(text) = value.as_immutable_string_ref() {
-        Ok(Json::String(text.to_string()))
-    } else if let Ok(list) = value.as_array_ref() {
-        list.iter().map(to_json).collect::<Result<Vec<_>, _>>().map(Json::Array)
-    } else if let Ok(map) = value.as_map_ref() {
-        let entries = map.iter().map(|(key, item)| Ok((key.to_string(), to_json(item)?)));
-        entries.collect::<Result<serde_json::Map<_, _>, String>>().map(Json::Object)
-    } else if let Ok(flag) = value.as_bool() {
-        Ok(flag.into())
-    } else if value.is_unit() {
-        Ok(Json::Null)
-    } else if let Ok(letter) = value.as_char() {
-        Ok(Json::String(letter.into()))
-    } else {
-        Err(format!("a {} can be neither sent nor written", value.type_name()))
-    }
-}
-
-/// As a program has it.
-pub fn from_json(value: &Json) -> Dynamic {
-    match value {
-        Json::Null => Dynamic::UNIT,
-        Json::Bool(flag) => (*flag).into(),
-        Json::Number(number) => number.as_i64().unwrap_or_default().into(),
-        Json::String(text) => ImmutableString::from(text.as_str()).into(),
-        Json::Array(list) => list.iter().map(from_json).collect::<Array>().into(),
-        Json::Object(map) => {
-            map.iter().map(|(key, item)| (key.as_str().into(), from_json(item))).collect::<Map>().into()
+        let state = |value: &Value| State(value.clone());
+        match &self.0 {
+            Value::Int(number) => to.serialize_i64(*number),
+            Value::Bool(flag) => to.serialize_bool(*flag),
+            Value::Str(text) => to.serialize_str(text),
+            Value::Array(array) => to.collect_seq(array.items().iter().map(state)),
+            Value::Map(map) => {
+                to.collect_map(map.keys().iter().map(|key| key.as_str()).zip(map.values().iter().map(state)))
+            }
+            _ => to.serialize_none(),
         }
     }
+}
+
+/// Converts a value for sending.
+///
+/// # Errors
+/// Names the type that cannot be sent.
+pub fn to_json(value: &Value) -> Result<Json, String> {
+    Ok(match value {
+        Value::Unit => Json::Null,
+        Value::Bool(flag) => (*flag).into(),
+        Value::Int(number) => (*number).into(),
+        Value::Char(letter) => Json::String(letter.to_string()),
+        Value::Str(text) => text.as_str().into(),
+        Value::Array(array) => Json::Array(array.items().iter().map(to_json).collect::<Result<_, _>>()?),
+        Value::Map(map) => {
+            let entries = map.iter().map(|(key, item)| Ok((key.to_string(), to_json(item)?)));
+            Json::Object(entries.collect::<Result<_, String>>()?)
+        }
+        other => return Err(format!("a value of type {} cannot be sent", other.type_name())),
+    })
 }
 
 /// In a few words: `7`, `milk`, `3 items`.
@@ -130,39 +64,50 @@ pub fn brief(value: &Json) -> String {
     }
 }
 
-/// The same of a program's value, at some length.
-pub fn told(value: &Dynamic) -> String {
-    let mut text = String::new();
-    tell(value, true, &mut text);
-    if text.chars().count() > 120 {
-        text = text.chars().take(119).collect();
-        text.push('…');
+/// Cuts a text to at most this many characters, ending with an ellipsis if anything was cut.
+pub fn shortened(text: &str, max_chars: usize) -> String {
+    match text.chars().nth(max_chars) {
+        Some(_) => text.chars().take(max_chars - 1).chain(['…']).collect(),
+        None => text.to_owned(),
     }
-    text
 }
 
-/// Braces part a map from what it stands in; a map that stands alone needs none.
-fn tell(value: &Dynamic, alone: bool, text: &mut String) {
-    if text.len() > 480 {
-        return;
-    }
-    if let Ok(list) = value.as_array_ref() {
-        text.push('[');
-        for (at, item) in list.iter().enumerate() {
-            text.push_str(if at > 0 { " " } else { "" });
-            tell(item, false, text);
+/// Describes a program's value in one line. The time that this takes does not depend on the value's size.
+pub fn told(value: &Value) -> String {
+    let mut text = String::new();
+    tell(value, true, &mut text);
+    shortened(&text, MAX_TOLD_CHARS)
+}
+
+/// The outermost map is written without braces.
+fn tell(value: &Value, is_outermost: bool, text: &mut String) {
+    let is_full = |text: &String| text.len() > 4 * MAX_TOLD_CHARS;
+    let start = |own: &str| own.chars().take(MAX_TOLD_CHARS + 1).collect::<String>();
+    match value {
+        Value::Array(array) => {
+            text.push('[');
+            for (index, item) in array.items().iter().enumerate() {
+                if is_full(text) {
+                    return;
+                }
+                text.push_str(if index > 0 { " " } else { "" });
+                tell(item, false, text);
+            }
+            text.push(']');
         }
-        text.push(']');
-    } else if let Ok(map) = value.as_map_ref() {
-        text.push_str(if alone { "" } else { "{" });
-        for (at, (key, item)) in map.iter().enumerate() {
-            let _ = write!(text, "{}{key}: ", if at > 0 { ", " } else { "" });
-            tell(item, false, text);
+        Value::Map(map) => {
+            text.push_str(if is_outermost { "" } else { "{" });
+            for (index, (key, item)) in map.iter().enumerate() {
+                if is_full(text) {
+                    return;
+                }
+                let _ = write!(text, "{}{}: ", if index > 0 { ", " } else { "" }, start(key));
+                tell(item, false, text);
+            }
+            text.push_str(if is_outermost { "" } else { "}" });
         }
-        text.push_str(if alone { "" } else { "}" });
-    } else if value.is_unit() {
-        text.push_str("nothing");
-    } else {
-        let _ = write!(text, "{value}");
+        Value::Unit => text.push_str("nothing"),
+        Value::Str(own) => text.push_str(&start(own)),
+        other => text.push_str(&super::lang::abbreviated(other)),
     }
 }

@@ -31,7 +31,7 @@ const ABOUT: About = About {
     source: "Workloads after Maelstrom, github.com/jepsen-io/maelstrom",
     summary: "Every node runs the same program, and you can change it. \
               Clients ask what the workload has them ask, and are not content with everything.",
-    revision: 1,
+    revision: 2,
     lesson: "first-program",
     model: "kv",
     version: "",

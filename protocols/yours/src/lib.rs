@@ -24,15 +24,17 @@
 //! by `potholes node`.
 //!
 //! # Limits
-//! Steps for one event, depth, sizes, timers, keys: whoever passes one stops, with a sentence that says where. A program is
-//! somebody else's where a link brought it.
+//! A program may come from anybody's link, so everything that it does is metered. A node that exceeds a limit stops, with a
+//! sentence that names the limit and the line. `protocols/README.md` lists the limits, and `limits.rs` defines them.
 
-mod captured;
 pub mod client;
 mod data;
 mod fact;
+mod host;
 pub mod invariants;
 mod lab;
+mod lang;
+mod limits;
 mod measure;
 pub mod message;
 pub mod monitor;
@@ -40,6 +42,7 @@ pub mod node;
 pub mod program;
 mod scan;
 pub mod settings;
+mod storage;
 pub mod turn;
 mod view;
 
@@ -60,6 +63,7 @@ use sim::story::{Operation, Rank};
 use sim::view::{ActorView, Strip};
 use sim::{ActorId, LabInfo, LabOf, Parameters, Span, Time, Trace};
 use std::sync::Arc;
+pub use storage::{Record, Storage};
 
 pub static LAB: LabOf<Written> = LabOf::new();
 
@@ -70,9 +74,10 @@ pub struct Written;
 type Context<'a> = sim::Context<'a, Written>;
 type Event = sim::Event<Written>;
 
-/// What a program has written, by key.
+/// What a program has written, as JSON; see [`Storage::to_json`].
 pub type Disk = SortedMap<Arc<str>, Arc<serde_json::Value>>;
 
+/// A write, as JSON. It converts into a [`Record`].
 #[derive(Clone, Debug, Serialize)]
 pub struct Write {
     pub key: Arc<str>,
@@ -99,8 +104,8 @@ impl Protocol for Written {
     type Settings = Settings;
     type Message = Message;
     type Actor = Actor;
-    type Durable = Disk;
-    type Write = Write;
+    type Durable = Storage;
+    type Write = Record;
     type Timer = Timer;
     type Fact = Fact;
     type Monitor = monitor::Monitor;
@@ -147,11 +152,19 @@ impl Protocol for Written {
         (settings.sync_min, settings.sync_max)
     }
 
-    fn apply_write(disk: &mut Disk, write: &Write) {
-        disk.insert(Arc::clone(&write.key), Arc::clone(&write.value));
+    fn heap_bytes(actor: Option<&Actor>, disk: &Storage) -> u64 {
+        let state = match actor {
+            Some(Actor::Node(node)) => node.state.0.size().bytes,
+            _ => 0,
+        };
+        state + disk.bytes()
     }
 
-    fn start(disk: &Disk, recovery: Recovery, context: &mut Context<'_>) -> Actor {
+    fn apply_write(disk: &mut Storage, record: &Record) {
+        disk.apply(record);
+    }
+
+    fn start(disk: &Storage, recovery: Recovery, context: &mut Context<'_>) -> Actor {
         if context.me().is_client() {
             let asker = Asker::start(context);
             Actor::Client(Box::new(Client::start(asker, context)))
@@ -169,7 +182,7 @@ impl Protocol for Written {
 
     /// The one that says so, of the highest term.
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
-        let leads = |(id, actor, _): &(ActorId, Option<&Actor>, &Disk)| match actor {
+        let leads = |(id, actor, _): &(ActorId, Option<&Actor>, &Storage)| match actor {
             Some(Actor::Node(node)) if node.role().rank == Rank::Leader => Some((node.role().version, *id)),
             _ => None,
         };
@@ -184,7 +197,7 @@ impl Protocol for Written {
         Asker::read(verb, words).map(|_| ())
     }
 
-    fn view(_: ActorId, state: Option<&Actor>, disk: &Disk, view: &mut ActorView) {
+    fn view(_: ActorId, state: Option<&Actor>, disk: &Storage, view: &mut ActorView) {
         view::fill(state, disk, view);
     }
 

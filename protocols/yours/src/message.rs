@@ -53,11 +53,11 @@ impl sim::Message for Message {
     /// What it is, and the first thing it says: `broadcast 7`, `ok`.
     fn label(&self) -> String {
         let kind = self.kind_in_it();
-        let kind = if kind.ends_with("_ok") { "ok" } else { kind };
+        let kind = data::shortened(if kind.ends_with("_ok") { "ok" } else { kind }, 40);
         let first = self.body.iter().find(|(key, _)| !ABOUT_ITSELF.contains(&key.as_str()));
         match first {
             Some((_, value)) if kind != "error" => format!("{kind} {}", data::brief(value)),
-            _ => kind.to_owned(),
+            _ => kind,
         }
     }
 
@@ -69,6 +69,10 @@ impl sim::Message for Message {
     fn bytes(&self) -> u32 {
         let length = size(self.body.values()) + self.body.keys().map(|key| key.len() + 3).sum::<usize>();
         u32::try_from(40 + length).unwrap_or(u32::MAX)
+    }
+
+    fn heap_bytes(&self) -> u32 {
+        u32::try_from(map_heap_bytes(&self.body)).unwrap_or(u32::MAX)
     }
 
     fn routine(&self) -> bool {
@@ -86,4 +90,19 @@ fn size<'a>(values: impl Iterator<Item = &'a Json>) -> usize {
             _ => 5,
         })
         .sum()
+}
+
+/// Approximates the memory of a JSON object. Its tree allocates room for eleven entries at a time.
+fn map_heap_bytes(map: &Map<String, Json>) -> u64 {
+    let entries: u64 = map.iter().map(|(key, value)| 32 + key.len() as u64 + heap_bytes(value)).sum();
+    640 * (map.len() as u64).div_ceil(11) + entries
+}
+
+fn heap_bytes(value: &Json) -> u64 {
+    match value {
+        Json::String(text) => 16 + text.len() as u64,
+        Json::Array(items) => items.iter().map(|item| 32 + heap_bytes(item)).sum(),
+        Json::Object(map) => map_heap_bytes(map),
+        _ => 0,
+    }
 }

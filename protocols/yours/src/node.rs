@@ -1,25 +1,31 @@
 //! A node: a program, what it remembers, and what it waits for.
 
-use super::data::{self, State};
+use super::data::State;
 use super::fact::{self, Fact};
+use super::host::Effect;
+use super::lang::{Allowance, Map, Value, bytes_text};
+use super::limits::{Budgets, STEPS_PER_EVENT};
 use super::message::Message;
 use super::program::Program;
-use super::turn::{Deed, Done, Turn};
-use super::{Context, Disk, Event, Timer, Write};
-use rhai::{Dynamic, ImmutableString, Map};
+use super::storage::{Record, Storage};
+use super::turn::Turn;
+use super::{Context, Event, Timer};
 use serde::Serialize;
-use serde_json::Value as Json;
 use sim::code::BadCode;
 use sim::story::Role;
 use sim::{ActorId, SyncId};
+use std::collections::VecDeque;
+use std::io::Write;
 use std::sync::Arc;
 
 /// Timers with names of their own.
 const TIMERS: usize = 100;
 /// Keys on a disk.
 const KEYS: usize = 10_000;
-/// So many steps of a program take about as long to compute as an event without one.
-const STEPS_AN_EVENT: u64 = 20;
+/// Syncs that a node may have asked for and not yet seen finish.
+const MAX_PENDING_SYNCS: usize = 20_000;
+/// This many steps of a program take about as long to compute as an event of a built-in lab.
+const STEPS_PER_KERNEL_EVENT: u64 = 50;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Node {
@@ -29,33 +35,61 @@ pub struct Node {
     /// What it says after this sync was asked for waits until it is done.
     syncing: Option<SyncId>,
     role: Role,
+    #[serde(skip)]
+    unsynced: Unsynced,
+}
+
+/// Counts the bytes that are written but not yet durable. The kernel keeps every such write in memory.
+#[derive(Clone, Debug, Default)]
+struct Unsynced {
+    written: u64,
+    durable: u64,
+    /// Each sync in progress, with the bytes written before it.
+    syncs: VecDeque<(SyncId, u64)>,
+}
+
+/// What applying an event's effects needs.
+struct Scope<'a> {
+    program: &'a Program,
+    budgets: Budgets,
+    allowance: Allowance,
 }
 
 impl Node {
-    pub fn start(disk: &Disk, time: u32, context: &mut Context<'_>) -> Self {
-        let mut node =
-            Self { state: State(Map::new().into()), timers: Vec::new(), syncing: None, role: fact::NODE };
+    pub fn start(disk: &Storage, time: u32, context: &mut Context<'_>) -> Self {
+        let state = State(Map::default().into());
+        let mut node = Self {
+            state,
+            timers: Vec::new(),
+            syncing: None,
+            role: fact::NODE,
+            unsynced: Unsynced::default(),
+        };
         context.fact(Fact::Starts { time });
-        let kept: Map = disk.iter().map(|(key, value)| ((&**key).into(), data::from_json(value))).collect();
-        node.run("start", kept.into(), context);
+        node.run("start", disk.to_value(), context);
         node
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message } => {
-                let mut body = data::from_json(&Json::Object((*message.body).clone()));
-                if let Ok(mut body) = body.as_map_mut() {
-                    body.insert("src".into(), from.to_string().into());
+                let mut body = Map::from_json(&message.body);
+                let sender = Value::from(from.to_string().as_str());
+                match body.find("src") {
+                    Ok(index) => body.update(index, |claimed| *claimed = sender),
+                    Err(index) => body.insert_at(index, "src".into(), sender),
                 }
-                self.run(if from.is_client() { "request" } else { "message" }, body, context);
+                self.run(if from.is_client() { "request" } else { "message" }, body.into(), context);
             }
             Event::Timer(Timer::Own(place)) => {
-                let name = self.timers.get(usize::from(place)).map(|name| ImmutableString::from(&**name));
-                self.run("timer", name.unwrap_or_default().into(), context);
+                let name = self.timers.get(usize::from(place)).map_or("", |name| name);
+                self.run("timer", name.into(), context);
             }
             Event::Synced(sync) => {
                 self.syncing.take_if(|last| *last == sync);
+                while let Some((_, written)) = self.unsynced.syncs.pop_front_if(|(id, _)| id.0 <= sync.0) {
+                    self.unsynced.durable = written;
+                }
             }
             Event::DiskFailed { full } => sim::kit::disk_failed(full, context),
             Event::Timer(_) | Event::Verb { .. } => {}
@@ -63,7 +97,7 @@ impl Node {
     }
 
     /// One event of the program: what it did, then what went wrong.
-    fn run(&mut self, handler: &'static str, given: Dynamic, context: &mut Context<'_>) {
+    fn run(&mut self, handler: &'static str, given: Value, context: &mut Context<'_>) {
         context.work(context.settings().work);
         let ready = context.settings().program.clone();
         let outcome = ready.get().and_then(|program| self.run_program(program, handler, given, context));
@@ -78,10 +112,13 @@ impl Node {
         &mut self,
         program: &Program,
         handler: &'static str,
-        given: Dynamic,
+        given: Value,
         context: &mut Context<'_>,
     ) -> Result<(), BadCode> {
-        let turn = Turn {
+        let in_handler = |text| BadCode { line: program.line_of_handler(handler), column: 0, text };
+        let budgets = Budgets::new(context.settings());
+        let allowance = budgets.allowance(context).map_err(in_handler)?;
+        let mut turn = Turn {
             me: context.me(),
             nodes: context.nodes(),
             now: i64::try_from(context.monotonic().0 / 1_000_000).unwrap_or(i64::MAX),
@@ -89,46 +126,89 @@ impl Node {
             done: Vec::new(),
             was_used: false,
         };
-        let (done, outcome) = program.run(handler, given, &mut self.state.0, turn);
-        context.took(program.steps() / STEPS_AN_EVENT);
-        done.into_iter().try_for_each(|done| self.act(done, program, context)).and(outcome)
+        let input_steps = given.size().bytes / 256;
+        let handled = program.handle(handler, given, &mut self.state.0, &mut turn, allowance);
+        let steps = STEPS_PER_EVENT + input_steps + handled.steps;
+        context.took(steps / STEPS_PER_KERNEL_EVENT);
+        let within_budget = budgets.charge_steps(steps, context).map_err(in_handler);
+        let scope = Scope { program, budgets, allowance };
+        for (line, effect) in handled.effects {
+            self.apply(effect, line, &scope, context).map_err(|text| BadCode { line, column: 0, text })?;
+        }
+        handled.outcome.and(within_budget)
     }
 
-    fn act(
+    fn apply(
         &mut self,
-        Done { line, deed }: Done,
-        program: &Program,
+        effect: Effect,
+        line: u32,
+        scope: &Scope<'_>,
         context: &mut Context<'_>,
-    ) -> Result<(), BadCode> {
-        let wrong = |text: String| Err(BadCode { line, column: 0, text });
-        match deed {
-            Deed::Send { to, body } => {
-                let message = Message::of(body, program);
+    ) -> Result<(), String> {
+        match effect {
+            Effect::Send { to, body, bytes } => {
+                scope.budgets.charge_message(bytes, to.is_client(), context)?;
+                let message = Message::of(body, scope.program);
                 context.note(|| format!("line {line} sends {} to {to}", sim::Message::label(&message)));
                 self.send(to, message, context);
             }
-            Deed::Set { name, after } => match self.timer(&name) {
-                Some(timer) => context.set_timer(timer, after),
-                None => {
-                    return wrong(format!(
-                        "a node has at most {TIMERS} timers: is there one with a new name each time?"
-                    ));
-                }
-            },
-            Deed::Cancel { name } => {
+            Effect::SetTimer { name, after } => {
+                let too_many =
+                    || format!("a node has at most {TIMERS} timers: is there one with a new name each time?");
+                context.set_timer(self.timer(&name).ok_or_else(too_many)?, after);
+            }
+            Effect::CancelTimer { name } => {
                 if let Some(timer) = self.timer(&name) {
                     context.cancel_timer(timer);
                 }
             }
-            Deed::Write { key, value } => {
-                if context.stored().len() >= KEYS && !context.stored().contains_key(&key) {
-                    return wrong(format!("a disk has room for {KEYS} keys, and this would be one more"));
-                }
-                context.write(Write { key, value: Arc::new(value) });
+            Effect::Write { key, value } => {
+                self.write(Record { key, value: State(value) }, scope, context)?
             }
-            Deed::Sync => self.syncing = Some(context.sync()),
-            Deed::Say { text } => context.fact(Fact::Says { text: text.into(), line }),
+            Effect::Sync => {
+                if self.unsynced.syncs.len() >= MAX_PENDING_SYNCS {
+                    return Err(format!(
+                        "more than {MAX_PENDING_SYNCS} calls of flush() are waiting for the disk: flush less often"
+                    ));
+                }
+                let sync = context.sync();
+                self.unsynced.syncs.push_back((sync, self.unsynced.written));
+                self.syncing = Some(sync);
+            }
+            Effect::Log(text) => {
+                scope.budgets.charge_line(&text, context)?;
+                context.fact(Fact::Says { text: text.into(), line });
+            }
+            Effect::Print(text) => {
+                scope.budgets.charge_line(&text, context)?;
+                // Standard output is reserved for results, which may be JSON.
+                let _ = writeln!(std::io::stderr(), "{text}");
+            }
         }
+        Ok(())
+    }
+
+    fn write(&mut self, record: Record, scope: &Scope<'_>, context: &mut Context<'_>) -> Result<(), String> {
+        let disk = context.stored();
+        if disk.key_count() >= KEYS && !disk.contains(&record.key) {
+            return Err(format!("a disk has room for {KEYS} keys, and this would be one more"));
+        }
+        let capacity = scope.allowance.value_bytes;
+        if disk.bytes_after(&record) > capacity {
+            return Err(format!(
+                "the disk is full: it holds at most {} at this point in the run",
+                bytes_text(capacity)
+            ));
+        }
+        self.unsynced.written += disk.added_bytes(&record);
+        let limit = scope.budgets.max_unsynced(&scope.allowance);
+        if self.unsynced.written - self.unsynced.durable > limit {
+            return Err(format!(
+                "more than {} are written but not synced: call flush(), or write less",
+                bytes_text(limit)
+            ));
+        }
+        context.write(record);
         Ok(())
     }
 
@@ -152,15 +232,10 @@ impl Node {
 
     /// A program that keeps `this.role`, and perhaps `this.term`, has it shown.
     fn tell_role(&mut self, context: &mut Context<'_>) {
-        let now = {
-            let Ok(state) = self.state.0.as_map_ref() else { return };
-            let Some(role) = state.get("role").and_then(|role| role.clone().into_immutable_string().ok())
-            else {
-                return;
-            };
-            let term = state.get("term").and_then(|term| term.as_int().ok()).unwrap_or_default();
-            fact::role(&role, term.unsigned_abs())
-        };
+        let Some(state) = self.state.0.as_map() else { return };
+        let Some(role) = state.get("role").and_then(Value::as_str) else { return };
+        let term = state.get("term").and_then(Value::as_int).unwrap_or_default();
+        let now = fact::role(role, term.unsigned_abs());
         if now != self.role {
             self.role = now;
             context.fact(Fact::Becomes { role: now });

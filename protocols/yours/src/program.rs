@@ -1,54 +1,47 @@
-//! A learner's program: read once, then run for one event at a time.
+//! A learner's program: parsed once, then run for one event at a time.
 //!
-//! Its language is Rhai. It can do what [`super::turn`] offers and nothing else, and everything it does has a limit: steps,
-//! depth, sizes. A program is read under the same limits.
+//! It is written in Rhai, can call what [`super::turn`] offers and nothing else, and runs under the limits that the crate's
+//! documentation lists. The statements outside of functions run once, under the limits of one event.
 
-use super::captured::Captured;
-use super::data;
+use super::host::{Effect, NodeHost};
+use super::lang::{self, Allowance, Globals, Interrupt, Machine, Meter, Script, Value};
+use super::limits::INITIAL_ALLOWANCE;
 use super::turn::{self, Done, Turn};
-use rhai::{AST, CallFnOptions, Dynamic, Engine, EvalAltResult, Module, ParseError, Position, Scope};
+use rhai::{Dynamic, EvalAltResult, ParseError, Position};
 use sim::code::BadCode;
 use sim::ordered::SortedSet;
 use std::collections::BTreeSet;
 use std::fmt;
-use std::io::{self, Write};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Mutex, PoisonError};
 
-/// Steps for one event.
-pub const STEPS: u64 = 20_000;
-/// How deep functions may call each other.
-const DEPTH: usize = 24;
-/// How deep an expression may be.
-const NESTED: usize = 48;
-/// Items in a list or a map, those of what is in it included.
+/// The steps that one event may take at the start of a run.
+pub const STEPS: u64 = INITIAL_ALLOWANCE.steps;
+/// An array or a map can always hold at least this many numbers.
+#[deprecated(note = "values are limited by their size in bytes, which grows with the run")]
 pub const ITEMS: usize = 2_000;
-/// Letters in a text, or in all texts of a list or map together.
-const LETTERS: usize = 64 * 1024;
 
 /// What the kernel calls, and how many values each takes at least and at most.
 const HANDLERS: [(&str, usize, usize); 4] =
     [("start", 0, 1), ("request", 1, 1), ("message", 1, 1), ("timer", 1, 1)];
 
 pub struct Program {
-    engine: Engine,
-    ast: AST,
-    captured: Captured,
+    script: Script,
+    globals: Globals,
     /// Where its handlers begin, in the order of [`HANDLERS`].
     lines: [u32; 4],
     /// Words that stand in the text: kinds of messages, and what a node calls its state.
     words: SortedSet<&'static str>,
-    /// Steps that the last event took. Several runs may share a program, and only how long a slice of theirs gets depends on
-    /// this.
-    steps: Arc<AtomicU64>,
-    false_start: OnceLock<FalseStart>,
+    /// The steps that the last call of [`Program::run`] took.
+    steps: AtomicU64,
 }
 
-/// A start from an empty disk that went wrong before it asked or did anything. It cannot go otherwise on another node or in a
-/// replay, and one that runs into a limit is the dearest event there is, so it is computed once.
-struct FalseStart {
-    state: Dynamic,
-    mistake: BadCode,
+/// The result of handling one event.
+pub(crate) struct Handled {
+    /// Each effect and its line. Effects before an error still happen.
+    pub effects: Vec<(u32, Effect)>,
+    pub steps: u64,
+    pub outcome: Result<(), BadCode>,
 }
 
 impl fmt::Debug for Program {
@@ -63,65 +56,64 @@ impl Program {
     /// # Errors
     /// Says what is wrong, and in which line.
     pub fn read(text: &str) -> Result<Self, BadCode> {
-        let steps = Arc::new(AtomicU64::new(0));
-        let mut engine = engine(&steps);
-        let ast = engine.compile(text).map_err(|wrong| unread(&wrong))?;
-        check_functions(&ast, text)?;
-        let constants = constants(&engine, &ast, text)?;
-        let captured = Captured::by(constants.iter_var().map(|(_, value)| value));
-        engine.register_global_module(constants.into());
+        let script = Script::parse(text).map_err(|wrong| unread(&wrong))?;
+        check_functions(&script, text)?;
+        let globals = constants(&script, text)?;
         let words = sim::code::names(text).map(lasting).collect();
         let lines = HANDLERS.map(|(name, ..)| line_of(text, &format!("fn {name}")));
-        Ok(Self { engine, ast, captured, lines, words, steps, false_start: OnceLock::new() })
+        Ok(Self { script, globals, lines, words, steps: AtomicU64::new(0) })
     }
 
-    /// Whether it handles this.
-    fn has(&self, handler: &str) -> Option<usize> {
-        self.ast.iter_functions().find(|function| function.name == handler).map(|it| it.params.len())
+    /// Runs a handler with the node's state as `this`.
+    pub(crate) fn handle(
+        &self,
+        handler: &str,
+        argument: Value,
+        state: &mut Value,
+        turn: &mut Turn,
+        allowance: Allowance,
+    ) -> Handled {
+        let (mut host, mut meter) = (NodeHost::new(Some(turn)), Meter::new(allowance));
+        let machine = Machine::new(&self.script, &self.globals, &mut host, &mut meter);
+        let outcome = match machine.run_handler(handler, argument, state) {
+            Err(interrupt) => Err(failed(&interrupt)),
+            Ok(()) if state.size().non_data > 0 => Err(at(
+                Position::NONE,
+                "“this” holds something that is no number, text, list or map".to_owned(),
+            )),
+            Ok(()) => Ok(()),
+        };
+        let placed = |wrong: BadCode| match wrong.line {
+            0 => BadCode { line: self.line_of_handler(handler), ..wrong },
+            _ => wrong,
+        };
+        Handled { effects: host.effects, steps: meter.steps(), outcome: outcome.map_err(placed) }
     }
 
-    /// Runs a handler, with the node's state as `this`. What it did up to a mistake has happened, as it would have.
-    ///
-    /// # Errors
-    /// Says what went wrong, and in which line.
+    /// The line on which a handler begins, for errors that have no line of their own.
+    pub(crate) fn line_of_handler(&self, handler: &str) -> u32 {
+        HANDLERS.iter().position(|(name, ..)| *name == handler).map_or(1, |index| self.lines[index])
+    }
+
+    /// Runs a handler outside of a run, under the limits for a run's first event. Returns what it did up to any error, and
+    /// the error with its line.
     pub fn run(
         &self,
         handler: &'static str,
         given: Dynamic,
         state: &mut Dynamic,
-        turn: Turn,
+        mut turn: Turn,
     ) -> (Vec<Done>, Result<(), BadCode>) {
-        let Some(takes) = self.has(handler) else { return (Vec::new(), Ok(())) };
-        let is_first_start = handler == "start" && given.as_map_ref().is_ok_and(|disk| disk.is_empty());
-        if is_first_start && let Some(known) = self.false_start.get() {
-            *state = known.state.clone();
-            self.steps.store(0, Ordering::Relaxed);
-            return (Vec::new(), Err(known.mistake.clone()));
-        }
-        let turn = Arc::new(Mutex::new(turn));
-        let _alone = self.captured.reset();
-        let options =
-            CallFnOptions::new().eval_ast(false).bind_this_ptr(state).with_tag(turn::Tag(Arc::clone(&turn)));
-        let given: Vec<Dynamic> = (takes > 0).then_some(given).into_iter().collect();
-        let called: Result<Dynamic, _> =
-            self.engine.call_fn_with_options(options, &mut Scope::new(), &self.ast, handler, given);
-        let mut turn = turn.lock().unwrap_or_else(PoisonError::into_inner);
-        let outcome = called.map_err(|wrong| failed(&wrong)).and_then(|_| data::check(state));
-        // Of some mistakes nobody knows more than in which handler they were made.
-        let begins = HANDLERS.iter().position(|(name, ..)| *name == handler).map_or(1, |at| self.lines[at]);
-        let placed =
-            |wrong: BadCode| BadCode { line: if wrong.line == 0 { begins } else { wrong.line }, ..wrong };
-        let outcome = outcome.map_err(placed);
-        if is_first_start
-            && !turn.was_used
-            && let Err(mistake) = &outcome
-        {
-            self.false_start.get_or_init(|| FalseStart { state: state.clone(), mistake: mistake.clone() });
-        }
-        (std::mem::take(&mut turn.done), outcome)
+        let mut value = lang::from_dynamic(state);
+        let handled =
+            self.handle(handler, lang::from_dynamic(&given), &mut value, &mut turn, INITIAL_ALLOWANCE);
+        *state = lang::to_dynamic(&value);
+        self.steps.store(handled.steps, Ordering::Relaxed);
+        turn.done.extend(turn::deeds(handled.effects));
+        (turn.done, handled.outcome)
     }
 
-    /// Steps that the last event took.
+    /// The steps that the last call of [`Program::run`] took.
     pub fn steps(&self) -> u64 {
         self.steps.load(Ordering::Relaxed)
     }
@@ -143,39 +135,12 @@ pub(super) fn lasting(word: &str) -> &'static str {
     })
 }
 
-fn engine(steps: &Arc<AtomicU64>) -> Engine {
-    let mut engine = Engine::new();
-    engine.set_max_operations(STEPS);
-    engine.set_max_call_levels(DEPTH);
-    engine.set_max_expr_depths(NESTED, NESTED);
-    engine.set_max_string_size(LETTERS);
-    engine.set_max_array_size(ITEMS);
-    engine.set_max_map_size(ITEMS);
-    engine.set_max_variables(200);
-    engine.set_max_functions(200);
-    engine.disable_symbol("eval");
-    // Standard output is for results, which may be JSON.
-    engine.on_print(aside);
-    engine.on_debug(|text, _, _| aside(text));
-    let steps = Arc::clone(steps);
-    engine.on_progress(move |count| {
-        steps.store(count, Ordering::Relaxed);
-        None
-    });
-    turn::register(&mut engine);
-    engine
-}
-
-fn aside(text: &str) {
-    let _ = writeln!(io::stderr(), "{text}");
-}
-
 /// A handler with the wrong number of values would never be called.
-fn check_functions(ast: &AST, text: &str) -> Result<(), BadCode> {
-    for function in ast.iter_functions() {
-        let wrong = HANDLERS.iter().find(|(name, least, most)| {
-            *name == function.name && !(*least..=*most).contains(&function.params.len())
-        });
+fn check_functions(script: &Script, text: &str) -> Result<(), BadCode> {
+    for (function, arity) in script.signatures() {
+        let wrong = HANDLERS
+            .iter()
+            .find(|(name, least, most)| *name == function && !(*least..=*most).contains(&arity));
         if let Some((name, _, most)) = wrong {
             let usage = match *name {
                 "start" => "start(disk)",
@@ -190,7 +155,7 @@ fn check_functions(ast: &AST, text: &str) -> Result<(), BadCode> {
             });
         }
     }
-    if ast.iter_functions().any(|function| matches!(function.name, "request" | "message")) {
+    if script.signatures().any(|(name, _)| matches!(name, "request" | "message")) {
         return Ok(());
     }
     let text = "nothing here handles what clients ask: write fn request(r) { … }".to_owned();
@@ -198,23 +163,19 @@ fn check_functions(ast: &AST, text: &str) -> Result<(), BadCode> {
 }
 
 /// What stands outside of functions is done once, when the program is read: constants, which every function knows.
-fn constants(engine: &Engine, ast: &AST, program: &str) -> Result<Module, BadCode> {
-    let mut scope = Scope::new();
-    engine.run_ast_with_scope(&mut scope, ast).map_err(|wrong| {
-        let told = failed(&wrong);
-        BadCode { line: told.line.max(1), ..told }
-    })?;
-    let mut constants = Module::new();
-    for (name, is_constant, value) in scope.iter() {
-        if !is_constant {
-            let text = format!(
-                "“{name}” would be forgotten: write “const {name} = …”, or keep it in “this.{name}” if it changes"
-            );
-            return Err(BadCode { line: line_of(program, &format!("let {name}")), column: 0, text });
-        }
-        constants.set_var(name, value);
-    }
-    Ok(constants)
+fn constants(script: &Script, program: &str) -> Result<Globals, BadCode> {
+    let (mut host, mut meter) = (NodeHost::new(None), Meter::new(INITIAL_ALLOWANCE));
+    let globals = Machine::new(script, &Globals::default(), &mut host, &mut meter).run_top_level().map_err(
+        |wrong| {
+            let told = failed(&wrong);
+            BadCode { line: told.line.max(1), ..told }
+        },
+    )?;
+    let Some(name) = globals.first_mutable(script) else { return Ok(globals) };
+    let text = format!(
+        "“{name}” would be forgotten: write “const {name} = …”, or keep it in “this.{name}” if it changes"
+    );
+    Err(BadCode { line: line_of(program, &format!("let {name}")), column: 0, text })
 }
 
 /// The line in which this begins one, from 1.
@@ -235,40 +196,20 @@ fn unread(wrong: &ParseError) -> BadCode {
     BadCode { line: told.line.max(1), ..told }
 }
 
-/// A mistake while the program ran, where it was made.
-fn failed(wrong: &EvalAltResult) -> BadCode {
-    // Of a call in a call, the innermost says what happened.
-    let mut inner = wrong;
-    let mut position = wrong.position();
-    while let EvalAltResult::ErrorInFunctionCall(_, _, next, _) = inner {
-        inner = next;
-        if !inner.position().is_none() {
-            position = inner.position();
-        }
-    }
-    let text = match inner {
-        EvalAltResult::ErrorVariableNotFound(name, _) => format!(
+/// Describes an error at run time.
+fn failed(wrong: &Interrupt) -> BadCode {
+    let text = match wrong {
+        Interrupt::Error(EvalAltResult::ErrorVariableNotFound(name, _)) => format!(
             "there is no “{name}” here: what a node remembers is “this.{name}”, and what never changes “const {name} = …”"
         ),
-        EvalAltResult::ErrorFunctionNotFound(signature, _) => turn::no_such_function(signature),
-        EvalAltResult::ErrorUnboundThis(_) => {
+        Interrupt::Error(EvalAltResult::ErrorFunctionNotFound(signature, _)) if signature.contains('(') => {
+            turn::no_such_function(signature)
+        }
+        Interrupt::Error(EvalAltResult::ErrorFunctionNotFound(why, _)) => why.clone(),
+        Interrupt::Error(EvalAltResult::ErrorUnboundThis(_)) => {
             "“this” is known only in a function that is called as “this.name()”".to_owned()
         }
-        EvalAltResult::ErrorTooManyOperations(_) => {
-            format!("more than {STEPS} steps for one event: is there a loop that does not end?")
-        }
-        EvalAltResult::ErrorStackOverflow(_) => {
-            format!("functions call each other more than {DEPTH} deep: is there one that calls itself?")
-        }
-        EvalAltResult::ErrorDataTooLarge(..) => {
-            format!("too large: a list or map has at most {ITEMS} items, a text {LETTERS} letters")
-        }
-        EvalAltResult::ErrorRuntime(said, _) => said.to_string(),
-        other => {
-            // The place is told apart from the words.
-            let words = other.to_string();
-            words.split(" (line ").next().unwrap_or_default().to_owned()
-        }
+        other => other.message(),
     };
-    at(position, text)
+    at(wrong.position(), text)
 }

@@ -1,19 +1,14 @@
-//! What a program may do while it handles an event. It is written down and done when the handler is over, in order.
+//! What a program can call while it handles an event, and what it knows then.
 
-use super::data;
-use rhai::{Array, Dynamic, Engine, EvalAltResult, ImmutableString, Map, NativeCallContext, Position};
+use super::host::{self, NodeHost};
+use super::lang::{self, Host, Meter};
+use super::limits::INITIAL_ALLOWANCE;
+use rhai::{Dynamic, Engine, EvalAltResult, NativeCallContext};
 use serde_json::Value as Json;
-use sim::rand::RngExt;
 use sim::random::Draw;
 use sim::{ActorId, Span};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-
-/// Things that a program may do for one event.
-const MOST: usize = 1_000;
-/// The longest a timer waits, in milliseconds: an hour.
-const LATEST: i64 = 3_600_000;
-
-type Wrong = Box<EvalAltResult>;
+use std::any::TypeId;
+use std::sync::{Arc, Mutex, PoisonError};
 
 /// One thing a program does.
 #[derive(Clone, Debug)]
@@ -46,7 +41,7 @@ pub struct Turn {
     pub was_used: bool,
 }
 
-/// How the functions below find the turn they belong to.
+/// The tag through which the functions of [`register`] find the turn.
 #[derive(Clone)]
 pub struct Tag(pub Arc<Mutex<Turn>>);
 
@@ -100,7 +95,7 @@ pub fn no_such_function(signature: &str) -> String {
     match USAGE.iter().find(|(known, _)| *known == name) {
         Some((_, usage)) => format!("“{name}” is called like this: {usage}"),
         // What was never set is nothing, and it shows where somebody calculates with it.
-        None if signature.contains("()") => {
+        None if signature.trim_start_matches(name).trim_start_matches(" (").contains("()") => {
             format!(
                 "“{name}” is given nothing: “()” is what was never set. Write “this.count ?? 0” for a default"
             )
@@ -109,126 +104,40 @@ pub fn no_such_function(signature: &str) -> String {
     }
 }
 
-fn wrong(text: impl Into<String>, context: &NativeCallContext<'_>) -> Wrong {
-    EvalAltResult::ErrorRuntime(Dynamic::from(text.into()), context.call_position()).into()
-}
-
-fn with<T>(context: &NativeCallContext<'_>, read: impl FnOnce(&mut Turn) -> T) -> Result<T, Wrong> {
-    let tag = context.tag().and_then(|tag| tag.read_lock::<Tag>().map(|tag| tag.clone()));
-    let Some(Tag(turn)) = tag else {
-        return Err(wrong("outside of functions there is no node that could do this", context));
-    };
-    let mut turn: MutexGuard<'_, Turn> = turn.lock().unwrap_or_else(PoisonError::into_inner);
-    turn.was_used = true;
-    Ok(read(&mut turn))
-}
-
-fn act(context: &NativeCallContext<'_>, deed: Deed) -> Result<(), Wrong> {
-    let line = line(context.call_position());
-    let is_room = with(context, |turn| {
-        let is_room = turn.done.len() < MOST;
-        if is_room {
-            turn.done.push(Done { line, deed });
-        }
-        is_room
-    })?;
-    if is_room {
-        Ok(())
-    } else {
-        Err(wrong(format!("more than {MOST} messages, timers and writes for one event"), context))
-    }
-}
-
-fn line(position: Position) -> u32 {
-    position.line().and_then(|line| u32::try_from(line).ok()).unwrap_or_default()
-}
-
-fn body(map: &Map, context: &NativeCallContext<'_>) -> Result<serde_json::Map<String, Json>, Wrong> {
-    let entry = |(key, value): (&_, &Dynamic)| Ok((ToString::to_string(key), data::to_json(value)?));
-    map.iter().map(entry).collect::<Result<_, String>>().map_err(|why| wrong(why, context))
-}
-
-fn send(context: NativeCallContext<'_>, to: ImmutableString, message: Map) -> Result<(), Wrong> {
-    let count = with(&context, |turn| turn.nodes)?;
-    let known = |id: &ActorId| id.is_client() || id.number() <= count;
-    let Some(to) = to.parse::<ActorId>().ok().filter(known) else {
-        return Err(wrong(format!("there is no “{to}”: nodes are n1 to n{count}"), &context));
-    };
-    let body = body(&message, &context)?;
-    if !body.get("type").is_some_and(Json::is_string) {
-        return Err(wrong("a message says what it is: #{ type: \"hello\" }", &context));
-    }
-    act(&context, Deed::Send { to, body })
-}
-
-/// To whoever sent the request. Unless it says otherwise, the answer to `read` is a `read_ok`.
-fn reply(context: NativeCallContext<'_>, request: Map, answer: Map) -> Result<(), Wrong> {
-    let text = |name: &str| request.get(name).and_then(|value| value.clone().into_immutable_string().ok());
-    let to = text("src").and_then(|src| src.parse::<ActorId>().ok());
-    let (Some(to), Some(number)) = (to, request.get("msg_id")) else {
-        return Err(wrong("this is no request: reply(r, …) takes what request(r) was given", &context));
-    };
-    let mut body = body(&answer, &context)?;
-    let kind = text("type").unwrap_or_default();
-    body.entry("type").or_insert_with(|| format!("{kind}_ok").into());
-    body.insert("in_reply_to".to_owned(), data::to_json(number).unwrap_or_default());
-    act(&context, Deed::Send { to, body })
-}
-
-fn fail(context: NativeCallContext<'_>, request: Map, code: i64, text: ImmutableString) -> Result<(), Wrong> {
-    let answer = [("type", "error".into()), ("code", code.into()), ("text", text.into())];
-    reply(
-        context,
-        request,
-        answer.into_iter().map(|(key, value): (&str, Dynamic)| (key.into(), value)).collect(),
-    )
-}
-
-/// Everything a program can call, besides what belongs to its language.
+/// Adds the lab's functions to a Rhai engine. They record what they do in the turn of the call's [`Tag`]. The lab itself does
+/// not run programs this way, and none of its limits apply.
 pub fn register(engine: &mut Engine) {
-    engine.register_fn("send", send);
-    engine.register_fn("reply", reply);
-    engine.register_fn("reply", |context: NativeCallContext<'_>, request: Map| {
-        reply(context, request, Map::new())
-    });
-    engine.register_fn("fail", fail);
-    engine.register_fn("set_timer", |context: NativeCallContext<'_>, name: ImmutableString, after: i64| {
-        if !(0..=LATEST).contains(&after) {
-            return Err(wrong(format!("a timer waits 0 to {LATEST} milliseconds, not {after}"), &context));
-        }
-        let after = Span::millis(after.unsigned_abs());
-        act(&context, Deed::Set { name: name.as_str().into(), after })
-    });
-    engine.register_fn("cancel_timer", |context: NativeCallContext<'_>, name: ImmutableString| {
-        act(&context, Deed::Cancel { name: name.as_str().into() })
-    });
-    engine.register_fn("write", |context: NativeCallContext<'_>, key: ImmutableString, value: Dynamic| {
-        let value = data::to_json(&value).map_err(|why| wrong(why, &context))?;
-        act(&context, Deed::Write { key: key.as_str().into(), value })
-    });
-    engine.register_fn("flush", |context: NativeCallContext<'_>| act(&context, Deed::Sync));
-    engine.register_fn("log", |context: NativeCallContext<'_>, value: Dynamic| {
-        act(&context, Deed::Say { text: data::told(&value) })
-    });
-    // In the place of Rhai's own, which would stop the whole workbench for real seconds.
-    engine.register_fn("sleep", |context: NativeCallContext<'_>, _: i64| -> Result<(), Wrong> {
-        Err(wrong("a node does not sleep: set_timer(\"again\", 100), and go on in fn timer(name)", &context))
-    });
-    engine.register_fn("me", |context: NativeCallContext<'_>| with(&context, |turn| turn.me.to_string()));
-    engine.register_fn("now", |context: NativeCallContext<'_>| with(&context, |turn| turn.now));
-    engine.register_fn("nodes", |context: NativeCallContext<'_>| with(&context, |turn| named(turn, None)));
-    engine.register_fn("others", |context: NativeCallContext<'_>| {
-        with(&context, |turn| named(turn, Some(turn.me)))
-    });
-    engine.register_fn("random", |context: NativeCallContext<'_>, below: i64| {
-        if below < 1 {
-            return Err(wrong("random(6) is a number from 0 to 5: give it at least 1", &context));
-        }
-        with(&context, |turn| turn.draw.random_range(0..below))
-    });
+    for (name, arity) in host::SIGNATURES {
+        // `sleep` must replace Rhai's own, which takes a number.
+        let parameter = if name == "sleep" { TypeId::of::<i64>() } else { TypeId::of::<Dynamic>() };
+        engine.register_raw_fn(name, vec![parameter; arity], move |context, arguments| {
+            call(name, &context, arguments)
+        });
+    }
 }
 
-fn named(turn: &Turn, but: Option<ActorId>) -> Array {
-    let all = (1..=turn.nodes).map(ActorId::node).filter(|node| Some(*node) != but);
-    all.map(|node| node.to_string().into()).collect()
+fn call(
+    name: &str,
+    context: &NativeCallContext<'_>,
+    arguments: &[&mut Dynamic],
+) -> Result<Dynamic, Box<EvalAltResult>> {
+    let position = context.call_position();
+    let tag = context.tag().and_then(|tag| tag.read_lock::<Tag>().map(|tag| tag.clone()));
+    let mut turn = tag.as_ref().map(|tag| tag.0.lock().unwrap_or_else(PoisonError::into_inner));
+    let mut host = NodeHost::new(turn.as_deref_mut());
+    let arguments: Vec<_> = arguments.iter().map(|argument| lang::from_dynamic(argument)).collect();
+    let outcome = host.call(name, &arguments, position, &mut Meter::new(INITIAL_ALLOWANCE));
+    let done = deeds(host.effects);
+    if let Some(turn) = &mut turn {
+        turn.done.extend(done);
+    }
+    match outcome {
+        Some(Ok(value)) => Ok(lang::to_dynamic(&value)),
+        Some(Err(error)) => Err(EvalAltResult::ErrorRuntime(error.message().into(), position).into()),
+        None => Err(EvalAltResult::ErrorFunctionNotFound(name.to_owned(), position).into()),
+    }
+}
+
+pub(crate) fn deeds(effects: Vec<(u32, host::Effect)>) -> Vec<Done> {
+    effects.into_iter().filter_map(|(line, effect)| Some(Done { line, deed: effect.into_deed()? })).collect()
 }

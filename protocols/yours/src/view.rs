@@ -1,18 +1,20 @@
 //! What a screen shows: of each node what its program remembers, by the program's own names.
 
 use super::node::Node;
-use super::{Actor, Disk, Written, client, data};
+use super::{Actor, Storage, Written, client, data};
 use sim::protocol::Cluster;
 use sim::view::{ActorView, Body, Entry, Strip, Table, TableRow};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+/// Keys of a node's state that the inspector lists.
+const MAX_FIELDS: usize = 200;
 /// Names that the strip has room for.
 const COLUMNS: usize = 8;
 /// Letters of a value that it has room for; all of it is told on pointing at it.
 const WIDEST: usize = 48;
 
-pub(super) fn fill(state: Option<&Actor>, disk: &Disk, view: &mut ActorView) {
+pub(super) fn fill(state: Option<&Actor>, disk: &Storage, view: &mut ActorView) {
     match state {
         Some(Actor::Node(node)) => of_node(node, disk, view),
         Some(Actor::Client(asker)) => asker.show(view, |wish| match wish {
@@ -25,7 +27,7 @@ pub(super) fn fill(state: Option<&Actor>, disk: &Disk, view: &mut ActorView) {
     }
 }
 
-fn of_node(node: &Node, disk: &Disk, view: &mut ActorView) {
+fn of_node(node: &Node, disk: &Storage, view: &mut ActorView) {
     let role = node.role();
     view.role = Some(role);
     if role.version > 0 {
@@ -36,17 +38,11 @@ fn of_node(node: &Node, disk: &Disk, view: &mut ActorView) {
         (label, 0) => format!("Says it is {label}"),
         (label, term) => format!("Says it is {label} of term {term}"),
     };
-    if let Ok(state) = node.state.0.as_map_ref() {
-        for (name, value) in state.iter() {
-            view.fields.push(sim::view::Field {
-                id: super::program::lasting(name),
-                name: super::program::lasting(name),
-                value: data::told(value),
-                since: "",
-            });
-        }
+    for (name, value) in node.state.0.as_map().into_iter().flat_map(|state| state.iter().take(MAX_FIELDS)) {
+        let name = super::program::lasting(&data::shortened(name, WIDEST));
+        view.fields.push(sim::view::Field { id: name, name, value: data::told(value), since: "" });
     }
-    view.field("disk", "on its disk", format!("{} keys", disk.len()), "");
+    view.field("disk", "on its disk", format!("{} keys", disk.key_count()), "");
 }
 
 /// A row a node, a column a name.
@@ -58,14 +54,14 @@ pub(super) fn strips(cluster: &Cluster<'_, Written>) -> Vec<Strip> {
         })
     };
     let mut names: BTreeSet<Arc<str>> = BTreeSet::new();
-    for state in nodes().filter_map(|(_, node)| node?.state.0.as_map_ref().ok()) {
-        names.extend(state.keys().map(|name| Arc::from(name.as_str())));
+    for state in nodes().filter_map(|(_, node)| node?.state.0.as_map()) {
+        names.extend(state.keys().iter().take(COLUMNS).map(|name| Arc::from(name.as_str())));
     }
     let columns: Vec<Arc<str>> = names.into_iter().take(COLUMNS).collect();
     let rows = nodes().map(|(id, node)| {
-        let state = node.and_then(|node| node.state.0.as_map_ref().ok());
+        let state = node.and_then(|node| node.state.0.as_map());
         let entry = |name: &Arc<str>| {
-            let value = state.as_ref().and_then(|state| state.get(&**name));
+            let value = state.and_then(|state| state.get(name));
             value.map_or_else(Entry::default, |value| {
                 let told = data::told(value);
                 Entry::new(told.chars().take(WIDEST).collect::<String>()).detail(told)
@@ -77,6 +73,7 @@ pub(super) fn strips(cluster: &Cluster<'_, Written>) -> Vec<Strip> {
             entries: columns.iter().map(entry).collect(),
         }
     });
-    let body = Body::Table(Table { rows: rows.collect(), columns: columns.clone() });
+    let headings = columns.iter().map(|name| data::shortened(name, WIDEST).into()).collect();
+    let body = Body::Table(Table { rows: rows.collect(), columns: headings });
     vec![Strip { title: "What nodes remember", legend: "this.NAME of each node", body }]
 }

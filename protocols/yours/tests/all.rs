@@ -2,5 +2,8 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "what fails here fails the test")]
 
+mod budgets;
+mod generated;
+mod language;
 mod limits;
 mod programs;

@@ -22,24 +22,42 @@ fn on_start(body: &str) -> String {
     format!("fn start(disk) {{\n{body}\n}}\nfn request(r) {{ reply(r); }}")
 }
 
-/// Limits on the work of stopping a hostile program. Rhai counts steps but not copying, so allocations are the better measure.
-/// The worst program, which nests a list in a loop, needs two thirds of each limit.
-const MAX_ALLOCATIONS: u64 = 6_000_000;
-const MAX_ALLOCATED_BYTES: u64 = 120_000_000;
+/// The most that stopping one of these programs on three nodes may allocate: in total, and at any one time.
+const MAX_ALLOCATED_BYTES: u64 = 450 << 20;
+const MAX_LIVE_BYTES: u64 = 64 << 20;
 
 #[test]
 fn hostile_programs_end_in_a_sentence() {
     for (body, words) in [
-        ("loop {}", "more than 20000 steps"),
+        ("loop {}", "more than 500000 steps"),
+        ("loop { try { loop {} } catch {} }", "steps"),
         ("this.f(0); } fn f(n) { this.f(n + 1);", "deep"),
+        ("let f; f = || f.call(); f.call();", "deep"),
         ("let s = \"ab\"; loop { s += s; }", "too large"),
         ("let a = [1]; loop { a += a; }", "too large"),
-        (
-            "let a = []; for i in 0..2000 { a.push(0); } for i in 0..2000 { a[i] = a; } this.a = a;",
-            "too large",
-        ),
+        ("let a = []; a.pad(2000, 0); for i in 0..2000 { a[i] = a; } this.a = a;", "too large"),
         ("let a = #{}; for i in 0..99999 { a[`${i}`] = a; }", "too large"),
-        ("let a = []; loop { a = [a]; }", "line 1 of its program: too large"),
+        ("let a = []; loop { a = [a]; }", "line 2 of its program: too large"),
+        ("let a = []; loop { a = [take(a)]; }", "nest at most 100 deep"),
+        ("let a = []; a.pad(9223372036854775807, [1]);", "too large"),
+        ("let s = \"\"; s.pad(10, \"\");", "not empty"),
+        ("let s = \"\"; s.pad(60000, 'x'); s.replace(\"\", s);", "too large"),
+        ("blob(4294967297);", "too large"),
+        ("let f = Fn(\"x\"); for i in 0..40 { f = f.curry(f); }", "too large"),
+        ("let k = \"\"; k.pad(60000, 'x'); for i in 0..900 { this[k + i] = 0; }", "too large"),
+        ("let a = []; a.pad(1500, 1); a.map(|x| { let n = 0; for i in 0..3000 { n += 1; } n });", "steps"),
+        ("let a = [3, 2, 1]; a.sort(|x, y| { loop {} });", "steps"),
+        ("let a = []; a.pad(200, 1); a.sort(|x, y| random(3) - 1); throw \"sorted\";", "sorted"),
+        ("let a = [1]; a.for_each(|| a.len());", "Data race"),
+        ("let a = []; a.pad(100000, 1); loop { let b = a; b[0] = 2; }", "steps"),
+        ("let a = []; a.pad(100000, 1); loop { a.insert(0, 1); a.pop(); }", "steps"),
+        ("parse_json(\"{\\\"a\\\": loop {}}\");", "parse_json"),
+        ("for x in range(0, 9223372036854775807, 1) {}", "steps"),
+        (
+            "let s = \"\"; s.pad(60000, 'x'); for i in 0..900 { send(\"n1\", #{ type: \"x\", s: s }); }",
+            "may send at most 4 MB",
+        ),
+        ("let s = \"\"; s.pad(60000, 'x'); for i in 0..900 { write(`${i}`, s); }", "the disk is full"),
         ("for i in 0..5000 { send(\"n1\", #{ type: \"x\" }); }", "more than 1000"),
         ("for i in 0..999 { set_timer(`t${i}`, 1); }", "at most 100 timers"),
         ("this.f = |x| x + 1;", "no number, text, list or map"),
@@ -49,20 +67,41 @@ fn hostile_programs_end_in_a_sentence() {
         ("reply(#{}, #{});", "this is no request"),
         ("let x = count;", "there is no “count” here"),
         ("this.count += 1;", "this.count ?? 0"),
+        ("nonsense();", "there is no function “nonsense”"),
         ("let x = 1 / 0;", "zero"),
         ("let x = 9223372036854775807 + 1;", "overflow"),
         ("throw \"enough\";", "enough"),
         ("eval(\"1\");", "eval"),
         ("sleep(1);", "does not sleep"),
+        ("Fn(\"sleep\").call(1);", "does not sleep"),
         ("random(0);", "at least 1"),
         ("set_timer(\"x\", -1);", "0 to 3600000"),
     ] {
         let mut said = String::new();
         let allocated = allocation_counter::measure(|| said = mistake(&on_start(body)));
         assert!(said.contains(words), "{body}: {said}");
-        assert!(allocated.count_total <= MAX_ALLOCATIONS, "{body}: {allocated:?}");
         assert!(allocated.bytes_total <= MAX_ALLOCATED_BYTES, "{body}: {allocated:?}");
+        assert!(allocated.bytes_max <= MAX_LIVE_BYTES, "{body}: {allocated:?}");
     }
+}
+
+/// The browser gives a page 1 MB of stack.
+#[test]
+fn the_deepest_programs_fit_a_small_stack() {
+    let nested = format!("{}this.f(){}", "1 + (".repeat(8), ")".repeat(8));
+    let programs = [
+        format!("this.f(); }} fn f() {{ {nested}"),
+        "this.f(); } fn f() { [1].map(|x| [1].filter(|y| #{}.f()))".to_owned(),
+        "this.f(); } fn f() { this.a = #{ b: #{ c: [#{}] } }; this.a.b.c[0].f();".to_owned(),
+        "let f = Fn(\"call\"); for i in 0..90 { f = Fn(\"call\").curry(f); } f.call();".to_owned(),
+        format!("{}1", "1 + ".repeat(7_000)),
+        format!("this{}", ".a".repeat(14_000)),
+        format!("{}true", "!".repeat(30_000)),
+        format!("{} {{}}", "if false {} else ".repeat(1_800)),
+    ];
+    let check =
+        move || programs.iter().for_each(|body| assert_ne!(mistake(&on_start(body)), "", "{body:.60}"));
+    std::thread::Builder::new().stack_size(1 << 20).spawn(check).unwrap().join().unwrap();
 }
 
 #[test]
@@ -154,7 +193,7 @@ fn a_closure_in_a_constant_reads_what_it_captured() {
 #[test]
 fn a_start_that_goes_wrong_everywhere_stops_every_node() {
     let said = stops(&on_start("loop {}"), &[]);
-    assert!(said.len() == 3 && said.iter().all(|said| said.contains("20000 steps")), "{said:?}");
+    assert!(said.len() == 3 && said.iter().all(|said| said.contains("500000 steps")), "{said:?}");
 }
 
 #[test]

@@ -34,18 +34,10 @@ pub const ALL: [Scenario; 3] = [
 /// For a search of some dozen runs.
 const LONG: Duration = Duration::from_secs(120);
 
-/// What a program does as its node starts, and words of the sentence in which that ends.
-const HOSTILE: [(&str, &str); 6] = [
-    ("loop {}", "more than 20000 steps"),
-    ("this.f(0); } fn f(n) { this.f(n + 1);", "deep"),
-    ("let s = \"ab\"; loop { s += s; }", "too large"),
-    ("let a = []; loop { a = [a]; }", "too large"),
-    ("for i in 0..999 { set_timer(`t${i}`, 1); }", "at most 100 timers"),
-    ("for i in 0..5000 { send(\"n1\", #{ type: \"x\" }); }", "more than 1000"),
-];
-/// How large the page's memory may grow while it runs all of these programs, in bytes. `protocols/yours/tests/limits.rs` limits
-/// the allocations that each of them makes.
-const MAX_MEMORY: u64 = 16 << 20;
+/// One runaway program per line: its name, words of the sentence that stops it, and its text.
+const RUNAWAYS: &str = include_str!("../../../../protocols/yours/tests/data/runaways.txt");
+/// How large the page's memory may grow while it runs all of these programs, in bytes. A message storm needs the most.
+const MAX_MEMORY: u64 = 96 << 20;
 
 /// Puts this into the editor, in the place of what stands there.
 fn write(page: &Page, program: &str) -> Result<()> {
@@ -124,16 +116,17 @@ fn hostile(stage: &Stage<'_>) -> Result<()> {
     let page = stage.visit(Screen::DESK, "")?;
     page.count_work()?;
     let mut longest = 0.0_f64;
-    for (body, words) in HOSTILE {
-        let code = format!("fn start(disk) {{ {body} }}\nfn request(r) {{ reply(r); }}");
-        let asked = json!({ "lab": "yours", "for": "3s", "code": code }).to_string();
+    for line in RUNAWAYS.lines() {
+        let [name, words, code] = line.splitn(3, " | ").collect::<Vec<_>>()[..] else { continue };
+        let asked =
+            json!({ "lab": "yours", "set": { "workload": "echo" }, "for": "5s", "code": code }).to_string();
         let before = page.work()?;
         let ran = page.eval(&format!("JSON.parse(window.potholes.run({}))", json!(asked)))?;
         let work = page.work()? - before;
         longest = longest.max(work);
-        ensure(ran["claims"].to_string().contains(words), || format!("{body} ends in {ran}"))?;
+        ensure(ran["claims"].to_string().contains(words), || format!("{name} ends in {ran}"))?;
         let memory = page.memory()?;
-        ensure(memory <= MAX_MEMORY, || format!("{body} grows the page's memory to {memory} bytes"))?;
+        ensure(memory <= MAX_MEMORY, || format!("{name} grows the page's memory to {memory} bytes"))?;
         let friend = stage.visit(Screen::DESK, ran["link"].as_str().unwrap_or_default())?;
         let told = format!("s.claims.some((claim) => claim.sentence?.includes({}))", json!(words));
         friend.until_state(&told)?;

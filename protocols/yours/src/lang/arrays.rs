@@ -1,0 +1,199 @@
+//! The array built-ins that take no callback.
+
+use super::error::{Outcome, fail};
+use super::machine::Machine;
+use super::value::{SCALAR_BYTES, Value};
+use rhai::{EvalAltResult, Position};
+use std::cmp::Ordering;
+use std::ops::{Range, RangeInclusive};
+use std::sync::Arc;
+
+/// Searching this many items counts as one step.
+const COMPARISONS_PER_STEP: usize = 4;
+
+/// What a changing built-in does: the range that it replaces, the new items, and how it makes its result from the old ones.
+type Splice = (Range<usize>, Vec<Value>, fn(Vec<Value>) -> Value);
+
+/// The index of an existing item. A negative index counts from the end.
+pub(super) fn resolve_index(length: usize, index: i64) -> Option<usize> {
+    let distance = usize::try_from(index.unsigned_abs()).ok()?;
+    if index < 0 { length.checked_sub(distance) } else { (distance < length).then_some(distance) }
+}
+
+/// An offset clamped to `0..=length`. A negative offset counts from the end.
+pub(super) fn clamp_offset(length: usize, offset: i64) -> usize {
+    resolve_index(length, offset).unwrap_or(if offset < 0 { 0 } else { length })
+}
+
+/// A count clamped to `0..=limit`.
+fn clamp_count(count: i64, limit: usize) -> usize {
+    usize::try_from(count.max(0)).map_or(limit, |count| count.min(limit))
+}
+
+/// The items that a start and a count, or a range, select.
+fn selection(length: usize, arguments: &[Value]) -> Option<Range<usize>> {
+    let (start, count) = match arguments {
+        [Value::Int(start), Value::Int(count)] => (*start, *count),
+        [Value::Opaque(range)] => {
+            let (start, end, extra) = match range.read_lock::<Range<i64>>() {
+                Some(range) => (range.start, range.end, 0),
+                None => range.read_lock::<RangeInclusive<i64>>().map(|it| (*it.start(), *it.end(), 1))?,
+            };
+            let start = start.max(0);
+            (start, (end.max(start) - start).saturating_add(extra))
+        }
+        _ => return None,
+    };
+    let start = clamp_offset(length, start);
+    Some(start..start + clamp_count(count, length - start))
+}
+
+impl Machine<'_> {
+    /// Calls a built-in on an array, or returns `None` if there is none that takes these arguments.
+    pub(super) fn array_builtin(
+        &mut self,
+        name: &str,
+        receiver: &mut Value,
+        arguments: &[Value],
+    ) -> Outcome<Option<Value>> {
+        if let Some(result) = self.array_callback(name, receiver, arguments)? {
+            return Ok(Some(result));
+        }
+        let size = receiver.size().bytes;
+        let Value::Array(array) = receiver else { return Ok(None) };
+        let (items, length) = (array.items(), array.items().len());
+        let single = |removed: Vec<Value>| removed.into_iter().next().unwrap_or_default();
+        let nothing = |_| Value::Unit;
+        let (range, new, result): Splice = match (name, arguments) {
+            ("push", [item]) => {
+                self.meter.allocate(SCALAR_BYTES)?;
+                Arc::make_mut(array).push(item.clone());
+                return Ok(Some(Value::Unit));
+            }
+            ("set", [Value::Int(index), item]) => match clamp_offset(length, *index) {
+                index if index < length => (index..index + 1, vec![item.clone()], nothing),
+                _ => return Ok(Some(Value::Unit)),
+            },
+            ("append", [Value::Array(other)]) => (length..length, other.items().to_vec(), nothing),
+            ("insert", [Value::Int(index), item]) => {
+                let index = clamp_offset(length, *index);
+                (index..index, vec![item.clone()], nothing)
+            }
+            ("pad", [Value::Int(wanted), item]) => {
+                let missing = u64::try_from(*wanted).unwrap_or(0).saturating_sub(length as u64);
+                let bytes = missing.saturating_mul(item.size().bytes);
+                self.meter.check_bytes(size.saturating_add(bytes))?;
+                self.meter.allocate(bytes)?;
+                (length..length, vec![item.clone(); usize::try_from(missing).unwrap_or(0)], nothing)
+            }
+            ("pop", []) => (length.saturating_sub(1)..length, Vec::new(), single),
+            ("shift", []) => (0..length.min(1), Vec::new(), single),
+            ("remove", [Value::Int(index)]) => {
+                (resolve_index(length, *index).map_or(0..0, |index| index..index + 1), Vec::new(), single)
+            }
+            ("clear", []) => (0..length, Vec::new(), nothing),
+            ("truncate", [Value::Int(kept)]) => (clamp_count(*kept, length)..length, Vec::new(), nothing),
+            ("chop", [Value::Int(kept)]) => (0..length - clamp_count(*kept, length), Vec::new(), nothing),
+            ("split", [Value::Int(index)]) => (clamp_offset(length, *index)..length, Vec::new(), Value::from),
+            ("reverse", []) => (0..length, items.iter().rev().cloned().collect(), nothing),
+            ("sort" | "sort_desc", []) => (0..length, self.sorted(items, name == "sort_desc")?, nothing),
+            ("dedup", []) => {
+                let mut kept: Vec<Value> = Vec::new();
+                for item in items {
+                    let is_repeat = match kept.last() {
+                        Some(last) => self
+                            .equal(last, item)
+                            .or_else(|it| if it.is_catchable() { Ok(false) } else { Err(it) })?,
+                        None => false,
+                    };
+                    kept.extend((!is_repeat).then(|| item.clone()));
+                }
+                self.meter.step(length as u64)?;
+                (0..length, kept, nothing)
+            }
+            ("splice", [selected @ .., Value::Array(new)]) => match selection(length, selected) {
+                Some(range) => (range, new.items().to_vec(), nothing),
+                None => return Ok(None),
+            },
+            ("drain" | "retain", selected) => match selection(length, selected) {
+                Some(range) if name == "drain" || range.is_empty() => (range, Vec::new(), Value::from),
+                Some(range) => {
+                    self.meter.step(length as u64)?;
+                    let removed = [&items[..range.start], &items[range.end..]].concat();
+                    *receiver = items[range].to_vec().into();
+                    return Ok(Some(removed.into()));
+                }
+                None => return Ok(None),
+            },
+            _ => return self.read_array(name, items, arguments),
+        };
+        self.meter.moved(length - range.end)?;
+        self.meter.step((2 + range.len() + new.len()) as u64 / 2)?;
+        self.meter.allocate(new.len() as u64 * SCALAR_BYTES)?;
+        Ok(Some(result(Arc::make_mut(array).splice(range, new))))
+    }
+
+    /// The built-ins that leave the array unchanged.
+    fn read_array(&mut self, name: &str, items: &[Value], arguments: &[Value]) -> Outcome<Option<Value>> {
+        let length = items.len();
+        let index_value = |index: Option<usize>| index.map_or(Value::Int(-1), Value::count);
+        let range = match (name, arguments) {
+            ("len", []) => return Ok(Some(Value::count(length))),
+            ("is_empty", []) => return Ok(Some(Value::Bool(items.is_empty()))),
+            ("get", [Value::Int(index)]) => {
+                return Ok(Some(items.get(clamp_offset(length, *index)).cloned().unwrap_or_default()));
+            }
+            ("contains", [wanted]) => return Ok(Some(Value::Bool(self.search(items, wanted, 0)?.is_some()))),
+            ("index_of", [wanted]) => return Ok(Some(index_value(self.search(items, wanted, 0)?))),
+            ("index_of", [wanted, Value::Int(start)]) => {
+                return Ok(Some(index_value(self.search(items, wanted, clamp_offset(length, *start))?)));
+            }
+            ("order" | "order_desc", []) => {
+                return Ok(Some(self.sorted(items, name == "order_desc")?.into()));
+            }
+            ("extract", [Value::Int(start)]) => Some(clamp_offset(length, *start)..length),
+            ("extract", selected) => selection(length, selected),
+            _ => None,
+        };
+        self.meter.step(range.as_ref().map_or(0, |range| range.len() as u64 / 2))?;
+        Ok(range.map(|range| items[range].to_vec().into()))
+    }
+
+    fn search(&mut self, items: &[Value], wanted: &Value, start: usize) -> Outcome<Option<usize>> {
+        for (index, item) in items.iter().enumerate().skip(start) {
+            if index % COMPARISONS_PER_STEP == 0 {
+                self.meter.step(1)?;
+            }
+            if self.equal(item, wanted)? {
+                return Ok(Some(index));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Sorts items of one scalar type.
+    fn sorted(&mut self, items: &[Value], descending: bool) -> Outcome<Vec<Value>> {
+        let unsortable = |why: String| fail(EvalAltResult::ErrorFunctionNotFound(why, Position::NONE));
+        let [first, _, ..] = items else { return Ok(items.to_vec()) };
+        let bytes: u64 = items.iter().map(|item| item.size().bytes).sum();
+        self.meter.step(bytes / SCALAR_BYTES * u64::from(items.len().ilog2()) / 2)?;
+        if items.iter().any(|item| item.type_name() != first.type_name()) {
+            return unsortable("elements of different types cannot be sorted".to_owned());
+        }
+        if first.is_container() || matches!(first, Value::Opaque(_)) {
+            return unsortable(format!("elements of type {} cannot be sorted", first.type_name()));
+        }
+        let mut sorted = items.to_vec();
+        sorted.sort_unstable_by(|a, b| match (a, b) {
+            (Value::Int(a), Value::Int(b)) => a.cmp(b),
+            (Value::Char(a), Value::Char(b)) => a.cmp(b),
+            (Value::Str(a), Value::Str(b)) => a.cmp(b),
+            (Value::Bool(a), Value::Bool(b)) => a.cmp(b),
+            _ => Ordering::Equal,
+        });
+        if descending {
+            sorted.reverse();
+        }
+        Ok(sorted)
+    }
+}

@@ -1,0 +1,247 @@
+//! Routes a call of a built-in to its implementation, and implements those that accept any type.
+
+use super::error::{Interrupt, Outcome, fail, not_found, raise};
+use super::machine::Machine;
+use super::meter::check_length;
+use super::operators::Operator;
+use super::value::{Array, Function, Map, Value};
+use super::{format, scalars};
+use rhai::{EvalAltResult, FnPtr, ImmutableString, Position};
+use std::sync::Arc;
+
+/// The built-ins that can change their first argument, in alphabetical order.
+const MUTATING: &[&str] = &[
+    "append",
+    "chop",
+    "clear",
+    "crop",
+    "dedup",
+    "drain",
+    "fill_with",
+    "for_each",
+    "insert",
+    "make_lower",
+    "make_upper",
+    "mixin",
+    "pad",
+    "pop",
+    "push",
+    "remove",
+    "replace",
+    "retain",
+    "reverse",
+    "set",
+    "set_bit",
+    "set_bits",
+    "shift",
+    "sort",
+    "sort_by",
+    "sort_desc",
+    "splice",
+    "split",
+    "take",
+    "trim",
+    "truncate",
+    "write_ascii",
+    "write_be",
+    "write_le",
+    "write_utf8",
+];
+
+pub(super) fn mutates(name: &str) -> bool {
+    MUTATING.binary_search(&name).is_ok()
+}
+
+impl Machine<'_> {
+    pub(super) fn builtin_without_arguments(&mut self, name: &str) -> Outcome {
+        match name {
+            "exit" => Err(Box::new(Interrupt::Exit)),
+            "print" | "debug" => self.print(""),
+            "get_fn_metadata_list" => self.function_list(None, None),
+            _ => match self.host.call(name, &[], self.call_position, self.meter) {
+                Some(outcome) => outcome,
+                None => scalars::call(name, None, &[], self.meter),
+            },
+        }
+    }
+
+    /// Calls a built-in, or one of the host's functions, with `receiver` as its first argument.
+    pub(super) fn builtin(&mut self, name: &str, receiver: &mut Value, mut arguments: Vec<Value>) -> Outcome {
+        self.meter.step(2)?;
+        let position = self.call_position;
+        let specific = match receiver {
+            Value::Array(_) => self.array_builtin(name, receiver, &arguments)?,
+            Value::Map(_) => self.map_builtin(name, receiver, &arguments)?,
+            Value::Function(function) if name == "call" => {
+                return self.call_pointer(&Arc::clone(function), None, arguments);
+            }
+            _ => None,
+        };
+        let result = match specific {
+            Some(result) => Some(result),
+            None => self.generic_builtin(name, receiver, &arguments)?,
+        };
+        if let Some(result) = result {
+            return if result.is_container() { self.meter.created(result) } else { Ok(result) };
+        }
+        arguments.insert(0, receiver.clone());
+        match self.host.call(name, &arguments, position, self.meter) {
+            Some(outcome) => outcome,
+            None => scalars::call(name, Some(receiver), &arguments[1..], self.meter),
+        }
+    }
+
+    fn generic_builtin(
+        &mut self,
+        name: &str,
+        receiver: &mut Value,
+        arguments: &[Value],
+    ) -> Outcome<Option<Value>> {
+        use Value::{Int, Str};
+        let result = match (name, &*receiver, arguments) {
+            ("min", Int(a), [Int(b)]) => Int(*a.min(b)),
+            ("max", Int(a), [Int(b)]) => Int(*a.max(b)),
+            ("type_of", _, []) => receiver.type_name().into(),
+            ("take", _, []) => std::mem::take(receiver),
+            ("exit", _, []) => return Err(Box::new(Interrupt::Exit)),
+            ("to_string" | "to_debug" | "print" | "debug", _, []) => {
+                let mut text = String::new();
+                let write = if name.ends_with("debug") { format::debug } else { format::display };
+                write(receiver, &mut text, self.meter)?;
+                if name.starts_with("to_") {
+                    self.meter.created(text.as_str().into())?
+                } else {
+                    self.print(&text)?
+                }
+            }
+            ("append", Str(_), [item]) => {
+                self.compound_assign(&Operator::new("+"), receiver, item.clone())?;
+                Value::Unit
+            }
+            ("curry", _, _) => self.curry(receiver.clone(), arguments.to_vec())?,
+            ("name" | "is_anonymous", Value::Function(_), []) => self.property(receiver, name)?,
+            ("Fn", Str(name), []) => Value::Function(self.pointer_to(name)?),
+            ("pad", Str(text), [Int(length), padding @ (Str(_) | Value::Char(_))]) => {
+                *receiver = self.padded(text, *length, padding)?;
+                Value::Unit
+            }
+            ("is_shared", _, []) => Value::Bool(false),
+            ("is_def_var", Str(name), []) => {
+                Value::Bool(self.script.lookup(name).and_then(|name| self.find_variable(name)).is_some())
+            }
+            ("is_def_fn", Str(name), [Int(arity)]) => self.is_defined(None, name, *arity)?,
+            ("is_def_fn", Str(this_type), [Str(name), Int(arity)]) => {
+                self.is_defined(Some(this_type), name, *arity)?
+            }
+            ("get_fn_metadata_list", Str(name), []) => self.function_list(Some(name), None)?,
+            ("get_fn_metadata_list", Str(name), [Int(arity)]) => {
+                self.function_list(Some(name), Some(*arity))?
+            }
+            ("parse_json", Str(text), []) => {
+                self.meter.step(text.len() as u64)?;
+                format::parse_json(text)?
+            }
+            ("tag" | "set_tag", ..) => {
+                return raise("values have no tags: keep the number in a map beside the value");
+            }
+            // An operator called through a pointer, such as `Fn("+")`.
+            (_, _, [right]) if Operator::is_symbol(name) => {
+                self.binary(&Operator::new(name), receiver.clone(), right.clone())?
+            }
+            ("call" | "eval" | "Fn", ..) => {
+                return not_found(name, std::iter::once(&*receiver).chain(arguments));
+            }
+            _ => return Ok(None),
+        };
+        Ok(Some(result))
+    }
+
+    /// A pointer to a function, which need not exist as long as its name is valid.
+    pub(super) fn pointer_to(&mut self, name: &ImmutableString) -> Outcome<Arc<Function>> {
+        self.meter.step(name.len() as u64)?;
+        FnPtr::new(name.clone()).or_else(|error| fail(*error))?;
+        Ok(Arc::new(Function { name: name.clone(), bound: Array::default() }))
+    }
+
+    /// Pads a string to a number of characters. Rhai's version never returns if the padding is empty.
+    fn padded(&mut self, text: &str, length: i64, padding: &Value) -> Outcome {
+        let mut unit = String::new();
+        format::display(padding, &mut unit, self.meter)?;
+        let length = usize::try_from(length.max(0)).unwrap_or(usize::MAX);
+        check_length(length)?;
+        self.meter.step((text.len() + unit.len() + length) as u64 / 16)?;
+        let missing = length.saturating_sub(text.chars().count());
+        if missing > 0 && unit.is_empty() {
+            return raise("pad needs a padding that is not empty");
+        }
+        let mut padded = text.to_owned();
+        padded.extend(unit.chars().cycle().take(missing));
+        check_length(padded.len())?;
+        self.meter.created(padded.as_str().into())
+    }
+
+    /// `value.name`, where the value is not a map.
+    pub(super) fn property(&mut self, value: &Value, name: &str) -> Outcome {
+        match (value, name) {
+            (Value::Array(array), "len") => Ok(Value::count(array.items().len())),
+            (Value::Array(array), "is_empty") => Ok(Value::Bool(array.items().is_empty())),
+            (Value::Function(function), "name") => Ok(Value::Str(function.name.clone())),
+            (Value::Function(function), "is_anonymous") => Ok(Value::Bool(is_anonymous(&function.name))),
+            _ if value.is_container() || matches!(value, Value::Unit) || name == "tag" => {
+                let text = format!("a value of type {} has no property “{name}”", value.type_name());
+                fail(EvalAltResult::ErrorDotExpr(text, Position::NONE))
+            }
+            _ => scalars::call(&format!("get${name}"), Some(&mut value.clone()), &[], self.meter),
+        }
+    }
+
+    fn print(&mut self, text: &str) -> Outcome {
+        self.host.call("print", &[text.into()], self.call_position, self.meter).unwrap_or(Ok(Value::Unit))
+    }
+
+    fn is_defined(&mut self, this_type: Option<&str>, name: &str, arity: i64) -> Outcome {
+        self.meter.step(self.script.functions.len() as u64)?;
+        Ok(Value::Bool(self.script.functions.iter().any(|function| {
+            self.script.text(function.name) == name
+                && usize::try_from(arity) == Ok(function.parameters.len())
+                && function.this_type.as_deref() == this_type
+        })))
+    }
+
+    /// Describes the program's functions, for `get_fn_metadata_list`.
+    fn function_list(&mut self, name: Option<&str>, arity: Option<i64>) -> Outcome {
+        let script = self.script;
+        let mut list = Vec::new();
+        for function in &script.functions {
+            self.meter.step(40 + 4 * function.parameters.len() as u64)?;
+            let text = script.text(function.name);
+            let arity_differs =
+                arity.is_some_and(|arity| usize::try_from(arity) != Ok(function.parameters.len()));
+            if arity_differs || name.is_some_and(|name| name != text) {
+                continue;
+            }
+            let parameters: Vec<Value> =
+                function.parameters.iter().map(|name| script.text(*name).into()).collect();
+            let fields = [
+                ("access", if function.is_private { "private" } else { "public" }.into()),
+                ("is_anonymous", Value::Bool(is_anonymous(text))),
+                ("name", text.into()),
+                ("params", parameters.into()),
+            ];
+            list.push(fields.into_iter().map(|(key, value)| (key.into(), value)).collect::<Map>().into());
+        }
+        self.meter.created(list.into())
+    }
+}
+
+pub(super) fn is_anonymous(name: &str) -> bool {
+    name.starts_with("anon$")
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_mutating_names_are_sorted_for_binary_search() {
+        assert!(super::MUTATING.is_sorted());
+    }
+}

@@ -1,0 +1,218 @@
+//! The array built-ins that take a callback, such as `map`, `filter` and `sort`.
+
+use super::arrays::clamp_offset;
+use super::error::{Outcome, not_found};
+use super::machine::Machine;
+use super::value::{Array, Function, Value};
+use std::sync::Arc;
+
+/// The built-ins that also accept a callback's name as a string.
+const ACCEPT_NAMES: &[&str] =
+    &["map", "filter", "index_of", "some", "all", "dedup", "reduce", "reduce_rev", "sort", "drain", "retain"];
+
+pub(super) fn is_true(value: &Value) -> bool {
+    matches!(value, Value::Bool(true))
+}
+
+impl Machine<'_> {
+    /// Calls a callback for one item of an array or a map, in the first form that it accepts: with `leading` and the item
+    /// as `this`; with `leading` and the item; or with `leading`, the item and its `index`.
+    pub(super) fn call_on_item(
+        &mut self,
+        callback: &Function,
+        item: &mut Value,
+        leading: Option<Value>,
+        index: Option<usize>,
+    ) -> Outcome {
+        let mut arguments: Vec<Value> = leading.into_iter().collect();
+        let accepts = |extra| self.target_of(callback, arguments.len() + extra, Some(item)).is_some();
+        let extra =
+            [0, 1, 2].into_iter().take(2 + usize::from(index.is_some())).find(|extra| accepts(*extra));
+        let is_plain_builtin = extra.is_none() && arguments.is_empty() && callback.bound.items().is_empty();
+        if extra == Some(0) || is_plain_builtin {
+            return self.call_pointer(callback, Some(item), arguments);
+        }
+        arguments.push(item.clone());
+        arguments.extend(index.filter(|_| extra == Some(2)).map(Value::count));
+        self.call_pointer(callback, None, arguments)
+    }
+
+    /// Calls a callback for the item at an index. The array is unshared only if the callback can change the item.
+    fn visit(
+        &mut self,
+        array: &mut Arc<Array>,
+        index: usize,
+        callback: &Function,
+        leading: Option<Value>,
+    ) -> Outcome {
+        if self.uses_this(callback) {
+            Arc::make_mut(array).update(index, |item| self.call_on_item(callback, item, leading, Some(index)))
+        } else {
+            self.call_on_item(callback, &mut array.items()[index].clone(), leading, Some(index))
+        }
+    }
+
+    /// Calls a built-in that takes a callback, or returns `None` if there is none that takes these arguments.
+    pub(super) fn array_callback(
+        &mut self,
+        name: &str,
+        receiver: &mut Value,
+        arguments: &[Value],
+    ) -> Outcome<Option<Value>> {
+        let (callback, rest) = match (name, arguments) {
+            ("zip", [other @ Value::Array(_), Value::Function(callback)]) => {
+                (Arc::clone(callback), std::slice::from_ref(other))
+            }
+            ("push" | "contains" | "curry", _) => return Ok(None),
+            (_, [Value::Function(callback), rest @ ..]) => (Arc::clone(callback), rest),
+            (_, [Value::Str(text), rest @ ..]) if ACCEPT_NAMES.contains(&name) => {
+                // `index_of("x")` searches for the string unless the program has a function of that name.
+                let is_function =
+                    self.script.lookup(text).is_some_and(|it| !self.script.names[it.0].functions.is_empty());
+                if name == "index_of" && !is_function {
+                    return Ok(None);
+                }
+                (self.pointer_to(text)?, rest)
+            }
+            _ => return Ok(None),
+        };
+        // The callback receives copies of the items, and may change the variable that holds the array.
+        self.meter.copied(receiver)?;
+        let Value::Array(array) = receiver else { return Ok(None) };
+        let (callback, length) = (&*callback, array.items().len());
+        let result = match (name, rest) {
+            ("for_each", []) => {
+                let takes_index = self.target_of(callback, 0, None).is_none()
+                    && self.target_of(callback, 1, None).is_some();
+                for index in 0..length {
+                    let arguments = takes_index.then(|| Value::count(index)).into_iter().collect();
+                    Arc::make_mut(array)
+                        .update(index, |item| self.call_pointer(callback, Some(item), arguments))?;
+                }
+                Value::Unit
+            }
+            ("map", []) => {
+                self.collect(length, |machine, index| machine.visit(array, index, callback, None))?
+            }
+            ("zip", [Value::Array(other)]) => {
+                let takes_index = self.target_of(callback, 2, None).is_none()
+                    && self.target_of(callback, 3, None).is_some();
+                self.collect(length.min(other.items().len()), |machine, index| {
+                    let pair = [array.items()[index].clone(), other.items()[index].clone()];
+                    let arguments = pair.into_iter().chain(takes_index.then(|| Value::count(index)));
+                    machine.call_pointer(callback, None, arguments.collect())
+                })?
+            }
+            ("filter" | "drain" | "retain", []) => {
+                let (mut accepted, mut rejected) = (Vec::new(), Vec::new());
+                for index in 0..length {
+                    let passes = is_true(&self.visit(array, index, callback, None)?);
+                    if passes { &mut accepted } else { &mut rejected }.push(array.items()[index].clone());
+                }
+                let (result, remaining) =
+                    if name == "retain" { (rejected, accepted) } else { (accepted, rejected) };
+                if name != "filter" {
+                    *receiver = remaining.into();
+                }
+                result.into()
+            }
+            ("some" | "all", []) | ("index_of" | "find" | "find_map", [] | [Value::Int(_)]) => {
+                let start =
+                    rest.first().and_then(Value::as_int).map_or(0, |start| clamp_offset(length, start));
+                self.find_item(name, array, start, callback)?
+            }
+            ("reduce" | "reduce_rev", [] | [_]) => {
+                let mut total = rest.first().cloned().unwrap_or_default();
+                for count in 0..length {
+                    let index = if name == "reduce" { count } else { length - 1 - count };
+                    total = self.visit(array, index, callback, Some(total))?;
+                }
+                total
+            }
+            ("dedup", []) => {
+                let mut kept: Vec<Value> = Vec::new();
+                for item in array.items() {
+                    let is_repeat = match kept.last() {
+                        Some(last) => is_true(&self.compare(callback, last, item)?),
+                        None => false,
+                    };
+                    kept.extend((!is_repeat).then(|| item.clone()));
+                }
+                *receiver = kept.into();
+                Value::Unit
+            }
+            ("sort" | "sort_by", []) => {
+                *receiver = self.merge_sort(array.items(), callback)?.into();
+                Value::Unit
+            }
+            ("order" | "order_by", []) => self.merge_sort(array.items(), callback)?.into(),
+            _ => return not_found(name, std::iter::once(&*receiver).chain(arguments)),
+        };
+        Ok(Some(result))
+    }
+
+    /// Builds an array item by item, failing as soon as it is too large.
+    fn collect(&mut self, length: usize, mut item: impl FnMut(&mut Self, usize) -> Outcome) -> Outcome {
+        let (mut items, mut bytes) = (Vec::with_capacity(length), 0);
+        for index in 0..length {
+            let item = item(self, index)?;
+            bytes += item.size().bytes;
+            self.meter.check_bytes(bytes)?;
+            items.push(item);
+        }
+        Ok(items.into())
+    }
+
+    /// The built-ins that stop at the first item that decides their result.
+    fn find_item(
+        &mut self,
+        name: &str,
+        array: &mut Arc<Array>,
+        start: usize,
+        callback: &Function,
+    ) -> Outcome {
+        for index in start..array.items().len() {
+            let verdict = self.visit(array, index, callback, None)?;
+            match (name, is_true(&verdict)) {
+                ("some", true) | ("all", false) => return Ok(Value::Bool(name == "some")),
+                ("index_of", true) => return Ok(Value::count(index)),
+                ("find", true) => return Ok(array.items()[index].clone()),
+                ("find_map", _) if !matches!(verdict, Value::Unit) => return Ok(verdict),
+                _ => {}
+            }
+        }
+        Ok(match name {
+            "some" | "all" => Value::Bool(name == "all"),
+            "index_of" => Value::Int(-1),
+            _ => Value::Unit,
+        })
+    }
+
+    /// Calls a comparison callback. As in Rhai, an error in it counts as no answer; exceeding a limit does not.
+    fn compare(&mut self, callback: &Function, a: &Value, b: &Value) -> Outcome {
+        self.meter.copied(a)?;
+        self.meter.copied(b)?;
+        match self.call_pointer(callback, None, vec![a.clone(), b.clone()]) {
+            Err(error) if error.is_catchable() => self.meter.step(50).map(|()| Value::Unit),
+            outcome => outcome,
+        }
+    }
+
+    /// A stable sort that tolerates an inconsistent comparison, on which the standard library's sort may panic.
+    fn merge_sort(&mut self, items: &[Value], callback: &Function) -> Outcome<Vec<Value>> {
+        if items.len() < 2 {
+            return Ok(items.to_vec());
+        }
+        let (left, right) = items.split_at(items.len() / 2);
+        let mut left = self.merge_sort(left, callback)?.into_iter().peekable();
+        let mut right = self.merge_sort(right, callback)?.into_iter().peekable();
+        let mut merged = Vec::with_capacity(items.len());
+        while let (Some(earlier), Some(later)) = (left.peek(), right.peek()) {
+            let later_is_less =
+                matches!(self.compare(callback, later, earlier)?, Value::Int(..0) | Value::Bool(true));
+            merged.extend(if later_is_less { right.next() } else { left.next() });
+        }
+        merged.extend(left.chain(right));
+        Ok(merged)
+    }
+}

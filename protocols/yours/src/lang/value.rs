@@ -1,0 +1,297 @@
+//! Values. Cloning one takes constant time; arrays and maps are copied when a shared one is changed.
+
+use rhai::{Dynamic, ImmutableString};
+use std::ops::Range;
+use std::sync::Arc;
+
+/// The size of a number, and the overhead of a string or a key. Sizes approximate host memory and are the same on every
+/// platform.
+pub const SCALAR_BYTES: u64 = 32;
+const ARRAY_BYTES: u64 = 64;
+const MAP_BYTES: u64 = 128;
+
+/// A value of a program.
+#[derive(Clone, Debug, Default)]
+pub enum Value {
+    #[default]
+    Unit,
+    Bool(bool),
+    Int(i64),
+    Char(char),
+    Str(ImmutableString),
+    Array(Arc<Array>),
+    Map(Arc<Map>),
+    Function(Arc<Function>),
+    /// A variable that a closure has captured, as an index into the machine's cells. It appears only as a bound argument.
+    Captured(usize),
+    /// A range, a blob or an iterator, which only Rhai's built-ins look into.
+    Opaque(Arc<Dynamic>),
+}
+
+/// What a value occupies, as if nothing in it were shared.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Size {
+    pub bytes: u64,
+    /// An upper bound on its nesting: removing an item does not lower it. [`Value::remeasure`] makes it exact.
+    pub depth: u32,
+    /// How many functions and opaque values it contains. These cannot be stored or sent.
+    pub non_data: u64,
+    /// How many characters it contains. These become strings when they are stored or sent.
+    pub chars: u64,
+}
+
+impl Size {
+    fn add(&mut self, item: Size) {
+        self.bytes += item.bytes;
+        self.non_data += item.non_data;
+        self.chars += item.chars;
+        self.depth = self.depth.max(item.depth);
+    }
+
+    fn remove(&mut self, item: Size) {
+        self.bytes -= item.bytes;
+        self.non_data -= item.non_data;
+        self.chars -= item.chars;
+    }
+
+    /// The size of a container with these contents.
+    fn enclosed(self, overhead: u64) -> Size {
+        Size { bytes: self.bytes + overhead, depth: self.depth + 1, ..self }
+    }
+}
+
+impl Value {
+    pub fn size(&self) -> Size {
+        let flat =
+            |extra: usize, non_data| Size { bytes: SCALAR_BYTES + extra as u64, non_data, ..Size::default() };
+        match self {
+            Value::Str(text) => flat(text.len(), 0),
+            Value::Char(_) => Size { chars: 1, ..flat(0, 0) },
+            Value::Array(array) => array.contents.enclosed(ARRAY_BYTES),
+            Value::Map(map) => map.values.contents.enclosed(MAP_BYTES + map.key_bytes),
+            Value::Function(function) => {
+                let size = function.bound.contents.enclosed(ARRAY_BYTES + function.name.len() as u64);
+                Size { non_data: size.non_data + 1, ..size }
+            }
+            Value::Opaque(value) => flat(value.as_blob_ref().map_or(0, |blob| blob.len()), 1),
+            _ => flat(0, 0),
+        }
+    }
+
+    /// Recomputes the cached depth, which unshares everything in the value.
+    pub fn remeasure(&mut self) {
+        let array = match self {
+            Value::Array(array) => Arc::make_mut(array),
+            Value::Map(map) => &mut Arc::make_mut(map).values,
+            Value::Function(function) => &mut Arc::make_mut(function).bound,
+            _ => return,
+        };
+        array.items.iter_mut().for_each(Value::remeasure);
+        *array = Array::from(std::mem::take(&mut array.items));
+    }
+
+    /// How many bytes this value occupies beyond what it shares with `older`, an earlier version of it.
+    pub fn bytes_beyond(&self, older: &Value) -> u64 {
+        let (new, old, overhead) = match (self, older) {
+            (Value::Array(new), Value::Array(old)) if Arc::ptr_eq(new, old) => return 0,
+            (Value::Map(new), Value::Map(old)) if Arc::ptr_eq(new, old) => return 0,
+            (Value::Array(new), Value::Array(old)) => (&**new, &**old, ARRAY_BYTES),
+            (Value::Map(new), Value::Map(old)) => (&new.values, &old.values, MAP_BYTES + new.key_bytes),
+            _ => return self.size().bytes,
+        };
+        let item = |(index, item): (usize, &Value)| match old.items.get(index) {
+            Some(older) => item.bytes_beyond(older).max(SCALAR_BYTES / 2),
+            None => item.size().bytes,
+        };
+        overhead + new.items.iter().enumerate().map(item).sum::<u64>()
+    }
+
+    /// Whether it has parts that a later change may have to copy.
+    pub fn is_container(&self) -> bool {
+        matches!(self, Value::Array(_) | Value::Map(_) | Value::Function(_))
+    }
+
+    /// The type's name, as Rhai's `type_of` gives it.
+    pub fn type_name(&self) -> &'static str {
+        match self {
+            Value::Unit | Value::Captured(_) => "()",
+            Value::Bool(_) => "bool",
+            Value::Int(_) => "i64",
+            Value::Char(_) => "char",
+            Value::Str(_) => "string",
+            Value::Array(_) => "array",
+            Value::Map(_) => "map",
+            Value::Function(_) => "Fn",
+            Value::Opaque(value) => super::scalars::type_name(value),
+        }
+    }
+
+    pub fn as_map(&self) -> Option<&Map> {
+        if let Value::Map(map) = self { Some(map) } else { None }
+    }
+
+    pub fn as_str(&self) -> Option<&str> {
+        if let Value::Str(text) = self { Some(text) } else { None }
+    }
+
+    pub fn as_int(&self) -> Option<i64> {
+        if let Value::Int(number) = self { Some(*number) } else { None }
+    }
+
+    /// A length or an index.
+    pub fn count(count: usize) -> Value {
+        Value::Int(i64::try_from(count).unwrap_or(i64::MAX))
+    }
+}
+
+impl From<&str> for Value {
+    fn from(text: &str) -> Self {
+        Value::Str(text.into())
+    }
+}
+
+impl From<Vec<Value>> for Value {
+    fn from(items: Vec<Value>) -> Self {
+        Value::Array(Arc::new(items.into()))
+    }
+}
+
+impl From<Map> for Value {
+    fn from(map: Map) -> Self {
+        Value::Map(Arc::new(map))
+    }
+}
+
+/// A function pointer or a closure.
+#[derive(Clone, Debug)]
+pub struct Function {
+    pub name: ImmutableString,
+    /// The leading arguments: captured variables, then whatever `curry` added.
+    pub bound: Array,
+}
+
+/// Values in order, with their total size.
+#[derive(Clone, Debug, Default)]
+pub struct Array {
+    items: Vec<Value>,
+    contents: Size,
+}
+
+impl From<Vec<Value>> for Array {
+    fn from(mut items: Vec<Value>) -> Self {
+        let mut contents = Size::default();
+        items.iter().for_each(|item| contents.add(item.size()));
+        release_spare_capacity(&mut items);
+        Self { items, contents }
+    }
+}
+
+impl Array {
+    pub fn items(&self) -> &[Value] {
+        &self.items
+    }
+
+    pub fn push(&mut self, item: Value) {
+        self.contents.add(item.size());
+        self.items.push(item);
+    }
+
+    /// Replaces a range of items and returns the old ones.
+    pub fn splice(&mut self, range: Range<usize>, new: Vec<Value>) -> Vec<Value> {
+        new.iter().for_each(|item| self.contents.add(item.size()));
+        let old: Vec<Value> = self.items.splice(range, new).collect();
+        old.iter().for_each(|item| self.contents.remove(item.size()));
+        release_spare_capacity(&mut self.items);
+        old
+    }
+
+    /// Changes the item at a valid index.
+    pub fn update<T>(&mut self, index: usize, change: impl FnOnce(&mut Value) -> T) -> T {
+        let item = &mut self.items[index];
+        self.contents.remove(item.size());
+        let result = change(item);
+        self.contents.add(item.size());
+        result
+    }
+}
+
+/// Spare capacity is not part of a value's size, so a program must not be able to hoard it.
+fn release_spare_capacity<T>(items: &mut Vec<T>) {
+    if items.capacity() > 3 * items.len() + 4 {
+        items.shrink_to_fit();
+    }
+}
+
+/// Values by key, sorted by key. Maps made by the same literal share their keys.
+#[derive(Clone, Debug, Default)]
+pub struct Map {
+    keys: Arc<Vec<ImmutableString>>,
+    key_bytes: u64,
+    values: Array,
+}
+
+fn key_bytes(key: &str) -> u64 {
+    SCALAR_BYTES + key.len() as u64
+}
+
+/// A later entry replaces an earlier one with the same key.
+impl FromIterator<(ImmutableString, Value)> for Map {
+    fn from_iter<T: IntoIterator<Item = (ImmutableString, Value)>>(entries: T) -> Self {
+        let mut entries: Vec<_> = entries.into_iter().collect();
+        if !entries.is_sorted_by(|a, b| a.0 < b.0) {
+            entries.reverse();
+            entries.sort_by(|a, b| a.0.cmp(&b.0));
+            entries.dedup_by(|later, first| later.0 == first.0);
+        }
+        let (keys, values) = entries.into_iter().unzip();
+        Self::with_keys(Arc::new(keys), values)
+    }
+}
+
+impl Map {
+    /// Makes a map from sorted, distinct keys and one value for each.
+    pub fn with_keys(keys: Arc<Vec<ImmutableString>>, values: Vec<Value>) -> Self {
+        Self { key_bytes: keys.iter().map(|key| key_bytes(key)).sum(), keys, values: values.into() }
+    }
+
+    pub fn keys(&self) -> &[ImmutableString] {
+        &self.keys
+    }
+
+    pub fn values(&self) -> &[Value] {
+        self.values.items()
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = (&ImmutableString, &Value)> {
+        self.keys.iter().zip(self.values.items())
+    }
+
+    /// The index of a key, or the index at which it would be inserted.
+    pub fn find(&self, key: &str) -> Result<usize, usize> {
+        self.keys.binary_search_by(|known| known.as_str().cmp(key))
+    }
+
+    pub fn get(&self, key: &str) -> Option<&Value> {
+        self.find(key).ok().map(|index| &self.values.items[index])
+    }
+
+    /// Inserts an entry at the index that [`Map::find`] returned for its key.
+    pub fn insert_at(&mut self, index: usize, key: ImmutableString, value: Value) {
+        self.key_bytes += key_bytes(&key);
+        Arc::make_mut(&mut self.keys).insert(index, key);
+        self.values.contents.add(value.size());
+        self.values.items.insert(index, value);
+    }
+
+    pub fn remove_at(&mut self, index: usize) -> Value {
+        let keys = Arc::make_mut(&mut self.keys);
+        self.key_bytes -= key_bytes(&keys.remove(index));
+        release_spare_capacity(keys);
+        self.values.splice(index..index + 1, Vec::new()).pop().unwrap_or_default()
+    }
+
+    /// Changes the value at a valid index.
+    pub fn update<T>(&mut self, index: usize, change: impl FnOnce(&mut Value) -> T) -> T {
+        self.values.update(index, change)
+    }
+}

@@ -1,0 +1,120 @@
+//! Programs mean what they mean in Rhai: each one here is run by the lab and by Rhai's own evaluator.
+
+use rhai::{CallFnOptions, Dynamic, Engine, Map, Scope};
+use sim::ActorId;
+use sim::code::BadCode;
+use sim::random::{Draw, Purpose};
+use std::sync::LazyLock;
+use yours::program::Program;
+use yours::turn::Turn;
+
+static RHAI: LazyLock<Engine> = LazyLock::new(|| {
+    let mut engine = Engine::new();
+    engine.on_print(|_| {}).on_debug(|_, _, _| {});
+    engine
+});
+
+pub fn seeded(seed: u64) -> Draw {
+    Draw::new(seed, Purpose::Handler, 0, 0, 0)
+}
+
+pub fn turn() -> Turn {
+    let draw = seeded(1);
+    Turn { me: ActorId::node(1), nodes: 3, now: 0, draw, done: Vec::new(), was_used: false }
+}
+
+const PRELUDE: &str = "
+    fn request(r) {}
+    fn double(x) { x * 2 }
+    fn odd(x) { x % 2 == 1 }
+    fn add(x, y) { x + y }
+    fn bump() { this += 1; this }
+    fn note(x) { this.notes += `${x};`; x }
+    fn int.kind() { \"number\" }
+    fn kind() { \"other\" }
+    fn sees() { seen += 1; }
+    fn fib(n) { if n < 2 { return n; } fib(n - 1) + fib(n - 2) }
+";
+
+/// The text of a body's value, in the lab.
+fn ours(code: &str) -> Result<String, BadCode> {
+    let mut state = Dynamic::from_map(Map::new());
+    Program::read(code)?.run("start", Dynamic::UNIT, &mut state, turn()).1?;
+    Ok(state.cast::<Map>().get("result").map(ToString::to_string).unwrap_or_default())
+}
+
+fn rhais(code: &str) -> Result<String, String> {
+    let ast = RHAI.compile(code).map_err(|error| error.to_string())?;
+    let mut state = Dynamic::from_map(Map::new());
+    let options = CallFnOptions::new().eval_ast(false).bind_this_ptr(&mut state);
+    let result = RHAI.call_fn_with_options::<Dynamic>(options, &mut Scope::new(), &ast, "start", ());
+    drop(result.map_err(|error| error.to_string())?);
+    Ok(state.cast::<Map>().get("result").map(ToString::to_string).unwrap_or_default())
+}
+
+fn program(body: &str) -> String {
+    format!(
+        "{PRELUDE} fn start() {{ this.notes = \"\"; let r = {{ {body} }}; this.result = [r, this.notes].to_debug(); }}"
+    )
+}
+
+fn without_closure_names(text: &str) -> String {
+    text.split("anon$").map(|part| part.trim_start_matches(|it: char| it.is_ascii_hexdigit())).collect()
+}
+
+/// Describes how the two evaluators differ on a body, if they do. Their error messages may differ.
+pub fn difference(body: &str) -> Option<String> {
+    let code = program(body);
+    match (ours(&code), rhais(&code)) {
+        // Closures have different generated names.
+        (Ok(ours), Ok(theirs)) if without_closure_names(&ours) == without_closure_names(&theirs) => None,
+        (Err(_), Err(_)) => None,
+        // Values of different types are unequal. Rhai makes an error of a few such comparisons.
+        (Ok(_), Err(error))
+            if ["= (range, range=)", "= (range=, range)", "= (blob, char)"]
+                .iter()
+                .any(|it| error.contains(it)) =>
+        {
+            None
+        }
+        (ours, theirs) => Some(format!("{body}\n    the lab: {ours:?}\n    Rhai:    {theirs:?}")),
+    }
+}
+
+#[test]
+fn syntax_gives_the_same_results() {
+    let mut differences = Vec::new();
+    for line in
+        include_str!("data/syntax.txt").lines().filter(|line| !line.is_empty() && !line.starts_with("//"))
+    {
+        let (fails, body) = line.strip_prefix("fails: ").map_or((false, line), |body| (true, body));
+        let result = ours(&program(body));
+        if result.is_err() != fails {
+            differences.push(format!("{line}\n    the lab: {result:?}"));
+        }
+        differences.extend(difference(body));
+    }
+    assert!(differences.is_empty(), "{}", differences.join("\n"));
+}
+
+#[test]
+fn a_difference_is_noticed() {
+    assert!(difference("let x = 1; x.tag = 2; x.tag").is_some());
+}
+
+/// Outside code can still add the lab's functions to an engine of its own.
+#[test]
+fn the_functions_can_be_registered_with_rhai() {
+    use std::sync::{Arc, Mutex};
+    let mut engine = Engine::new();
+    yours::turn::register(&mut engine);
+    let ast = engine.compile("fn start() { send(others()[0], #{ type: me() }); }").unwrap();
+    let turn = Arc::new(Mutex::new(turn()));
+    let options = CallFnOptions::new().with_tag(yours::turn::Tag(Arc::clone(&turn)));
+    engine.call_fn_with_options::<()>(options, &mut Scope::new(), &ast, "start", ()).unwrap();
+    let done = &turn.lock().unwrap().done;
+    let [yours::turn::Done { deed: yours::turn::Deed::Send { to, body }, .. }] = &done[..] else {
+        panic!("{done:?}")
+    };
+    assert_eq!((*to, &body["type"]), (ActorId::node(2), &"n1".into()));
+}
