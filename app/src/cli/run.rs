@@ -141,17 +141,17 @@ fn tell(
     out: &mut Out<'_, '_>,
 ) -> Result<u8, Bad> {
     write(run, execution, to)?;
-    let report = execution.report();
+    let document = execution.document();
     if to.json {
-        out.document(&report)?;
+        out.document(&document)?;
     } else {
-        out.line(&told(run, &report, page))?;
+        out.line(&told(run, &document.report, &document.notes, page))?;
     }
-    Ok(report.exit_code())
+    Ok(document.report.exit_code())
 }
 
 /// The report for a person; the link leads to the page it came from, where it came from one.
-fn told(run: &Run, report: &Report, page: Option<&str>) -> String {
+fn told(run: &Run, report: &Report, notes: &[String], page: Option<&str>) -> String {
     let mut lines = vec![format!(
         "{}, seed {}: {} events in {}, trace {}",
         report.lab,
@@ -167,6 +167,10 @@ fn told(run: &Run, report: &Report, page: Option<&str>) -> String {
         operations.ok, operations.failed, operations.unknown, operations.open
     ));
     lines.extend(at_end(&report.at_end));
+    if !notes.is_empty() {
+        lines.push("\nNotes".to_owned());
+        lines.extend(notes.iter().map(|note| format!("  {note}")));
+    }
     if !report.nothing_to_do.is_empty() {
         lines.push("\nDid nothing".to_owned());
         let line = |idle: &Idle| format!("  {} {}: {}", idle.at, idle.command, idle.why);

@@ -71,11 +71,15 @@ impl Commands {
         });
         let (when, command) = (Moment::at(timed.at.at).to_string(), timed.command.to_string());
         let did_nothing = |idle: &&Idle| idle.command == command && idle.at == when;
-        if let Some(idle) = state.playback.idle().iter().find(did_nothing).filter(|_| !timed.disabled) {
+        let idle =
+            state.playback.idle().iter().find(did_nothing).map(|idle| format!("Did nothing: {}", idle.why));
+        // Before the command has run, its kind of message may not have been sent yet.
+        let trace = (state.playback.shown() > timed.at).then(|| state.playback.trace());
+        let note = idle.or_else(|| run::notes::on_command(state.playback.run(), &timed.command, trace));
+        if let Some(note) = note.filter(|_| !timed.disabled) {
             ui.horizontal(|ui| {
                 ui.add_space(space::PART);
-                let told = theme::secondary(ui, format!("Did nothing: {}", idle.why));
-                ui.add(eframe::egui::Label::new(told).wrap());
+                ui.add(eframe::egui::Label::new(theme::secondary(ui, note)).wrap());
             });
         }
         ui.horizontal(|ui| {

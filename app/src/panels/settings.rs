@@ -29,6 +29,10 @@ impl Settings {
         ui.label(theme::title("Settings and potholes"));
         ui.label(theme::secondary(ui, "A pothole is a classic mistake, put in on purpose"));
         ui.add_space(space::GAP);
+        for note in run::notes::on_settings(state.playback.run()) {
+            ui.label(theme::text(format!("Note: {note}")));
+            ui.add_space(space::GAP);
+        }
         potholes_ui(ui, state, actions);
         widgets::hairline_across(ui);
         for parameter in state.lab().parameters().iter().filter(|parameter| !parameter.pothole) {

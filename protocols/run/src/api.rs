@@ -199,7 +199,7 @@ pub fn run_json(text: &str, labs: &Labs) -> String {
     execution.set_most_events(MOST_EVENTS_IN_PAGE);
     while !execution.advance(u64::MAX) {}
     judge_all(&mut execution, JUDGE_STEPS);
-    serde_json::to_string(&execution.report()).unwrap_or_else(|wrong| error_json(&wrong.to_string()))
+    serde_json::to_string(&execution.document()).unwrap_or_else(|wrong| error_json(&wrong.to_string()))
 }
 
 /// An error as a document.

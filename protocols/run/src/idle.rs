@@ -2,6 +2,7 @@
 
 use crate::run::Run;
 use serde::Serialize;
+use sim::ids::EventId;
 use sim::time::{Moment, Time};
 use sim::trace::Trace;
 
@@ -30,7 +31,23 @@ pub(crate) fn idle(run: &Run, trace: &Trace, now: Moment, ended: bool) -> Vec<Id
         command: timed.command.to_string(),
         why: too_late(run, now.at),
     });
-    found_nothing.chain(too_late).collect()
+    let by_hand = trace.story.marks.iter().filter(|mark| !mark.nothing_to_do && !mark.by_chaos);
+    let declined = by_hand.filter_map(|mark| {
+        let why = reason_for_declining(trace, mark.event, now.at)?;
+        Some(Idle { at: Moment::at(mark.at).to_string(), command: mark.text.to_string(), why })
+    });
+    found_nothing.chain(declined).chain(too_late).collect()
+}
+
+/// A lab answers a command that it cannot carry out with the fact `declined`. A running node does so at once, so only the next
+/// few facts are searched.
+fn reason_for_declining(trace: &Trace, command: EventId, now: Time) -> Option<String> {
+    const SEARCHED: usize = 32;
+    let first = trace.facts.from(command);
+    let mut facts = trace.facts.range(first..trace.facts.len().min(first + SEARCHED));
+    let answers = |event| trace.event(event).is_some_and(|record| record.trigger == command);
+    let fact = facts.find(|fact| fact.name == "declined" && fact.at <= now && answers(fact.event))?;
+    fact.values.first().map(ToString::to_string)
 }
 
 fn too_late(run: &Run, now: Time) -> String {

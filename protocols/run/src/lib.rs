@@ -45,6 +45,7 @@ pub mod judge;
 pub mod link;
 mod lost;
 mod measures;
+pub mod notes;
 pub mod pasted;
 pub mod playback;
 pub mod plot;

@@ -36,6 +36,8 @@ pub(crate) fn of(lab: &dyn Lab, trace: &Trace, end: Time) -> Vec<f64> {
         if FEWEST.iter().any(|(id, fewest)| *id == measure.id && answers < *fewest) {
             *value = f64::NAN;
         }
+        // An empty sum of floats is -0.0, which would be printed with its sign.
+        *value += 0.0;
     }
     values
 }

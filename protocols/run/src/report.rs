@@ -185,6 +185,11 @@ impl Execution {
         }
     }
 
+    /// The report together with the notes on its settings and commands.
+    pub fn document(&self) -> Document {
+        Document { report: self.report(), notes: crate::notes::all(&self.run, &self.trace) }
+    }
+
     fn at_end(&self) -> AtEnd {
         let view = self.world.view();
         let leads = |actor: &ActorView| {
@@ -297,6 +302,18 @@ pub(crate) fn judge_all(execution: &mut Execution, steps: u64) {
 }
 
 /// What `potholes run --json` prints.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Document {
+    /// The results.
+    #[serde(flatten)]
+    pub report: Report,
+    /// Settings and commands that cannot mean what they say; see [`crate::notes`].
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<String>,
+}
+
+/// The results of a run.
 #[derive(Clone, Debug, Serialize)]
 pub struct Report {
     /// The number of this form.

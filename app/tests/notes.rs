@@ -1,0 +1,58 @@
+//! Settings and commands that cannot mean what they say are accepted, with a note.
+
+use serde_json::Value;
+
+use crate::support::say_if;
+
+fn document(lab: &str, options: &[&str]) -> Value {
+    let said = say_if(&[&["run", lab, "--json", "--for", "2s"], options].concat(), false);
+    serde_json::from_str(&said.out).unwrap_or_else(|_| panic!("{options:?}: {}", said.err))
+}
+
+#[test]
+fn each_mistake_gets_one_note_that_names_it() {
+    for (lab, options, words) in [
+        ("log", &["--set", "latency_min=1s", "--set", "latency_max=1ms"][..], "latency_max=1ms"),
+        ("raft", &["--set", "sync_min=9ms"], "sync_min=9ms is above sync_max"),
+        ("raft", &["--set", "election_min=900ms", "--set", "election_max=400ms"], "election_max"),
+        ("log", &["--set", "min_insync=7"], "min_insync"),
+        ("chain", &["--set", "wait=none", "--set", "copies=chain"], "wait"),
+        ("paxos", &["--at", "1s put c1 list=milk to n99"], "no node n99"),
+        ("swim", &["--at", "1s work c1 at n99"], "no node n99"),
+        ("raft", &["--at", "1s drop next 3 n1->n2 nonsense"], "“nonsense”"),
+        ("raft", &["--at", "1s cut n1 | n1"], "n1 is on more than one side"),
+        ("raft", &["--at", "1s link n2->n2 loss 50%"], "n2 is at both ends"),
+    ] {
+        let notes = document(lab, options)["notes"].clone();
+        let [note] = notes.as_array().map_or(&[][..], Vec::as_slice) else { panic!("{options:?}: {notes}") };
+        assert!(note.as_str().unwrap().contains(words), "{options:?}: {note}");
+    }
+}
+
+#[test]
+fn a_command_that_the_lab_declines_is_listed_with_the_reason() {
+    let ignored = document("log", &["--at", "1s elect n4"])["nothing_to_do"].clone();
+    assert!(
+        ignored[0]["command"] == "elect n4" && ignored[0]["why"].as_str().unwrap().contains("not a broker"),
+        "{ignored}"
+    );
+}
+
+#[test]
+fn sensible_runs_get_no_note() {
+    let options =
+        ["--at", "1s drop next 3 n1->n2 append", "--at", "1s cut n1 | n2", "--at", "1s put c1 a=b to n5"];
+    assert_eq!(document("raft", &options).get("notes"), None);
+    for lab in catalog::LABS {
+        assert_eq!(run::notes::on_settings(&run::Run::new(*lab)), [""; 0], "{}", lab.about().id);
+    }
+}
+
+#[test]
+fn no_measure_is_negative_zero() {
+    for lab in ["log", "raft", "chain"] {
+        for (name, value) in document(lab, &[])["measures"].as_object().unwrap() {
+            assert!(value.as_f64().is_none_or(|it| it != 0.0 || it.is_sign_positive()), "{lab}: {name}");
+        }
+    }
+}
