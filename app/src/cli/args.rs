@@ -64,7 +64,8 @@ GUARANTEES of objects: linearizable, sequential, causal, pram, read-your-writes,
          weak-causal and causal-convergence (where asked for);
          of transactions: read-uncommitted, read-committed, read-atomic, causal, snapshot-isolation,
          repeatable-read, serializable, strong-session-snapshot-isolation, strong-session-serializable,
-         strict-serializable; of a bank: conservation, of a set: no-lost-or-stale, of a counter: interval-counter;
+         strict-serializable; of a bank: conservation, no-negative-balance; of a set: no-lost-or-stale;
+         of a counter: interval-counter, convergent (final reads only);
          of kafka: no- and an anomaly as Jepsen's checker names it, such as no-lost-write, no-poll-skip, no-G1a";
 
 /// What programs have to know, in short.
@@ -386,7 +387,8 @@ pub(super) struct Check {
     /// How long judging each file may take; 10s unless said. What is not decided by then is open.
     #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
     pub budget: Option<String>,
-    /// How much memory a search may keep; 2GB unless said. What would need more is open.
+    /// Memory that the searches may use together, besides the history itself; whatever needs more is not decided
+    /// [default: 2GB]
     #[arg(long, value_name = "SIZE", value_parser = bytes)]
     pub memory: Option<u64>,
     /// JSON, a document a file, one a line.

@@ -1,11 +1,15 @@
 //! What a chat shows of a link: a title and a picture. What follows the `#` of an address never reaches a server; so a link may
 //! stand after `?r=` instead, and for that the page is sent with tags for this very run. The page itself takes both.
+//!
+//! Anybody can send a link, and a link can carry a program, so the server opens links only in a child process.
 
 use std::sync::{Mutex, PoisonError};
 
 use eframe::egui::{Theme, vec2};
+use serde::{Deserialize, Serialize};
 use server::{Asked, Files, Made, Maker};
 
+use super::worker::{self, Job, Limits};
 use crate::picture;
 use crate::raster::{self, Shot};
 use crate::state::State;
@@ -23,28 +27,63 @@ const MOST_EVENTS: u64 = 300_000;
 const KEPT: usize = 32;
 /// The size that chats ask for.
 const SIZE: [f32; 2] = [1_200.0, 630.0];
+/// For one card. If they are exceeded, the page is sent without a card.
+const LIMITS: Limits = Limits { seconds: 5, bytes: 900_000_000 };
+
+/// The text of a card.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Card {
+    title: String,
+    description: String,
+}
+
+/// The latest results of one kind of job, by link. An empty result stands for a failure, which is not tried again.
+#[derive(Default)]
+struct Cache {
+    results: Mutex<Vec<(String, Vec<u8>)>>,
+    /// Held while a job runs, so that a class which opens links at once does not overload the machine.
+    running: Mutex<()>,
+}
+
+impl Cache {
+    fn known(&self, link: &str) -> Option<Vec<u8>> {
+        let results = self.results.lock().unwrap_or_else(PoisonError::into_inner);
+        results.iter().find(|(known, _)| known == link).map(|(_, bytes)| bytes.clone())
+    }
+
+    /// Runs the job unless its result is known. While another job runs, it waits or, if `waits` is false, returns nothing.
+    fn get(&self, link: &str, job: Job, waits: bool) -> Option<Vec<u8>> {
+        let result = self.known(link).or_else(|| {
+            let _running = if waits { self.running.lock().ok()? } else { self.running.try_lock().ok()? };
+            self.known(link).or_else(|| {
+                let bytes = worker::run(job, LIMITS).unwrap_or_default();
+                let mut results = self.results.lock().unwrap_or_else(PoisonError::into_inner);
+                let excess = (results.len() + 1).saturating_sub(KEPT);
+                results.drain(..excess);
+                results.push((link.to_owned(), bytes.clone()));
+                Some(bytes)
+            })
+        });
+        result.filter(|bytes| !bytes.is_empty())
+    }
+}
 
 /// Makes the page and the picture for links; everything else comes from the folder.
 pub(super) fn maker(files: Files) -> Box<Maker> {
-    let kept: Mutex<Vec<(String, Vec<u8>)>> = Mutex::default();
+    let (cards, pictures) = (Cache::default(), Cache::default());
     Box::new(move |asked: Asked<'_>| {
         let link = asked.query.strip_prefix("r=").filter(|link| is_plain(link))?;
         match asked.path {
             "/" | "/index.html" => {
                 let page = String::from_utf8(files.read("index.html")?).ok()?;
-                let bytes = with_card(&page, link, asked.host)?.into_bytes();
+                // A person may be waiting for this page, and needs no card.
+                let card = cards.get(link, Job::Describe { link: link.to_owned() }, false)?;
+                let bytes =
+                    with_card(&page, &serde_json::from_slice(&card).ok()?, link, asked.host)?.into_bytes();
                 Some(Made { name: "index.html".to_owned(), bytes })
             }
             "/card.png" => {
-                // One at a time: a class that opens a link at once must not stop this machine.
-                let mut kept = kept.lock().unwrap_or_else(PoisonError::into_inner);
-                if let Some((_, bytes)) = kept.iter().find(|(known, _)| known == link) {
-                    return Some(Made { name: "card.png".to_owned(), bytes: bytes.clone() });
-                }
-                let bytes = paint(link)?;
-                let too_many = (kept.len() + 1).saturating_sub(KEPT);
-                kept.drain(..too_many);
-                kept.push((link.to_owned(), bytes.clone()));
+                let bytes = pictures.get(link, Job::Paint { link: link.to_owned() }, true)?;
                 Some(Made { name: "card.png".to_owned(), bytes })
             }
             _ => None,
@@ -62,20 +101,18 @@ fn opened(link: &str) -> Option<State> {
     State::of_link(link, MOST_EVENTS).ok()
 }
 
-fn paint(link: &str) -> Option<Vec<u8>> {
+pub(super) fn paint(link: &str) -> Option<Vec<u8>> {
     let [width, height] = SIZE;
     let shot = Shot { size: vec2(width, height), scale: 1.0, theme: Theme::Dark, frames: picture::FRAMES };
     // As for an audience: the sentence, the cluster, time.
     Some(raster::png(&picture::window(opened(&format!("{link}&present"))?, shot)))
 }
 
-/// The page with a card for this run.
-fn with_card(page: &str, link: &str, host: &str) -> Option<String> {
-    let (head, rest) = page.split_once(BEGIN)?;
-    let (_, tail) = rest.split_once(END)?;
+/// Plays a link's run to say what happens in it.
+pub(super) fn describe(link: &str) -> Option<Card> {
     let state = opened(link)?;
     let lab = state.lab().about();
-    let (title, told) = match state.tale() {
+    let (title, description) = match state.tale() {
         Some(telling) => {
             let steps: Vec<&str> =
                 telling.found().chapters.iter().map(|chapter| chapter.told.as_str()).collect();
@@ -83,6 +120,13 @@ fn with_card(page: &str, link: &str, host: &str) -> Option<String> {
         }
         None => (format!("{}, {}", lab.title, lab.subtitle), "A run to play, to break, to mend.".to_owned()),
     };
+    Some(Card { title, description })
+}
+
+/// The page with a card for this run.
+fn with_card(page: &str, Card { title, description }: &Card, link: &str, host: &str) -> Option<String> {
+    let (head, rest) = page.split_once(BEGIN)?;
+    let (_, tail) = rest.split_once(END)?;
     let picture = format!("http://{host}/card.png?r={link}");
     let tag = |kind: &str, name: &str, text: &str| {
         format!("<meta {kind}=\"{name}\" content=\"{}\">\n", escaped(text))
@@ -91,8 +135,8 @@ fn with_card(page: &str, link: &str, host: &str) -> Option<String> {
     for (name, text) in [
         ("og:type", "website"),
         ("og:site_name", "Potholes"),
-        ("og:title", &title),
-        ("og:description", &told),
+        ("og:title", title),
+        ("og:description", description),
         ("og:image", &picture),
         ("og:image:width", "1200"),
         ("og:image:height", "630"),
@@ -101,8 +145,8 @@ fn with_card(page: &str, link: &str, host: &str) -> Option<String> {
     }
     for (name, text) in [
         ("twitter:card", "summary_large_image"),
-        ("twitter:title", &title),
-        ("twitter:description", &told),
+        ("twitter:title", title),
+        ("twitter:description", description),
         ("twitter:image", &picture),
     ] {
         tags.push_str(&tag("name", name, text));
@@ -141,7 +185,7 @@ mod tests {
     #[test]
     fn a_page_speaks_of_its_run_and_only_text_comes_from_outside() {
         let link = format!("{}&say=Ouch%22%3E%3Cscript%3E", link());
-        let page = with_card(PAGE, &link, "here:8080").unwrap();
+        let page = with_card(PAGE, &describe(&link).unwrap(), &link, "here:8080").unwrap();
         assert!(page.contains("property=\"og:title\" content=\"Ouch&quot;&gt;&lt;script&gt;\""), "{page}");
         assert!(
             page.contains("n2 crashes") && !page.contains("content=\"any\"") && !page.contains("<script"),
@@ -151,7 +195,7 @@ mod tests {
             page.contains(&format!("http://here:8080/card.png?r={}", link.replace('&', "&amp;"))),
             "{page}"
         );
-        assert_eq!(with_card(PAGE, "2nonsense", "here"), None);
+        assert!(describe("2nonsense").is_none());
         assert!(!is_plain("2abc\"><x") && !is_plain(&"2".repeat(LONGEST + 1)));
     }
 

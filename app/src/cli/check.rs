@@ -132,8 +132,11 @@ fn value(words: &str) -> Value {
 
 /// Reads one file and judges it.
 fn one(path: &Path, how: &How, out: &mut Out<'_, '_>) -> Result<Report, Bad> {
-    let link = path.to_str().filter(|text| !path.exists() && text.contains('#'));
+    let link = path
+        .to_str()
+        .filter(|text| !path.exists() && (text.contains('#') || ::run::pasted::link(text).is_ok()));
     if let Some(link) = link {
+        ask::warn_of(link, out);
         let run = ask::opened(link)?.run;
         let execution = super::run::execute(&run, out);
         let history = ::run::history::recorded(execution.trace(), run.lab().model(&run.parameters));

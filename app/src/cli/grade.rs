@@ -1,11 +1,11 @@
 //! `potholes grade`: whether the runs that were handed in do what is asked for. By a teacher's file ([`--assignment`]) what a
 //! link says of a task or a goal counts for nothing; without one each link brings its own.
 //!
-//! Every hand-in gets its line, whatever the others are like. One that is the same in substance as an earlier one is named.
+//! Each hand-in is marked in a child process, so it gets its line whatever the others do.
+//! One that is the same in substance as an earlier one is named.
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 
 use ::lessons::Assignment;
@@ -13,11 +13,13 @@ use ::lessons::assignment::alike::{Alike, Substance};
 use ::lessons::assignment::{Judging, Mark};
 use ::run::{Opened, Run};
 use rayon::prelude::*;
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::args::Grade;
 use super::ask::Pasted;
 use super::out::Out;
+use super::worker::{self, Failure, Job, Limits};
 use super::{BAD, Bad, HELD, OPEN, VIOLATION, ask, receipt, short};
 use crate::state::linked::Linked;
 
@@ -26,6 +28,16 @@ struct HandIn {
     opened: Opened,
     own: Result<Option<Assignment>, String>,
 }
+
+/// The teacher's file, as a child process receives it.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct AssignmentFile {
+    name: String,
+    text: String,
+}
+
+/// A hand-in's task, its mark, and what is compared with other hand-ins; or why it cannot be read.
+type Marked = Result<(String, Mark, Substance), String>;
 
 /// What became of one.
 struct Graded {
@@ -66,10 +78,11 @@ pub(crate) fn grade(asked: &Grade, out: &mut Out<'_, '_>) -> Result<u8, Bad> {
     let named: Vec<(&String, String)> = all.iter().zip(names(&all)).collect();
     let mut seen: Vec<(String, Substance)> = Vec::new();
     let mut codes = Vec::new();
+    let limits = Limits { seconds: asked.time_limit, bytes: asked.memory_limit };
     let resubmitted = receipt::resubmissions(&all);
     // In their order, and yet as they are done: a class may take minutes.
-    for some in named.chunks(2 * rayon::current_num_threads()) {
-        let graded = some.par_iter().map(|(from, name)| one(from, name, assignment.as_ref()));
+    for some in named.chunks(8 * rayon::current_num_threads()) {
+        let graded = some.par_iter().map(|(from, name)| one(from, name, assignment.as_ref(), limits));
         for ((from, _), mut graded) in some.iter().zip(graded.collect::<Vec<Graded>>()) {
             if let Ok(mark) = &mut graded.mark {
                 mark.remarks.extend(resubmitted.get(from.as_str()).cloned());
@@ -88,14 +101,14 @@ pub(crate) fn grade(asked: &Grade, out: &mut Out<'_, '_>) -> Result<u8, Bad> {
 }
 
 /// The teacher's file. One whose goal is reached before anything was done would pass everybody.
-fn teachers(path: &Path, out: &mut Out<'_, '_>) -> Result<Assignment, Bad> {
+fn teachers(path: &Path, out: &mut Out<'_, '_>) -> Result<AssignmentFile, Bad> {
     let said = |wrong: String| Bad::Said(format!("{}: {wrong}", path.display()));
     let text = super::lessons::text(path)?;
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let assignment = Assignment::parse(&name, &text).map_err(Bad::said)?;
     super::lessons::warn(path, &assignment, out);
     assignment.check_goal().map_err(said)?;
-    Ok(assignment)
+    Ok(AssignmentFile { name: name.into_owned(), text })
 }
 
 /// How deep folders may lie in each other: some systems make one for each learner.
@@ -172,26 +185,47 @@ fn names(all: &[String]) -> Vec<String> {
     names
 }
 
-fn one(from: &str, name: &str, assignment: Option<&Assignment>) -> Graded {
-    let (is_file, name) = (Path::new(from).is_file(), name.to_owned());
-    let graded = catch_unwind(AssertUnwindSafe(|| marked(from, is_file, assignment)));
-    let bug =
-        || Err("the program stopped at this run: that is a mistake of ours, please report it".to_owned());
-    match graded.unwrap_or_else(|_| bug()) {
+fn one(from: &str, name: &str, assignment: Option<&AssignmentFile>, limits: Limits) -> Graded {
+    let marked = read_hand_in(from).and_then(|hand_in| {
+        let output = worker::run(Job::Mark { hand_in, assignment: assignment.cloned() }, limits);
+        let parse = |bytes: Vec<u8>| {
+            serde_json::from_slice(&bytes).map_err(|error| Failure::Other(error.to_string()))
+        };
+        output.and_then(parse).unwrap_or_else(|failure| unmarked(&failure, limits))
+    });
+    let name = name.to_owned();
+    match marked {
         Ok((task, mark, substance)) => Graded { name, task, mark: Ok(mark), substance },
         Err(wrong) => Graded { name, task: String::new(), mark: Err(wrong), substance: Substance::default() },
     }
 }
 
-fn marked(
-    from: &str,
-    is_file: bool,
-    teachers: Option<&Assignment>,
-) -> Result<(String, Mark, Substance), String> {
-    let handed_in = if is_file { of_file(Path::new(from))? } else { of_argument(from)? };
-    let HandIn { opened: Opened { run, shown, warning, .. }, own } = handed_in;
+/// The line for a hand-in whose child process gave no mark.
+fn unmarked(failure: &Failure, limits: Limits) -> Marked {
+    let why = match failure {
+        Failure::Time => {
+            format!("marking it took more than {} s; raise --time-limit to try again", limits.seconds)
+        }
+        Failure::Memory => {
+            format!(
+                "marking it took more than {} MB; raise --memory-limit to try again",
+                limits.bytes / 1_000_000
+            )
+        }
+        Failure::Other(cause) => {
+            return Err(format!("marking it crashed ({cause}). This is a bug in Potholes; please report it"));
+        }
+    };
+    Ok((why.clone(), Mark { done: None, why: vec![why], ..Mark::default() }, Substance::default()))
+}
+
+/// Marks the text of a hand-in. This runs its program, so it is called in a child process.
+pub(super) fn mark(text: &str, teachers: Option<&AssignmentFile>) -> Marked {
+    let teachers = teachers.map(|file| Assignment::parse(&file.name, &file.text)).transpose();
+    let teachers = teachers.map_err(|wrong| wrong.to_string())?;
+    let HandIn { opened: Opened { run, shown, warning, .. }, own } = of_text(text)?;
     let own = if teachers.is_some() { None } else { own? };
-    let assignment = teachers.or(own.as_ref());
+    let assignment = teachers.as_ref().or(own.as_ref());
     let assignment = assignment.ok_or("no assignment stands in this link: say --assignment FILE")?;
     let mut mark = Judging::new(assignment, &run, shown).judge();
     mark.remarks.extend(warning);
@@ -199,13 +233,6 @@ fn marked(
         mark.remarks.extend(::lessons::warnings::of_condition(goal, &run));
     }
     Ok((assignment.title.clone(), mark, Substance::of(assignment, &run)))
-}
-
-fn of_argument(from: &str) -> Result<HandIn, String> {
-    if ask::is_a_name(from) {
-        return Err("there is no such file".to_owned());
-    }
-    of_text(from)
 }
 
 fn of_text(text: &str) -> Result<HandIn, String> {
@@ -221,15 +248,22 @@ fn of_text(text: &str) -> Result<HandIn, String> {
     Ok(HandIn { opened, own: linked.wrong.map_or(Ok(linked.assignment), Err) })
 }
 
-/// The run in a file: as such, or as a link, which may stand among other words.
-fn of_file(path: &Path) -> Result<HandIn, String> {
-    let text = super::ask::read(path).map_err(|wrong| match wrong {
+/// The text of a hand-in: the contents of a file, or the argument itself if it is a link.
+fn read_hand_in(from: &str) -> Result<String, String> {
+    let path = Path::new(from);
+    if !path.is_file() {
+        return if ask::is_a_name(from) {
+            Err("there is no such file".to_owned())
+        } else {
+            Ok(from.to_owned())
+        };
+    }
+    ask::read(path).map_err(|wrong| match wrong {
         // The line begins with the file's name.
         Bad::Said(said) => said.replace(&format!("{}: ", path.display()), ""),
         Bad::File { error, .. } => error.to_string(),
         other => other.to_string(),
-    })?;
-    of_text(&text)
+    })
 }
 
 impl Graded {

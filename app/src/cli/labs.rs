@@ -2,7 +2,7 @@
 
 use ::run::{Run, api};
 use lessons::condition::{Seen, seen};
-use sim::Lab;
+use sim::{Lab, Parameters};
 
 use super::out::Out;
 use super::{Bad, HELD, ask};
@@ -20,10 +20,29 @@ pub(crate) fn all(json: bool, out: &mut Out<'_, '_>) -> Result<u8, Bad> {
     Ok(HELD)
 }
 
+/// The names that sample runs show, with today's defaults and with those of each earlier revision. A name that only an old
+/// default brings about is still valid in conditions.
+fn names_of(lab: &'static dyn Lab) -> Seen {
+    let mut defaults: Vec<Parameters> = (1..=lab.about().revision.max(1))
+        .map(|revision| Parameters::defaults_at(lab.parameters(), revision))
+        .collect();
+    defaults.dedup();
+    let mut all = Seen::default();
+    for parameters in defaults {
+        let mut run = Run::new(lab);
+        run.parameters = parameters;
+        let Seen { facts, messages, fields } = seen(&run);
+        all.facts.extend(facts);
+        all.messages.extend(messages);
+        all.fields.extend(fields);
+    }
+    all
+}
+
 /// Says everything about a lab.
 pub(crate) fn one(id: &str, json: bool, out: &mut Out<'_, '_>) -> Result<u8, Bad> {
     let lab = ask::lab(id)?;
-    let Seen { facts, messages, fields } = seen(&Run::new(lab));
+    let Seen { facts, messages, fields } = names_of(lab);
     let names = [("facts", facts), ("messages", messages), ("fields", fields)];
     if json {
         let mut document = api::lab(lab);

@@ -12,6 +12,7 @@
 //! | `run`, `sweep`, `break_it`, `labs`, `figure`, `lessons`, `picture`, `serve`, `grade`, `window` | the commands |
 //! | `cards` | what a chat shows of a link to a served page |
 //! | `collect` | what a class hands in to a served page |
+//! | `worker` | the child processes in which `grade` and `serve` run other people's links |
 //! | `check` | histories of other clusters, judged |
 //! | `history` | a run's history as a file |
 //! | `node` | real programs as nodes |
@@ -39,6 +40,7 @@ mod run;
 mod serve;
 mod sweep;
 mod window;
+mod worker;
 
 pub use window::Opens;
 
@@ -120,6 +122,10 @@ fn short(text: &str) -> String {
 
 /// Does what the process was asked for.
 pub fn main() -> ExitCode {
+    if std::env::args_os().skip(1).eq([worker::ARGUMENT]) {
+        return worker::serve_request();
+    }
+    worker::enable();
     let (mut out, mut err) = (io::stdout(), io::stderr());
     let watched = err.is_terminal();
     let mut surroundings = Surroundings {
@@ -133,6 +139,8 @@ pub fn main() -> ExitCode {
 }
 
 /// Does what the arguments say, the program's name first. Returns the exit code.
+///
+/// Unlike [`main`], this has no executable to start child processes from, so `grade` and `serve` run links in the caller's process.
 pub fn main_with(args: impl IntoIterator<Item = OsString>, surroundings: &mut Surroundings<'_>) -> u8 {
     let mut out = Out::new(surroundings);
     let words = args::typed(args.into_iter().collect());
