@@ -1,10 +1,12 @@
 //! A tree as a Debian package: an `ar` archive of what describes the package and of its files (deb(5)).
 
+use std::time::{Duration, UNIX_EPOCH};
+
 use ar::{Builder, Header};
 use md5::{Digest, Md5};
 
 use super::program::Program;
-use super::tree::Tree;
+use super::tree::{Tree, gzip};
 use super::{VERSION, archive, hex};
 use crate::error::{Error, Result};
 
@@ -21,6 +23,18 @@ workbench on which you learn distributed systems by breaking them
  .
  The same program judges histories of other clusters, and runs programs that
  speak Maelstrom's protocol as the nodes of one.";
+
+/// Adds the changelog that Debian Policy (section 12.7) requires. A package whose version has no Debian revision calls it
+/// `changelog.gz`.
+pub fn add_changelog(tree: &mut Tree, commit: Option<&str>, maintainer: &str, seconds: u64) -> Result<()> {
+    let date = server::Utc::at(UNIX_EPOCH + Duration::from_secs(seconds)).http().replace("GMT", "+0000");
+    let source = commit.map(|commit| format!("  * Built from commit {commit}.\n")).unwrap_or_default();
+    let text = format!(
+        "potholes ({VERSION}) unstable; urgency=medium\n\n  * Potholes {VERSION}.\n{source}\n -- {maintainer}  {date}\n"
+    );
+    tree.add("usr/share/doc/potholes/changelog.gz", gzip(text.as_bytes())?);
+    Ok(())
+}
 
 /// Packs a tree of files from `/`.
 pub fn package(tree: &Tree, program: &Program, maintainer: &str, seconds: u64) -> Result<Vec<u8>> {
@@ -63,6 +77,23 @@ mod tests {
 
     use super::*;
     use crate::package::program::tests::program;
+
+    #[test]
+    fn the_changelog_is_in_debians_format() {
+        let mut tree = Tree::default();
+        add_changelog(&mut tree, Some("0123abc"), "Ada <ada@example.org>", 86_407).unwrap();
+        let (path, file) = tree.files().next().unwrap();
+        assert_eq!(path, "usr/share/doc/potholes/changelog.gz");
+        let text = std::io::read_to_string(flate2::read::GzDecoder::new(&file.bytes[..])).unwrap();
+        assert!(
+            text.starts_with(&format!("potholes ({VERSION}) unstable; urgency=medium\n\n  * ")),
+            "{text}"
+        );
+        assert!(
+            text.ends_with("0123abc.\n\n -- Ada <ada@example.org>  Fri, 02 Jan 1970 00:00:07 +0000\n"),
+            "{text}"
+        );
+    }
 
     #[test]
     fn it_has_the_three_parts_in_their_order() {

@@ -74,10 +74,12 @@ pub fn make(workspace: &Workspace, arguments: &Arguments) -> Result<()> {
     let parts = tree::Parts { workspace, program: &program, page: &page, credits: &credits };
     let seconds = commit::seconds(commit.as_ref());
     let name = format!("potholes-{VERSION}-linux-{}", program.machine.name);
+    let mut installed = tree::for_debian(&parts)?;
+    debian::add_changelog(&mut installed, commit.as_ref().map(|it| it.name.as_str()), &maintainer, seconds)?;
     let packages = [
         (
             format!("potholes_{VERSION}_{}.deb", program.machine.debian),
-            debian::package(&tree::for_debian(&parts)?, &program, &maintainer, seconds)?,
+            debian::package(&installed, &program, &maintainer, seconds)?,
         ),
         (format!("{name}.tar.gz"), archive::packed(&tree::for_any(&parts)?, &format!("{name}/"), seconds)?),
     ];
