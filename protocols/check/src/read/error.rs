@@ -198,12 +198,9 @@ pub enum Cause {
     /// The history does not fit the model that was asked for.
     #[error("a {model} has no operation {found}; it has {known}")]
     NotOfModel { model: &'static str, found: String, known: &'static str },
-    /// Nobody can tell what it is a history of.
-    #[error("it is not clear what these operations are done to ({functions}); say so with --model: {known}")]
+    /// The model cannot be inferred. `known` lists the models that have all of these functions, and may be empty.
+    #[error("{}", no_model(functions, known))]
     NoModel { functions: String, known: String },
-    /// No model has all of these functions, so naming one would not help.
-    #[error("no model has these operations ({functions}), so the history cannot be checked; {advice}")]
-    NoModelFits { functions: String, advice: &'static str },
 
     // ---- text forms
     /// A line of a text form.
@@ -212,4 +209,20 @@ pub enum Cause {
     /// Something of the document is missing.
     #[error("{0}")]
     BadDocument(String),
+}
+
+/// Advises `--model` only if some model would fit.
+fn no_model(functions: &str, known: &str) -> String {
+    if !known.is_empty() {
+        return format!(
+            "it is not clear what these operations are done to ({functions}); say so with --model: {known}"
+        );
+    }
+    let advice = match functions {
+        "`echo`" => {
+            "an echo service has no state, and `potholes node -w echo` checks each reply as it arrives"
+        }
+        _ => "rename them to the operations of one model, such as read, write and cas, or remove the others",
+    };
+    format!("no model has these operations ({functions}), so the history cannot be checked; {advice}")
 }

@@ -135,15 +135,7 @@ pub(crate) fn guess(operations: &[Operation]) -> Result<ModelName, ReadError> {
         let functions = names.join(", ");
         let fits = |model: &&ModelName| only(functions_of(**model));
         let fitting: Vec<&str> = ModelName::ALL.iter().filter(fits).map(|model| model.name()).collect();
-        ReadError::whole(if !fitting.is_empty() {
-            Cause::NoModel { functions, known: fitting.join(", ") }
-        } else if only(&["echo"]) {
-            let advice = "an echo service has no state, and `potholes node -w echo` checks each reply as it arrives";
-            Cause::NoModelFits { functions, advice }
-        } else {
-            let advice = "rename them to the operations of one model, such as read, write and cas, or remove the others";
-            Cause::NoModelFits { functions, advice }
-        })
+        ReadError::whole(Cause::NoModel { functions, known: fitting.join(", ") })
     })
 }
 
