@@ -676,7 +676,7 @@ fn what_is_malformed_is_told_and_changes_nothing() {
         (&["replay"], "FILE|LINK"),
         (&["replay", "/no/such/file"], "/no/such/file"),
         (&["replay", "2AAAA"], "damaged"),
-        (&["replay", ""], "missing"),
+        (&["replay", ""], "empty"),
         (&["replay", &run], "line 4"),
         (&["replay", &odd], "format 99"),
         (&["replay", &binary], "text"),

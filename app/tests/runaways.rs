@@ -18,7 +18,7 @@ const CORRECT: &str = "fn request(r) { reply(r, #{ echo: r.echo }); }";
 
 /// Each runaway's name, words of the sentence that stops it, and its program.
 fn runaways() -> Vec<[&'static str; 3]> {
-    let lines = include_str!("../../protocols/yours/tests/data/runaways.txt").lines();
+    let lines = include_str!("runaways.txt").lines();
     lines.map(|line| line.splitn(3, " | ").collect::<Vec<_>>().try_into().unwrap()).collect()
 }
 

@@ -35,7 +35,7 @@ pub const ALL: [Scenario; 3] = [
 const LONG: Duration = Duration::from_secs(120);
 
 /// One runaway program per line: its name, words of the sentence that stops it, and its text.
-const RUNAWAYS: &str = include_str!("../../../../protocols/yours/tests/data/runaways.txt");
+const RUNAWAYS: &str = include_str!("../../../../app/tests/runaways.txt");
 /// How large the page's memory may grow while it runs all of these programs, in bytes. A message storm needs the most.
 const MAX_MEMORY: u64 = 96 << 20;
 
