@@ -55,6 +55,17 @@ pub struct Asker {
     seat: workload::Client,
     /// What is open.
     question: Option<Question>,
+    /// For the monitor, which needs more of a reply than the facts carry.
+    #[serde(skip)]
+    pub(crate) last_reply: Option<Reply>,
+}
+
+/// A reply as its client received it.
+#[derive(Clone, Debug)]
+pub(crate) struct Reply {
+    pub body: Arc<serde_json::Map<String, Json>>,
+    /// Whether it is an error, such as a timeout or a crash, that leaves open whether the request took effect.
+    pub is_indefinite: bool,
 }
 
 impl Asker {
@@ -64,6 +75,7 @@ impl Asker {
         Self {
             seat: workload::Client::new(settings.workload.workload(), who, settings.clients),
             question: None,
+            last_reply: None,
         }
     }
 
@@ -212,7 +224,10 @@ impl Requests for Asker {
         let text = client.memory.text();
         let Some(question) = client.memory.question.take() else { return };
         let body = Json::Object((*message.body).clone());
-        let (outcome, output) = match client.memory.seat.answer(&question, &body) {
+        let answer = client.memory.seat.answer(&question, &body);
+        let is_indefinite = matches!(answer, Ok(Answer::Unknown(..)));
+        client.memory.last_reply = Some(Reply { body: message.body, is_indefinite });
+        let (outcome, output) = match answer {
             Ok(Answer::Ok(output)) => {
                 let answer = told_answer(&question, &output).into();
                 let values: Vec<Value> = output.iter().map(value).collect();

@@ -11,7 +11,7 @@ pub enum Invariant {
     /// No two clients, and no client twice, get the same id.
     #[always("no id twice", only_claimed)]
     NoIdTwice,
-    /// A read shows only what somebody has added.
+    /// A read or a poll returns only what a client has added, and a listed offset is one that a client has committed.
     #[always("nothing made up", only_claimed)]
     NothingMadeUp,
     /// What was acknowledged is in every read that is asked a while after, once everything is mended: see `settle`.

@@ -89,7 +89,12 @@ pub(super) fn claims(settings: &Settings) -> Vec<Claim> {
         Task::Broadcast | Task::GSet => &[Invariant::NothingMadeUp, Invariant::NothingLost][..],
         Task::UniqueIds => &[Invariant::NoIdTwice],
         Task::PnCounter | Task::GCounter => &[Invariant::SumIsRight],
-        Task::Kafka => &[Invariant::OnePlace, Invariant::NothingSkipped, Invariant::NothingLost],
+        Task::Kafka => &[
+            Invariant::OnePlace,
+            Invariant::NothingSkipped,
+            Invariant::NothingLost,
+            Invariant::NothingMadeUp,
+        ],
         Task::Echo | Task::LinKv | Task::TxnListAppend | Task::TxnRwRegister => &[],
         Task::Lock => &[Invariant::OneHolder],
         Task::Election => &[Invariant::OneLeader],

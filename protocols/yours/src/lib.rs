@@ -116,6 +116,15 @@ impl Protocol for Written {
         lab::claims(&Settings::read(parameters))
     }
 
+    fn setting_notes(parameters: &Parameters) -> Vec<String> {
+        let Settings { nodes, clients, .. } = Settings::read(parameters);
+        let note = format!(
+            "With clients={clients} and nodes={nodes}, no client talks to the nodes after n{clients}, so what they hold is not \
+             checked. Set clients={nodes} to check every node."
+        );
+        (1..nodes).contains(&clients).then_some(note).into_iter().collect()
+    }
+
     fn faults(_: &Parameters) -> Vec<FaultClass> {
         lab::FAULTS.to_vec()
     }

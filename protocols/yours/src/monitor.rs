@@ -1,5 +1,6 @@
 //! Watches the invariants as things happen, from what clients ask and are told alone.
 
+use super::client::Reply;
 use super::fact::{Fact, Question};
 use super::invariants::Invariant;
 use super::settings::{Settings, Task};
@@ -8,7 +9,7 @@ use serde_json::Value as Json;
 use sim::ordered::SortedMap;
 use sim::protocol::{Happening, Report};
 use sim::{ActorId, Parameters, Span, Time};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// What became of an addition.
@@ -20,6 +21,28 @@ enum Added {
     Acknowledged(Time),
     /// Refused: it did not happen.
     Refused,
+}
+
+/// An element of a set. Numbers are kept as they are, because every read compares hundreds of them.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Element {
+    Number(i64),
+    Other(Arc<str>),
+}
+
+impl Element {
+    fn of(value: &Json) -> Self {
+        value.as_i64().map_or_else(|| Element::Other(name(value)), Element::Number)
+    }
+}
+
+impl std::fmt::Display for Element {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Element::Number(number) => number.fmt(f),
+            Element::Other(text) => text.fmt(f),
+        }
+    }
 }
 
 /// So many requests of a kind in a row may go without a service.
@@ -41,8 +64,8 @@ pub struct Monitor {
     whole: Option<Time>,
     /// What each client waits for, and since when.
     open: SortedMap<ActorId, (Question, Time)>,
-    /// What was added to the set, by its text.
-    values: BTreeMap<Arc<str>, Added>,
+    /// What was added to the set.
+    values: BTreeMap<Element, Added>,
     /// What was added to the number, in the order it was asked for.
     sum: Vec<(i64, ActorId, Added)>,
     ids: BTreeMap<Arc<str>, ActorId>,
@@ -53,6 +76,10 @@ pub struct Monitor {
     unserved: SortedMap<&'static str, u32>,
     /// By log and offset.
     logs: BTreeMap<(Arc<str>, i64), Placed>,
+    /// Each log and message that a client has tried to send.
+    sent: BTreeSet<(Arc<str>, Arc<str>)>,
+    /// Each log and offset that a client has tried to commit.
+    committed: BTreeSet<(Arc<str>, i64)>,
 }
 
 impl sim::Monitor<Written> for Monitor {
@@ -69,6 +96,8 @@ impl sim::Monitor<Written> for Monitor {
             leaders: BTreeMap::new(),
             unserved: SortedMap::new(),
             logs: BTreeMap::new(),
+            sent: BTreeSet::new(),
+            committed: BTreeSet::new(),
         }
     }
 
@@ -81,7 +110,7 @@ impl sim::Monitor<Written> for Monitor {
         at: Time,
         actor: ActorId,
         happening: &Happening<'_, Written>,
-        _: Option<&Actor>,
+        state: Option<&Actor>,
         report: &mut Report,
     ) {
         match happening {
@@ -94,6 +123,10 @@ impl sim::Monitor<Written> for Monitor {
             _ => {}
         }
         let Happening::Fact(fact) = happening else { return };
+        let reply = match state {
+            Some(Actor::Client(client)) => client.memory.last_reply.as_ref(),
+            _ => None,
+        };
         match fact {
             Fact::Starts { time } if *time > 1 => report.reached(Invariant::StartsAgain),
             Fact::Fails { line, text } => {
@@ -107,11 +140,16 @@ impl sim::Monitor<Written> for Monitor {
                 if let Some((_, since)) = self.open.remove(&actor) {
                     self.unserved.remove(&question.function);
                     self.answered(at, since, (actor, *node), question, output, report);
+                    if let Some(reply) = reply.filter(|_| question.function == "assign") {
+                        self.listed_offsets((actor, *node), reply, report);
+                    }
                 }
             }
             Fact::Refused { .. } => {
                 if let Some((question, since)) = self.open.remove(&actor) {
-                    self.refused(actor, &question);
+                    if !reply.is_some_and(|reply| reply.is_indefinite) {
+                        self.refused(actor, &question);
+                    }
                     self.not_served(since, actor, &question, report);
                 }
             }
@@ -140,10 +178,18 @@ impl Monitor {
         self.open.insert(client, (Arc::clone(question), at));
         match (self.task, question.function, question.input.first()) {
             (task, "add", Some(value)) if task.is_set() => {
-                self.values.entry(name(value)).or_insert(Added::Asked);
+                self.values.entry(Element::of(value)).or_insert(Added::Asked);
             }
             (task, "add", Some(value)) if task.is_sum() => {
                 self.sum.push((value.as_i64().unwrap_or_default(), client, Added::Asked));
+            }
+            (Task::Kafka, "send", _) => {
+                self.sent.insert((name(&question.body["key"]), name(&question.body["msg"])));
+            }
+            (Task::Kafka, "commit_offsets", Some(Json::Object(offsets))) => {
+                let each =
+                    offsets.iter().filter_map(|(log, offset)| Some((log.as_str().into(), offset.as_i64()?)));
+                self.committed.extend(each);
             }
             (Task::Lock, "release", _) if self.holder == Some(client) => self.holder = None,
             _ => {}
@@ -181,7 +227,7 @@ impl Monitor {
         } else if let Some(value) = question.input.first()
             && matches!(outcome, Added::Acknowledged(_))
         {
-            self.values.insert(name(value), outcome);
+            self.values.insert(Element::of(value), outcome);
         }
     }
 
@@ -250,7 +296,12 @@ impl Monitor {
     }
 
     fn set_read(&self, since: Time, (client, node): (ActorId, ActorId), seen: &[Json], report: &mut Report) {
-        let seen: std::collections::BTreeSet<Arc<str>> = seen.iter().map(name).collect();
+        let mut seen: Vec<Element> = seen.iter().map(Element::of).collect();
+        seen.sort_unstable();
+        seen.dedup();
+        if seen.iter().eq(self.values.keys()) {
+            return;
+        }
         if let Some(other) = seen.iter().find(|value| !self.values.contains_key(*value)) {
             report.broken(
                 Invariant::NothingMadeUp,
@@ -258,11 +309,26 @@ impl Monitor {
             );
         }
         let lost = self.values.iter().find(|(value, added)| {
-            matches!(added, Added::Acknowledged(at) if self.is_due(*at, since)) && !seen.contains(*value)
+            matches!(added, Added::Acknowledged(at) if self.is_due(*at, since))
+                && seen.binary_search(value).is_err()
         });
         if let Some((value, _)) = lost {
             let sentence = format!("{value} was acknowledged, and {node} does not show it to {client}");
             report.broken(Invariant::NothingLost, sentence);
+        }
+    }
+
+    /// A committed offset that a node lists must be one that some client has tried to commit.
+    fn listed_offsets(&self, (client, node): (ActorId, ActorId), reply: &Reply, report: &mut Report) {
+        for (log, offset) in reply.body.get("offsets").and_then(Json::as_object).into_iter().flatten() {
+            // Many programs list 0 or -1 for a log without commits.
+            let offset = offset.as_i64().unwrap_or_default();
+            if offset > 0 && !self.committed.contains(&(log.as_str().into(), offset)) {
+                let sentence = format!(
+                    "{node} told {client} that log {log} is committed up to {offset}, but no client committed that"
+                );
+                report.broken(Invariant::NothingMadeUp, sentence);
+            }
         }
     }
 
@@ -300,8 +366,20 @@ impl Monitor {
     ) {
         for pair in messages {
             self.placed(client, log, pair, None, report);
+            if !self.sent.contains(&(Arc::clone(log), name(&pair[1]))) {
+                let sentence = format!(
+                    "{node} showed {client} message {} in log {log}, but no client sent it there",
+                    pair[1]
+                );
+                report.broken(Invariant::NothingMadeUp, sentence);
+            }
         }
         let offsets: Vec<i64> = messages.iter().filter_map(|pair| pair[0].as_i64()).collect();
+        if let Some(first) = offsets.first().filter(|first| **first < from) {
+            let sentence =
+                format!("{client} polled log {log} from offset {from}, but {node} returned offset {first}");
+            report.broken(Invariant::AnswersFit, sentence);
+        }
         if let Some(pair) = offsets.windows(2).find(|pair| pair[0] >= pair[1]) {
             let sentence =
                 format!("{node} showed {client} place {} of log {log} after place {}", pair[1], pair[0]);

@@ -15,7 +15,7 @@ fn every_workload_has_a_program_that_holds() {
 }
 
 /// What learners get wrong: of which workload, a line of the lab's own program, what they write there, and the promise that breaks.
-const MISTAKES: [(&str, &str, &str, &str); 16] = [
+const MISTAKES: [(&str, &str, &str, &str); 19] = [
     // The count begins anew after a crash.
     ("unique-ids", "${me()}-${this.life}-${this.count}", "${me()}-${this.count}", "no id twice"),
     // Acknowledged before it is kept.
@@ -43,6 +43,10 @@ const MISTAKES: [(&str, &str, &str, &str); 16] = [
     ("kafka", "me() == \"n1\"", "true", "one message a place"),
     ("kafka", "let place = offsets[key];", "let place = offsets[key] + 1;", "nothing skipped"),
     ("kafka", "        flush();\n", "", "one message a place"),
+    // A poll starts at the beginning or returns another message; a listed offset was never committed.
+    ("kafka", "let place = offsets[key];", "let place = 0;", "answers fit"),
+    ("kafka", "found[key] = messages;", "found[key] = messages + [[1000, -5]];", "nothing made up"),
+    ("kafka", "answer.offsets = this.kept.done", "answer.offsets = #{ \"0\": 1000000 }", "nothing made up"),
     ("txn-list-append", "    flush();\n", "", "strict-serializable"),
     ("txn-rw-register", "me() == \"n1\"", "true", "strict-serializable"),
 ];
@@ -61,4 +65,38 @@ fn what_learners_get_wrong_is_found() {
             "{workload}, {wrong:?}: nobody found that {promise} breaks"
         );
     }
+}
+
+/// Error 13 means that the node may have crashed after adding, so the addition may count. Error 11 means that it did not.
+#[test]
+fn an_indefinite_error_leaves_an_addition_open() {
+    let verdict = |code: u32| {
+        let mut run = chaotic(&LAB);
+        run.chaos = sim::chaos::Level::None;
+        run.parameters.assign("nodes=1").unwrap();
+        run.parameters.set_code(Some(Code::new(&format!(
+            "fn request(r) {{ this.sum = this.sum ?? 0;
+                 if r.type == \"add\" {{ this.sum += r.delta; fail(r, {code}, \"sorry\"); }} else {{ reply(r, #{{ value: this.sum }}); }} }}"
+        ))));
+        broken(&run, 1).contains("the sum is right")
+    };
+    assert_eq!([verdict(13), verdict(11)], [false, true]);
+}
+
+/// Nodes send each element a bounded number of times, so their traffic does not grow with the set.
+#[test]
+fn the_sets_traffic_does_not_grow_with_the_run() {
+    let allocations = |seconds: u64| {
+        let adds: Vec<String> =
+            (0..seconds * 5).map(|number| format!("{}ms add c1 {number}", 1 + number * 200)).collect();
+        let adds: Vec<&str> = adds.iter().map(String::as_str).collect();
+        let end = sim::Time::millis(seconds * 1_000);
+        let setup =
+            tests::play::setup(&LAB, 1, sim::chaos::Level::None, end, &["workload=g-set", "load=off"], &adds);
+        allocation_counter::measure(|| drop(tests::play::play(&LAB, setup))).count_total
+    };
+    // The first run also parses the program.
+    allocations(1);
+    let (short, long) = (allocations(10), allocations(100));
+    assert!(long < 12 * short, "{short} allocations in 10 s, {long} in 100 s");
 }
