@@ -10,7 +10,7 @@ use run::Run;
 use run::sweep::{self, SeedResult, Summary};
 use run::vary::varied;
 use sim::chaos::Level;
-use sim::lab::{Lab, Pothole};
+use sim::lab::{Lab, Pothole, Setup};
 use sim::parameter::{Kind, Value};
 use sim::trace::Recorder;
 use sim::{Moment, Parameter, Span, Time, Trace};
@@ -28,10 +28,14 @@ const QUICK_SEEDS: u64 = 3;
 /// How long a run of a sweep is.
 const END: Time = Time::millis(30_000);
 
-/// The tests that every lab owes.
+/// The tests that every lab must pass. If no pothole makes the lab's scan fire under chaos, `scan_fires_with` gives settings and
+/// commands that do.
 #[macro_export]
 macro_rules! conformance {
     ($lab:expr) => {
+        $crate::conformance!($lab, scan_fires_with = (&[], &[]));
+    };
+    ($lab:expr, scan_fires_with = $example:expr) => {
         #[test]
         fn nothing_breaks_while_every_pothole_is_off() {
             $crate::conformance::nothing_breaks(&$lab);
@@ -54,7 +58,7 @@ macro_rules! conformance {
 
         #[test]
         fn the_monitor_sees_what_a_scan_sees() {
-            $crate::conformance::monitor_and_scan(&$lab);
+            $crate::conformance::monitor_and_scan(&$lab, $example);
         }
 
         #[test]
@@ -206,32 +210,53 @@ fn write_remembered(lab: &str, found: &str) {
 
 // --- the monitor ---
 
-/// With each pothole in, and without any: looked at all along, a full scan sees nothing broken that the monitor has not
-/// reported.
-pub fn monitor_and_scan(lab: &'static dyn Lab) {
+/// With each pothole in, and without any, a full scan sees nothing broken that the monitor has not reported. An empty scan
+/// would pass that, so the scan must also find something in at least one run.
+pub fn monitor_and_scan(lab: &'static dyn Lab, (settings, commands): (&[&str], &[&str])) {
     let (end, interval) = by_depth((Time::millis(8_000), Span::millis(100)), (END, Span::millis(25)));
-    let looks = end.0 / interval.0;
-    let potholes = lab.potholes().iter().map(|pothole| pothole.set);
-    for set in potholes.map(|set| [lab.quick(), &[set]].concat()).chain([lab.quick().to_vec()]) {
+    let with = |pothole: &Pothole| [lab.quick(), &[pothole.set]].concat();
+    let mut has_fired = false;
+    for set in lab.potholes().iter().map(with).chain([lab.quick().to_vec()]) {
         let mut differ = Vec::new();
-        let look = |seed| {
-            let mut running = lab.start(setup(lab, seed, Level::High, end, &set, &[]));
-            let mut trace = Trace::default();
-            (1..=looks).find_map(|look| {
-                let until = Moment::end_of(Time::ZERO + interval * look);
-                running.advance(until, u64::MAX, &mut Recorder::into(&mut trace));
-                let known =
-                    |name| trace.violations.iter().any(|v| lab.invariants()[v.invariant].name == name);
-                let (name, sentence) = running.scan().into_iter().find(|(name, _)| !known(*name))?;
-                Some(format!("{until}, seed {seed}, {set:?}: only the scan saw {name}: {sentence}"))
-            })
-        };
-        spread(by_depth(1, 3), look, |found| {
-            differ.extend(found);
+        let look = |seed| scan_along(lab, setup(lab, seed, Level::High, end, &set, &[]), interval);
+        spread(by_depth(1, 3), look, |result| {
+            has_fired |= result == Ok(true);
+            differ.extend(result.err().map(|difference| format!("{set:?}: {difference}")));
             !differ.is_empty()
         });
         assert!(differ.is_empty(), "{}", differ.join("\n"));
     }
+    // Otherwise try the lab's example, a program that cannot be read, and the seeds that are known to show the potholes.
+    let seeds = if settings.is_empty() { 0 } else { 5 };
+    let examples =
+        (0..seeds).map(|seed| setup(lab, seed, Level::None, Time::millis(12_000), settings, commands));
+    let text = std::fs::read_to_string(remembered()).unwrap_or_default();
+    let known = lab.potholes().iter().filter_map(|pothole| {
+        Some(setup(lab, seed_of(&text, lab.about().id, pothole.set)?, Level::High, END, &with(pothole), &[]))
+    });
+    let mut unreadable = setup(lab, 0, Level::None, end, &[], &[]);
+    unreadable.parameters.set_code(Some(sim::Code::new("(")));
+    let mut others = examples.chain(lab.code(&unreadable.parameters).map(|_| unreadable)).chain(known);
+    let fires =
+        |setup| scan_along(lab, setup, Span::millis(100)).unwrap_or_else(|difference| panic!("{difference}"));
+    assert!(has_fired || others.any(fires), "the scan never finds anything, even with potholes in");
+}
+
+/// Scans a run at intervals. Returns whether the scan found anything, or describes what only the scan saw.
+fn scan_along(lab: &'static dyn Lab, setup: Setup, interval: Span) -> Result<bool, String> {
+    let (seed, looks) = (setup.seed, setup.end.0 / interval.0);
+    let (mut running, mut trace, mut has_fired) = (lab.start(setup), Trace::default(), false);
+    for look in 1..=looks {
+        let until = Moment::end_of(Time::ZERO + interval * look);
+        running.advance(until, u64::MAX, &mut Recorder::into(&mut trace));
+        for (name, sentence) in running.scan() {
+            if !trace.violations.iter().any(|violation| lab.invariants()[violation.invariant].name == name) {
+                return Err(format!("{until}, seed {seed}: only the scan saw {name}: {sentence}"));
+            }
+            has_fired = true;
+        }
+    }
+    Ok(has_fired)
 }
 
 /// The scan can find these: in some run with that pothole in, at some moment, each.

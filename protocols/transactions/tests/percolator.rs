@@ -9,7 +9,10 @@ use tests::conformance::scan_finds;
 use tests::play::{chaotic, kept, play, setup, sound};
 use transactions::percolator::LAB;
 
-tests::conformance!(LAB);
+tests::conformance!(
+    LAB,
+    scan_fires_with = (&["isolation=snapshot", "load=off"], &["1s take c1 ann 150", "1s take c2 bob 150"])
+);
 
 #[test]
 fn nothing_breaks_where_snapshots_are_enough() {

@@ -8,7 +8,18 @@ use testkit::by_depth;
 use tests::play::{broken, chaotic, play, setup, sound};
 use transactions::spanner::LAB;
 
-tests::conformance!(LAB);
+/// Under these settings, a new leader that ignores the old lease gives out timestamps that fall.
+const FALLING_TIMESTAMPS: &[&str] = &[
+    "groups=1",
+    "clients=8",
+    "think=20ms",
+    "reads_share=0",
+    "doubt=400ms",
+    "lease=4s",
+    "old_lease_ignored=on",
+];
+
+tests::conformance!(LAB, scan_fires_with = (FALLING_TIMESTAMPS, &["500ms cut n1 | n2"]));
 
 #[test]
 fn nothing_breaks_where_everybody_wants_the_same() {
@@ -55,25 +66,6 @@ fn times_fall_where_the_old_lease_is_not_waited_for() {
     let mistake = [&set[..], &["old_lease_ignored=on"]].concat();
     assert!((0..5).any(|seed| broken_by(seed, &mistake, &cut).contains("times rise")));
     assert!((0..by_depth(1, 5)).all(|seed| broken_by(seed, &set, &cut).is_empty()));
-}
-
-#[test]
-fn a_scan_finds_timestamps_that_fall() {
-    let set = [
-        "groups=1",
-        "clients=8",
-        "think=20ms",
-        "reads_share=0",
-        "doubt=400ms",
-        "lease=4s",
-        "old_lease_ignored=on",
-    ];
-    let finds = |seed| {
-        let played =
-            play(&LAB, setup(&LAB, seed, Level::None, Time::millis(12_000), &set, &["500ms cut n1 | n2"]));
-        played.running.scan().iter().any(|(name, _)| *name == "times rise")
-    };
-    assert!((0..5).any(finds));
 }
 
 /// One group with a log that grows by dozens of records per second.
