@@ -215,6 +215,10 @@ impl Client {
                     let offsets =
                         messages.as_array().into_iter().flatten().filter_map(|pair| pair[0].as_i64());
                     let Some(highest) = offsets.max() else { continue };
+                    // Every later poll repeats the logs that are remembered here, so a node must not add them without limit.
+                    if !self.next.contains_key(log) && (self.next.len() >= 64 || log.len() > 200) {
+                        continue;
+                    }
                     let next = self.next.entry(log.clone()).or_insert(0);
                     self.more |= highest >= *next;
                     *next = highest.saturating_add(1).max(*next);

@@ -227,5 +227,6 @@ fn write(key: &str, value: &Value, meter: &mut Meter) -> Outcome<Effect> {
     }
     // The disk keeps a copy, and compares it with the previous one.
     meter.copied(value)?;
+    meter.step(value.size().bytes / 256)?;
     Ok(Effect::Write { key: owned(key, meter)?, value: value.with_chars_as_strings(meter)? })
 }

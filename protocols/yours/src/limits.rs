@@ -43,18 +43,21 @@ pub(crate) struct Budgets {
 impl Budgets {
     pub fn new(settings: &Settings) -> Self {
         let nodes = u64::from(settings.nodes);
-        // An upper bound on the requests per second.
-        let round_trip = (settings.think + settings.latency_min * 2).0.max(1);
-        let requests = 1 + u64::from(settings.clients) * Span::secs(1).0 / round_trip;
+        // The requests per second that clients make if each takes one round trip. Requests by hand count as ten.
+        let cycle = (settings.think + settings.latency_min + settings.latency_max).0.max(1);
+        let requests =
+            (u64::from(settings.clients) * u64::from(settings.load) * Span::secs(1).0 / cycle).max(10);
+        // Very fast clients must not buy a program the right to compute without end.
+        let request_steps = 2_000 * requests + 8_000 * requests.min(300);
         let flat = |name, burst, per_second| Budget { name, burst, per_second, growth: None };
         let growing =
             |name, burst, per_second| Budget { growth: Some(GROWTH), ..flat(name, burst, per_second) };
         Self {
             nodes,
-            steps: growing("steps", STEP_BURST, nodes * (300_000 + 150_000 * nodes + 10_000 * requests)),
+            steps: growing("steps", STEP_BURST, nodes * (300_000 + 150_000 * nodes + request_steps)),
             messages: flat("messages", 50_000, nodes * (1_500 * nodes + 10 * requests)),
             bytes_sent: growing("sent", 64 * MB, nodes * (MB * nodes + 32 * KB * requests)),
-            bytes_replied: flat("replied", 32 * MB, 32 * KB * requests),
+            bytes_replied: flat("replied", 32 * MB, 64 * KB * requests),
             bytes_logged: flat("logged", 4 * MB, nodes * (32 * KB + KB * requests)),
         }
     }
@@ -88,12 +91,7 @@ impl Budgets {
         if context.spend(&self.steps, steps).left == 0 { Err(self.out_of_steps()) } else { Ok(()) }
     }
 
-    pub fn charge_message(
-        &self,
-        bytes: u64,
-        is_reply: bool,
-        context: &mut Context<'_>,
-    ) -> Result<(), String> {
+    pub fn charge_message(&self, bytes: u64, context: &mut Context<'_>) -> Result<(), String> {
         if context.spend(&self.messages, 1).left == 0 {
             return Err(format!(
                 "message storm: the nodes keep sending more than {} messages per second. Does each message trigger \
@@ -106,15 +104,19 @@ impl Budgets {
                         receiver lacks"
                 .to_owned());
         }
-        if is_reply && context.spend(&self.bytes_replied, bytes).left == 0 {
-            let limit = bytes_text(self.bytes_replied.per_second);
-            return Err(format!("too many bytes sent: replies to clients keep exceeding {limit} per second"));
-        }
         if context.bytes_in_flight() > MAX_BYTES_IN_FLIGHT {
             let limit = bytes_text(MAX_BYTES_IN_FLIGHT);
             return Err(format!(
                 "too many bytes sent: more than {limit} of messages are waiting to be delivered"
             ));
+        }
+        Ok(())
+    }
+
+    pub fn charge_reply(&self, heap_bytes: u64, context: &mut Context<'_>) -> Result<(), String> {
+        if context.spend(&self.bytes_replied, heap_bytes).left == 0 {
+            let limit = bytes_text(self.bytes_replied.per_second);
+            return Err(format!("too many bytes sent: replies to clients keep exceeding {limit} per second"));
         }
         Ok(())
     }

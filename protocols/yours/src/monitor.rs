@@ -1,6 +1,7 @@
 //! Watches the invariants as things happen, from what clients ask and are told alone.
 
 use super::client::Reply;
+use super::data;
 use super::fact::{Fact, Question};
 use super::invariants::Invariant;
 use super::settings::{Settings, Task};
@@ -40,7 +41,7 @@ impl std::fmt::Display for Element {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Element::Number(number) => number.fmt(f),
-            Element::Other(text) => text.fmt(f),
+            Element::Other(text) => quoted(text).fmt(f),
         }
     }
 }
@@ -173,6 +174,11 @@ fn name(value: &Json) -> Arc<str> {
     value.to_string().into()
 }
 
+/// Part of a reply, cut to a length that a sentence can quote.
+fn quoted(text: &str) -> String {
+    data::shortened(text, 80)
+}
+
 impl Monitor {
     fn asked(&mut self, at: Time, client: ActorId, question: &Question) {
         self.open.insert(client, (Arc::clone(question), at));
@@ -259,7 +265,7 @@ impl Monitor {
                 if let Some(other) = self.ids.insert(name(id), client) {
                     report.broken(
                         Invariant::NoIdTwice,
-                        format!("{client} was given {id}, which {other} had before"),
+                        format!("{client} was given {}, which {other} had before", quoted(&name(id))),
                     );
                 }
             }
@@ -285,6 +291,7 @@ impl Monitor {
                 let term = output.get(1).and_then(Json::as_i64).unwrap_or_default();
                 let first = self.leaders.entry(term).or_insert_with(|| leader.as_str().into());
                 if **first != **leader {
+                    let (leader, first) = (quoted(leader), quoted(first));
                     let sentence = format!(
                         "{client} was told that {leader} leads term {term}, and before that it was {first}"
                     );
@@ -324,10 +331,11 @@ impl Monitor {
             // Many programs list 0 or -1 for a log without commits.
             let offset = offset.as_i64().unwrap_or_default();
             if offset > 0 && !self.committed.contains(&(log.as_str().into(), offset)) {
+                let log = quoted(log);
                 let sentence = format!(
                     "{node} told {client} that log {log} is committed up to {offset}, but no client committed that"
                 );
-                report.broken(Invariant::NothingMadeUp, sentence);
+                return report.broken(Invariant::NothingMadeUp, sentence);
             }
         }
     }
@@ -348,8 +356,9 @@ impl Monitor {
             known.taken = known.taken.or(taken);
         } else {
             let sentence = format!(
-                "{client} was told that place {offset} of log {log} has {message}, and before that it was {}",
-                known.message
+                "{client} was told that place {offset} of log {log} has {}, and before that it was {}",
+                quoted(&message),
+                quoted(&known.message)
             );
             report.broken(Invariant::OnePlace, sentence);
         }
@@ -365,14 +374,15 @@ impl Monitor {
         report: &mut Report,
     ) {
         for pair in messages {
-            self.placed(client, log, pair, None, report);
-            if !self.sent.contains(&(Arc::clone(log), name(&pair[1]))) {
+            let message = name(&pair[1]);
+            if !self.sent.contains(&(Arc::clone(log), Arc::clone(&message))) {
+                let (message, log) = (quoted(&message), quoted(log));
                 let sentence = format!(
-                    "{node} showed {client} message {} in log {log}, but no client sent it there",
-                    pair[1]
+                    "{node} showed {client} message {message} in log {log}, but no client sent it there"
                 );
-                report.broken(Invariant::NothingMadeUp, sentence);
+                return report.broken(Invariant::NothingMadeUp, sentence);
             }
+            self.placed(client, log, pair, None, report);
         }
         let offsets: Vec<i64> = messages.iter().filter_map(|pair| pair[0].as_i64()).collect();
         if let Some(first) = offsets.first().filter(|first| **first < from) {

@@ -147,8 +147,11 @@ impl Node {
     ) -> Result<(), String> {
         match effect {
             Effect::Send { to, body, bytes } => {
-                scope.budgets.charge_message(bytes, to.is_client(), context)?;
                 let message = Message::of(body, scope.program);
+                scope.budgets.charge_message(bytes, context)?;
+                if to.is_client() {
+                    scope.budgets.charge_reply(sim::Message::heap_bytes(&message).into(), context)?;
+                }
                 context.note(|| format!("line {line} sends {} to {to}", sim::Message::label(&message)));
                 self.send(to, message, context);
             }
@@ -188,11 +191,17 @@ impl Node {
         Ok(())
     }
 
-    fn write(&mut self, record: Record, scope: &Scope<'_>, context: &mut Context<'_>) -> Result<(), String> {
+    fn write(
+        &mut self,
+        mut record: Record,
+        scope: &Scope<'_>,
+        context: &mut Context<'_>,
+    ) -> Result<(), String> {
         let disk = context.stored();
         if disk.key_count() >= KEYS && !disk.contains(&record.key) {
             return Err(format!("a disk has room for {KEYS} keys, and this would be one more"));
         }
+        self.unsynced.written += disk.deduplicate(&mut record);
         let capacity = scope.allowance.value_bytes;
         if disk.bytes_after(&record) > capacity {
             return Err(format!(
@@ -200,7 +209,6 @@ impl Node {
                 bytes_text(capacity)
             ));
         }
-        self.unsynced.written += disk.added_bytes(&record);
         let limit = scope.budgets.max_unsynced(&scope.allowance);
         if self.unsynced.written - self.unsynced.durable > limit {
             return Err(format!(

@@ -62,10 +62,12 @@ impl Storage {
         }
     }
 
-    /// The memory that a record occupies beyond what it shares with the value that it replaces.
-    pub(crate) fn added_bytes(&self, record: &Record) -> u64 {
+    /// Makes a record share what it can with the value that it replaces, and returns the memory that it occupies beyond that.
+    pub(crate) fn deduplicate(&self, record: &mut Record) -> u64 {
         let old = self.get(&record.key).unwrap_or(&Value::Unit);
-        ENTRY_BYTES + record.key.len() as u64 + record.value.0.bytes_beyond(old)
+        let (value, added) = record.value.0.rebased_on(old).unwrap_or_else(|| (old.clone(), 0));
+        record.value.0 = value;
+        ENTRY_BYTES + record.key.len() as u64 + added
     }
 
     /// The argument of `start(disk)`.

@@ -8,7 +8,10 @@ use tests::play::{Played, play, setup};
 use yours::LAB;
 
 fn run(code: &str, seconds: u64, settings: &[&str], commands: &[&str]) -> Played {
-    let mut setup = setup(&LAB, 1, Level::None, Time::millis(seconds * 1_000), settings, commands);
+    // A run in which every node has stopped would go quiet before its end, so a last command keeps it going.
+    let last = format!("{}s redraw 1", seconds + 1);
+    let commands = [commands, &[&last]].concat();
+    let mut setup = setup(&LAB, 1, Level::None, Time::millis(seconds * 1_000), settings, &commands);
     setup.parameters.set_code(Some(Code::new(code)));
     play(&LAB, setup)
 }
@@ -50,7 +53,7 @@ fn bytes_are_counted_wherever_they_go() {
         ("send(\"c1\", #{ type: \"x\", text: this.text });", "replies to clients"),
         ("this.all.push(this.text);", "too large"),
         ("write(`${now()}`, this.text); flush();", "the disk is full"),
-        ("write(\"key\", this.text);", "not synced"),
+        ("write(\"key\", this.text + now());", "not synced"),
         ("for i in 0..20 { log(this.text); }", "too much output"),
     ] {
         assert_stopped(&every_millisecond(body), &[], reason);
@@ -64,6 +67,37 @@ fn held_messages_cannot_fill_the_memory() {
     );
     let played = run(&code, 9, &["workload=echo"], &["0s hold all"]);
     assert!(played.trace.violations[0].sentence.contains("waiting to be delivered"));
+}
+
+#[test]
+fn rewriting_an_unchanged_state_needs_no_flush() {
+    let code = every_millisecond("this.all = []; this.all.pad(500, 1); write(\"state\", this);");
+    let played = run(&code, 3, &["workload=echo", "nodes=1"], &[]);
+    assert!(played.trace.violations.is_empty(), "{}", played.trace.violations[0].sentence);
+}
+
+#[test]
+fn clients_that_send_nothing_add_nothing_to_the_budget() {
+    let settings =
+        ["workload=echo", "load=off", "think=1ms", "clients=12", "latency_min=0s", "latency_max=0s"];
+    let played = run(&every_millisecond("if me() != \"n3\" { for i in 0..9000 {} }"), 2, &settings, &[]);
+    assert!(played.trace.violations[0].sentence.contains("too much computation"));
+}
+
+#[test]
+fn a_huge_wrong_reply_gets_a_short_verdict() {
+    let code = "fn request(r) { let s = \"\"; s.pad(60000, 'x'); let a = [[0, s]]; a.pad(2000, [0, 1]);\n\
+                if r.type == \"poll\" { let msgs = #{ \"0\": a }; msgs[s] = a; reply(r, #{ msgs: msgs }); } }";
+    let mut played = None;
+    let allocated = allocation_counter::measure(|| {
+        played = Some(run(code, 1, &["workload=kafka", "load=off"], &["0.1s poll c1 0 0"]))
+    });
+    let violations = played.unwrap().trace.violations;
+    assert!(
+        violations[0].sentence.contains("no client sent it")
+            && violations.iter().all(|it| it.sentence.len() < 400)
+    );
+    assert!(allocated.bytes_max < 16 << 20, "{allocated:?}");
 }
 
 #[test]

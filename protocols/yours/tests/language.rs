@@ -32,6 +32,7 @@ const PRELUDE: &str = "
     fn note(x) { this.notes += `${x};`; x }
     fn int.kind() { \"number\" }
     fn kind() { \"other\" }
+    fn grown(list) { list.push(2); list }
     fn sees() { seen += 1; }
     fn fib(n) { if n < 2 { return n; } fib(n - 1) + fib(n - 2) }
 ";

@@ -51,6 +51,12 @@ fn hostile_programs_end_in_a_sentence() {
         ("let a = [1]; a.for_each(|| a.len());", "Data race"),
         ("let a = []; a.pad(100000, 1); loop { let b = a; b[0] = 2; }", "steps"),
         ("let a = []; a.pad(100000, 1); loop { a.insert(0, 1); a.pop(); }", "steps"),
+        ("let s = \"\"; s.pad(60000, 'x'); let c = s.chars(); loop { c.to_string(); }", "steps"),
+        (
+            "let s = \"\"; s.pad(60000, 'x'); let c = s.chars(); f(c, c, c, c, c, c, c, c, c, c);",
+            "no function",
+        ),
+        ("let a = []; a.pad(100000, 1); loop { f(a); } } fn f(a) { a[0] = 2;", "copy a large array"),
         ("parse_json(\"{\\\"a\\\": loop {}}\");", "parse_json"),
         ("for x in range(0, 9223372036854775807, 1) {}", "steps"),
         (
@@ -83,6 +89,29 @@ fn hostile_programs_end_in_a_sentence() {
         assert!(allocated.bytes_total <= MAX_ALLOCATED_BYTES, "{body}: {allocated:?}");
         assert!(allocated.bytes_max <= MAX_LIVE_BYTES, "{body}: {allocated:?}");
     }
+}
+
+#[test]
+fn work_is_charged_before_it_is_done() {
+    let keys: String = (0..2_000).map(|key| format!("k{key}: 0, ")).collect();
+    let abandons_a_literal = on_start(&format!("loop {{ #{{ a: {{ continue; }}, {keys} }}; }}"));
+    let quotes_a_long_name =
+        on_start(&format!("loop {{ try {{ {}; }} catch (e) {{}} }}", "x".repeat(8_000)));
+    let has_no_handler = format!(
+        "const X = {{ for i in 0..9000 {{ let a = 1; || a; }} 1 }};\n{}",
+        on_start("for i in 0..900 { send(me(), #{ type: \"x\" }); }")
+    );
+    for code in [abandons_a_literal, quotes_a_long_name, has_no_handler] {
+        let allocated = allocation_counter::measure(|| drop(run(&code, &[])));
+        assert!(allocated.bytes_total <= 200 << 20, "{code:.60}: {allocated:?}");
+    }
+}
+
+#[test]
+fn a_helper_reads_a_long_log_without_paying_for_copies() {
+    let body = "this.log = []; this.log.pad(2000, #{ term: 1 }); for i in 0..2000 { term_at(this.log, i); } throw \"done\"; }\n\
+                fn term_at(log, i) { log[i].term";
+    assert!(mistake(&on_start(body)).ends_with("done"));
 }
 
 /// The browser gives a page 1 MB of stack.

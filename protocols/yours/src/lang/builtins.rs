@@ -1,6 +1,6 @@
 //! Routes a call of a built-in to its implementation, and implements those that accept any type.
 
-use super::error::{Interrupt, Outcome, fail, not_found, raise};
+use super::error::{Interrupt, Outcome, fail, not_found, quotable, raise};
 use super::machine::Machine;
 use super::meter::check_length;
 use super::operators::Operator;
@@ -188,10 +188,11 @@ impl Machine<'_> {
             (Value::Function(function), "name") => Ok(Value::Str(function.name.clone())),
             (Value::Function(function), "is_anonymous") => Ok(Value::Bool(is_anonymous(&function.name))),
             _ if value.is_container() || matches!(value, Value::Unit) || name == "tag" => {
-                let text = format!("a value of type {} has no property “{name}”", value.type_name());
+                let text =
+                    format!("a value of type {} has no property “{}”", value.type_name(), quotable(name));
                 fail(EvalAltResult::ErrorDotExpr(text, Position::NONE))
             }
-            _ => scalars::call(&format!("get${name}"), Some(&mut value.clone()), &[], self.meter),
+            _ => scalars::call(&format!("get${}", quotable(name)), Some(&mut value.clone()), &[], self.meter),
         }
     }
 

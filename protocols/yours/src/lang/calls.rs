@@ -11,13 +11,24 @@ use std::sync::Arc;
 /// Calls of the program's functions that may be active at once.
 const MAX_CALL_DEPTH: u32 = 32;
 
+/// What a function receives from its caller.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Passing {
+    /// Arguments whose copies have been charged for.
+    Copies,
+    /// Arguments that are charged for only if the function changes them. Reading a long log through a helper is then cheap.
+    Borrows,
+    /// Copies, and access to the caller's variables: `f!()`.
+    Scope,
+}
+
 impl<'a> Machine<'a> {
     pub(super) fn call_definition(
         &mut self,
         function: &'a Definition,
         mut this: Option<&mut Value>,
         arguments: Vec<Value>,
-        shares_scope: bool,
+        passing: Passing,
     ) -> Outcome {
         self.meter.step(3 + arguments.len() as u64)?;
         if self.call_depth >= MAX_CALL_DEPTH {
@@ -27,14 +38,18 @@ impl<'a> Machine<'a> {
         }
         let (caller_frame, caller_variables) = (self.frame, self.variables.len());
         let caller_this = std::mem::replace(&mut self.this, this.as_deref_mut().map(std::mem::take));
-        if !shares_scope {
+        if passing != Passing::Scope {
             self.frame = caller_variables;
         }
         self.call_depth += 1;
         let mut parameters = function.parameters.iter().zip(arguments);
-        let outcome = parameters
-            .try_for_each(|(name, value)| self.push_variable(*name, value, false))
-            .and_then(|()| self.sequence(&function.body));
+        let outcome =
+            parameters.try_for_each(|(name, value)| self.push_variable(*name, value, false)).and_then(|()| {
+                for parameter in &mut self.variables[caller_variables..] {
+                    parameter.is_borrowed = passing == Passing::Borrows;
+                }
+                self.sequence(&function.body)
+            });
         self.call_depth -= 1;
         self.variables.truncate(caller_variables);
         self.frame = caller_frame;
@@ -51,10 +66,11 @@ impl<'a> Machine<'a> {
     pub(super) fn call_expression(&mut self, call: &'a Call, position: Position) -> Outcome {
         let (name, text) = (call.name, self.script.text(call.name));
         let definition = self.script.definition(name, call.arguments.len(), None);
+        let passing = if call.shares_scope { Passing::Scope } else { Passing::Copies };
         let Some((first, rest)) = call.arguments.split_first() else {
             self.call_position = position;
             return match definition {
-                Some(function) => self.call_definition(function, None, Vec::new(), call.shares_scope),
+                Some(function) => self.call_definition(function, None, Vec::new(), passing),
                 None => self.builtin_without_arguments(text),
             };
         };
@@ -64,6 +80,19 @@ impl<'a> Machine<'a> {
                 return self.peek(first).map(|_| Value::Bool(self.cell_of(first).is_some()));
             }
             _ => {}
+        }
+        if let Some(function) =
+            definition.filter(|_| !call.shares_scope && call.first_is_pure && call.rest_is_pure)
+        {
+            let mut arguments = Vec::with_capacity(call.arguments.len());
+            for argument in &call.arguments {
+                arguments.push(if self.can_lend(argument) {
+                    self.peek(argument)?
+                } else {
+                    self.evaluate(argument)?
+                });
+            }
+            return self.call_definition(function, None, arguments, Passing::Borrows);
         }
         // Rhai reads a variable in the first position after evaluating the other arguments.
         let is_variable = matches!(first.kind, Kind::Variable(_) | Kind::This);
@@ -91,7 +120,7 @@ impl<'a> Machine<'a> {
         match definition {
             Some(function) => {
                 arguments.insert(0, receiver);
-                self.call_definition(function, None, arguments, call.shares_scope)
+                self.call_definition(function, None, arguments, passing)
             }
             None => self.builtin(text, &mut receiver, arguments),
         }
@@ -176,7 +205,7 @@ impl<'a> Machine<'a> {
             return self.call_pointer(&function, Some(receiver), arguments);
         }
         match self.script.definition(name, arguments.len(), Some(receiver)) {
-            Some(function) => self.call_definition(function, Some(receiver), arguments, false),
+            Some(function) => self.call_definition(function, Some(receiver), arguments, Passing::Copies),
             None => self.builtin(text, receiver, arguments),
         }
     }
@@ -215,7 +244,7 @@ impl<'a> Machine<'a> {
         }
         all.extend(arguments);
         self.nested(|machine| match (definition, this) {
-            (Some(definition), this) => machine.call_definition(definition, this, all, false),
+            (Some(definition), this) => machine.call_definition(definition, this, all, Passing::Copies),
             (None, Some(this)) => machine.builtin(&function.name, this, all),
             (None, None) if all.is_empty() => machine.builtin_without_arguments(&function.name),
             (None, None) => {

@@ -1,7 +1,7 @@
 //! Reads and changes what a chain such as `this.log[i].term` refers to.
 
 use super::arrays::resolve_index;
-use super::error::{Outcome, fail, mismatch, raise};
+use super::error::{Outcome, fail, mismatch, quotable, raise};
 use super::machine::{Machine, unbound_this};
 use super::operators::Operator;
 use super::scalars;
@@ -149,7 +149,7 @@ impl<'a> Machine<'a> {
     }
 
     fn constant_changed<T>(&self, name: super::syntax::Name) -> Outcome<T> {
-        fail(EvalAltResult::ErrorAssignmentToConstant(self.script.text(name).to_owned(), Position::NONE))
+        fail(EvalAltResult::ErrorAssignmentToConstant(quotable(self.script.text(name)), Position::NONE))
     }
 
     /// Applies a change to an assignable variable as a whole.
@@ -169,6 +169,7 @@ impl<'a> Machine<'a> {
             self.this = Some(this);
             return outcome;
         };
+        self.take_ownership(index)?;
         if let Value::Captured(cell) = self.variables[index].value {
             let Some(mut value) = self.cells[cell].take() else { return self.data_race(name) };
             let outcome = self.descend_and_check(&mut value, path, creates, change);
@@ -224,7 +225,8 @@ impl<'a> Machine<'a> {
                 Arc::make_mut(map).update(index, |item| machine.descend(item, rest, creates, change))
             }
             (_, Access::Property(name)) if creates && rest.is_empty() => {
-                let text = format!("“{name}” cannot be set on a value of type {}", value.type_name());
+                let text =
+                    format!("“{}” cannot be set on a value of type {}", quotable(name), value.type_name());
                 fail(EvalAltResult::ErrorDotExpr(text, Position::NONE))
             }
             (_, Access::Property(name)) => {

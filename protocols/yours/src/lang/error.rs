@@ -20,6 +20,11 @@ pub enum Interrupt {
     Limit(String, Position),
 }
 
+/// A name, cut to a length that an error can quote.
+pub fn quotable(name: &str) -> String {
+    name.chars().take(100).collect()
+}
+
 /// Fails with an error of the language.
 pub fn fail<T>(error: EvalAltResult) -> Outcome<T> {
     Err(Box::new(Interrupt::Error(error)))
@@ -41,8 +46,8 @@ pub fn mismatch<T>(expected: &str, found: &Value) -> Outcome<T> {
 
 /// Fails because no function of this name takes these arguments.
 pub fn not_found<'a, T>(name: &str, arguments: impl IntoIterator<Item = &'a Value>) -> Outcome<T> {
-    let types: Vec<&str> = arguments.into_iter().map(Value::type_name).collect();
-    let name: String = name.chars().take(100).collect();
+    let types: Vec<&str> = arguments.into_iter().take(8).map(Value::type_name).collect();
+    let name = quotable(name);
     fail(EvalAltResult::ErrorFunctionNotFound(format!("{name} ({})", types.join(", ")), Position::NONE))
 }
 
@@ -81,7 +86,12 @@ impl Interrupt {
                     ("message", without_position(error).as_str().into()),
                     ("position", number(position.position())),
                 ];
-                fields.into_iter().map(|(key, value)| (key.into(), value)).collect::<Map>().into()
+                fields
+                    .into_iter()
+                    .chain(details(error))
+                    .map(|(key, value)| (key.into(), value))
+                    .collect::<Map>()
+                    .into()
             }
             _ => Value::Unit,
         }
@@ -108,4 +118,29 @@ impl Interrupt {
 
 fn without_position(error: &EvalAltResult) -> String {
     error.to_string().split(" (line ").next().unwrap_or_default().to_owned()
+}
+
+/// The fields that `catch` adds for a particular kind of error.
+fn details(error: &EvalAltResult) -> Vec<(&'static str, Value)> {
+    use EvalAltResult as E;
+    match error {
+        E::ErrorArrayBounds(length, index, _)
+        | E::ErrorStringBounds(length, index, _)
+        | E::ErrorBitFieldBounds(length, index, _) => {
+            vec![("length", Value::count(*length)), ("index", Value::Int(*index))]
+        }
+        E::ErrorMismatchDataType(requested, actual, _) => {
+            vec![("requested", requested.as_str().into()), ("actual", actual.as_str().into())]
+        }
+        E::ErrorFunctionNotFound(name, _) | E::ErrorNonPureMethodCallOnConstant(name, _) => {
+            vec![("function", name.as_str().into())]
+        }
+        E::ErrorVariableNotFound(name, _)
+        | E::ErrorDataRace(name, _)
+        | E::ErrorAssignmentToConstant(name, _) => {
+            vec![("variable", name.as_str().into())]
+        }
+        E::ErrorIndexingType(types, _) => vec![("type", types.as_str().into())],
+        _ => Vec::new(),
+    }
 }

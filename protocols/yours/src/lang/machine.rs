@@ -1,6 +1,7 @@
 //! Evaluates statements and expressions, and holds the variables.
 
-use super::error::{Interrupt, Outcome, fail, mismatch, raise};
+use super::calls::Passing;
+use super::error::{Interrupt, Outcome, fail, mismatch, quotable, raise};
 use super::meter::{Meter, exceeded};
 use super::syntax::{Expr, For, Kind, Loop, Name, Script, Switch};
 use super::value::{Array, Function, Map, SCALAR_BYTES, Value};
@@ -30,6 +31,8 @@ pub(super) struct Variable {
     /// [`Value::Captured`] once a closure has captured it.
     pub value: Value,
     pub is_constant: bool,
+    /// A parameter whose copy has not been charged for. That happens if it is changed or captured.
+    pub is_borrowed: bool,
 }
 
 /// What the statements outside of functions have defined.
@@ -83,7 +86,7 @@ impl<'a> Machine<'a> {
             meter,
             variables: Vec::new(),
             frame: 0,
-            cells: globals.cells.clone(),
+            cells: Vec::new(),
             this: None,
             call_depth: 0,
             call_position: Position::NONE,
@@ -104,11 +107,12 @@ impl<'a> Machine<'a> {
         let script = self.script;
         let with_arity = |arity| script.definition(script.lookup(name)?, arity, Some(state));
         let Some(handler) = with_arity(1).or_else(|| with_arity(0)) else { return Ok(()) };
-        let cells: u64 = self.cells.iter().flatten().map(|value| value.size().bytes).sum();
-        self.meter.allocate(cells)?;
-        self.meter.step(self.cells.len() as u64)?;
+        let cells = &self.globals.cells;
+        self.meter.step(cells.len() as u64)?;
+        self.meter.allocate(cells.iter().flatten().map(|value| value.size().bytes).sum())?;
+        self.cells = cells.clone();
         let arguments = std::iter::once(argument).take(handler.parameters.len()).collect();
-        match self.call_definition(handler, Some(state), arguments, false) {
+        match self.call_definition(handler, Some(state), arguments, Passing::Copies) {
             Err(interrupt) if !matches!(*interrupt, Interrupt::Exit) => Err(interrupt),
             _ => self.meter.check(state),
         }
@@ -188,17 +192,22 @@ impl<'a> Machine<'a> {
             .map(|it| self.frame + it)
     }
 
+    /// A local variable or a global constant.
+    fn lookup(&self, name: Name) -> Option<&Variable> {
+        let local = self.find_variable(name).map(|index| &self.variables[index]);
+        local.or_else(|| self.globals.variables.iter().rfind(|variable| variable.name == name))
+    }
+
     /// A variable, a global constant, or a pointer to the function of that name.
     pub(super) fn read_variable(&self, name: Name) -> Outcome {
-        let local = self.find_variable(name).map(|index| &self.variables[index]);
         let info = &self.script.names[name.0];
-        match local.or_else(|| self.globals.variables.iter().rfind(|variable| variable.name == name)) {
+        match self.lookup(name) {
             Some(Variable { value: Value::Captured(cell), .. }) => {
                 self.cells[*cell].clone().map_or_else(|| self.data_race(name), Ok)
             }
             Some(variable) => Ok(variable.value.clone()),
             None if info.functions.is_empty() => {
-                fail(EvalAltResult::ErrorVariableNotFound(info.text.to_string(), Position::NONE))
+                fail(EvalAltResult::ErrorVariableNotFound(quotable(&info.text), Position::NONE))
             }
             None => {
                 Ok(Value::Function(Arc::new(Function { name: info.text.clone(), bound: Array::default() })))
@@ -207,15 +216,32 @@ impl<'a> Machine<'a> {
     }
 
     pub(super) fn data_race<T>(&self, name: Name) -> Outcome<T> {
-        fail(EvalAltResult::ErrorDataRace(self.script.text(name).to_owned(), Position::NONE))
+        fail(EvalAltResult::ErrorDataRace(quotable(self.script.text(name)), Position::NONE))
     }
 
     pub(super) fn push_variable(&mut self, name: Name, value: Value, is_constant: bool) -> Outcome<()> {
         if self.variables.len() - self.frame >= MAX_VARIABLES {
             return exceeded(format!("a function has at most {MAX_VARIABLES} variables"));
         }
-        self.variables.push(Variable { name, value, is_constant });
+        self.variables.push(Variable { name, value, is_constant, is_borrowed: false });
         Ok(())
+    }
+
+    /// Charges for a borrowed parameter's copy, because it is about to change.
+    pub(super) fn take_ownership(&mut self, index: usize) -> Outcome<()> {
+        let variable = &mut self.variables[index];
+        if std::mem::take(&mut variable.is_borrowed) { self.meter.copied(&variable.value) } else { Ok(()) }
+    }
+
+    /// Whether a function that has no `this` is unable to change what this argument refers to.
+    pub(super) fn can_lend(&self, argument: &Expr) -> bool {
+        match &argument.kind {
+            Kind::Chain(root, _) => self.can_lend(root),
+            Kind::Variable(name) => {
+                !matches!(self.lookup(*name), Some(Variable { value: Value::Captured(_), .. }))
+            }
+            _ => true,
+        }
     }
 
     fn define(&mut self, name: Name, is_constant: bool, value: &'a Expr) -> Outcome {
@@ -228,6 +254,7 @@ impl<'a> Machine<'a> {
         for name in names {
             self.meter.step(1)?;
             let Some(index) = self.find_variable(*name) else { continue };
+            self.take_ownership(index)?;
             let variable = &mut self.variables[index].value;
             if !matches!(variable, Value::Captured(_)) {
                 self.meter.allocate(SCALAR_BYTES)?;
@@ -259,6 +286,7 @@ impl<'a> Machine<'a> {
         keys: &Arc<Vec<rhai::ImmutableString>>,
         entries: &'a [(usize, Expr)],
     ) -> Outcome {
+        self.meter.step(keys.len() as u64 / 4)?;
         let mut values = vec![Value::Unit; keys.len()];
         for (index, value) in entries {
             values[*index] = self.evaluate(value)?;
@@ -275,6 +303,7 @@ impl<'a> Machine<'a> {
     }
 
     pub(super) fn evaluate_all(&mut self, expressions: &'a [Expr]) -> Outcome<Vec<Value>> {
+        self.meter.moved(expressions.len())?;
         let mut values = Vec::with_capacity(expressions.len());
         for expression in expressions {
             values.push(self.evaluate(expression)?);

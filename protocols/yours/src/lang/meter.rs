@@ -78,10 +78,13 @@ impl Meter {
 
     #[cold]
     fn out_of_steps(&self) -> Outcome<()> {
-        exceeded(format!(
-            "more than {} steps for one event: is there an infinite loop?",
-            self.allowance.steps
-        ))
+        let mostly_copies = self.bytes / BYTES_PER_STEP > self.steps / 2;
+        let hint = if mostly_copies {
+            "does a loop copy a large array or map?"
+        } else {
+            "is there an infinite loop?"
+        };
+        exceeded(format!("more than {} steps for one event: {hint}", self.allowance.steps))
     }
 
     /// Charges for shifting items.

@@ -5,7 +5,7 @@
 
 use super::error::{Interrupt, Outcome, fail, mismatch, not_found};
 use super::meter::{MAX_STRING_BYTES, Meter, check_length};
-use super::value::{Array, Function, Map, Value};
+use super::value::{Array, Function, Map, Opaque, Value};
 use rhai::packages::{Package, StandardPackage};
 use rhai::{AST, CallFnOptions, Dynamic, Engine, EvalAltResult, FnPtr, NativeCallContext, Position, Scope};
 use std::hash::{BuildHasher, Hash, Hasher};
@@ -19,6 +19,8 @@ const BYTES_PER_STEP: u64 = 8;
 /// The deepest nesting of expressions that the parser accepts.
 const MAX_EXPRESSION_DEPTH: usize = 48;
 const MAX_FUNCTIONS: usize = 200;
+/// No built-in takes more arguments after its first.
+const MAX_ARGUMENTS: usize = 4;
 
 /// Operations that Rhai offers only as syntax.
 const HELPERS: &str = "
@@ -75,7 +77,7 @@ pub fn to_dynamic(value: &Value) -> Dynamic {
             Dynamic::from_map(map.iter().map(|(key, item)| (key.as_str().into(), to_dynamic(item))).collect())
         }
         Value::Function(function) => FnPtr::new(function.name.clone()).map_or(Dynamic::UNIT, Dynamic::from),
-        Value::Opaque(value) => (**value).clone(),
+        Value::Opaque(opaque) => opaque.value.clone(),
     }
 }
 
@@ -99,7 +101,8 @@ pub fn from_dynamic(value: &Dynamic) -> Value {
         let bound: Vec<Value> = pointer.iter_curry().map(from_dynamic).collect();
         Value::Function(Arc::new(Function { name: pointer.fn_name().into(), bound: Array::from(bound) }))
     } else {
-        Value::Opaque(Arc::new(value.flatten_clone()))
+        let bytes = value.as_blob_ref().map_or(0, |blob| blob.len());
+        Value::Opaque(Arc::new(Opaque { value: value.flatten_clone(), bytes }))
     }
 }
 
@@ -178,16 +181,23 @@ pub(super) fn call(
     meter: &mut Meter,
 ) -> Outcome {
     let all = || receiver.as_deref().into_iter().chain(arguments);
-    if all().any(Value::is_container) {
+    if arguments.len() > MAX_ARGUMENTS || all().any(Value::is_container) {
         return not_found(name, all());
     }
     charge(all(), meter)?;
+    meter.step(name.len() as u64)?;
     guard(name, receiver.as_deref(), arguments)?;
     let mut values: Vec<Dynamic> = all().map(to_dynamic).collect();
     let state = engine().new_global_runtime_state();
     let context = NativeCallContext::from((engine(), name, None, &state, Position::NONE));
     let result = context.call_native_fn_raw(name, true, &mut values.iter_mut().collect::<Vec<_>>());
-    let result = accept(result, meter)?;
+    let mut result = accept(result, meter)?;
+    // An iterator over a string owns a copy of the characters, which Rhai does not reveal.
+    if let (Value::Opaque(opaque), Some(Value::Str(text))) = (&mut result, receiver.as_deref())
+        && let Some(opaque) = Arc::get_mut(opaque).filter(|opaque| !opaque.is_blob())
+    {
+        opaque.bytes = 4 * text.len();
+    }
     if let (Some(receiver), Some(changed)) = (receiver, values.into_iter().next())
         && super::builtins::mutates(name)
     {

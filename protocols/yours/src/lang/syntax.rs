@@ -105,7 +105,9 @@ pub(super) struct Call {
     pub arguments: Vec<Expr>,
     /// `f!()` sees the caller's variables.
     pub shares_scope: bool,
-    /// Whether evaluating the arguments after the first cannot change a variable.
+    /// Whether evaluating the first argument cannot change a variable.
+    pub first_is_pure: bool,
+    /// The same for the other arguments.
     pub rest_is_pure: bool,
 }
 
@@ -409,9 +411,10 @@ impl Lowering {
             ))),
             arguments => {
                 let arguments = self.list(arguments);
+                let first_is_pure = arguments.first().is_none_or(Expr::is_pure);
                 let rest_is_pure = arguments.iter().skip(1).all(Expr::is_pure);
                 let (name, shares_scope) = (self.name(&call.name), call.capture_parent_scope);
-                Kind::Call(Box::new(Call { name, arguments, shares_scope, rest_is_pure }))
+                Kind::Call(Box::new(Call { name, arguments, shares_scope, first_is_pure, rest_is_pure }))
             }
         }
     }

@@ -25,7 +25,7 @@ pub enum Value {
     /// A variable that a closure has captured, as an index into the machine's cells. It appears only as a bound argument.
     Captured(usize),
     /// A range, a blob or an iterator, which only Rhai's built-ins look into.
-    Opaque(Arc<Dynamic>),
+    Opaque(Arc<Opaque>),
 }
 
 /// What a value occupies, as if nothing in it were shared.
@@ -73,7 +73,7 @@ impl Value {
                 let size = function.bound.contents.enclosed(ARRAY_BYTES + function.name.len() as u64);
                 Size { non_data: size.non_data + 1, ..size }
             }
-            Value::Opaque(value) => flat(value.as_blob_ref().map_or(0, |blob| blob.len()), 1),
+            Value::Opaque(value) => flat(value.bytes, 1),
             _ => flat(0, 0),
         }
     }
@@ -90,20 +90,43 @@ impl Value {
         *array = Array::from(std::mem::take(&mut array.items));
     }
 
-    /// How many bytes this value occupies beyond what it shares with `older`, an earlier version of it.
-    pub fn bytes_beyond(&self, older: &Value) -> u64 {
-        let (new, old, overhead) = match (self, older) {
-            (Value::Array(new), Value::Array(old)) if Arc::ptr_eq(new, old) => return 0,
-            (Value::Map(new), Value::Map(old)) if Arc::ptr_eq(new, old) => return 0,
-            (Value::Array(new), Value::Array(old)) => (&**new, &**old, ARRAY_BYTES),
-            (Value::Map(new), Value::Map(old)) => (&new.values, &old.values, MAP_BYTES + new.key_bytes),
-            _ => return self.size().bytes,
+    /// An equal value that shares as much as possible with `older`, an earlier version of it, and the bytes that it occupies
+    /// beyond that. Returns `None` if the two are equal.
+    pub fn rebased_on(&self, older: &Value) -> Option<(Value, u64)> {
+        let (new, old) = match (self, older) {
+            (Value::Array(new), Value::Array(old)) if Arc::ptr_eq(new, old) => return None,
+            (Value::Map(new), Value::Map(old)) if Arc::ptr_eq(new, old) => return None,
+            (Value::Unit, Value::Unit) => return None,
+            (Value::Bool(new), Value::Bool(old)) if new == old => return None,
+            (Value::Int(new), Value::Int(old)) if new == old => return None,
+            (Value::Str(new), Value::Str(old)) if new == old => return None,
+            (Value::Array(new), Value::Array(old)) => (&**new, &**old),
+            (Value::Map(new), Value::Map(old)) => (&new.values, &old.values),
+            _ => return Some((self.clone(), self.size().bytes)),
         };
-        let item = |(index, item): (usize, &Value)| match old.items.get(index) {
-            Some(older) => item.bytes_beyond(older).max(SCALAR_BYTES / 2),
-            None => item.size().bytes,
-        };
-        overhead + new.items.iter().enumerate().map(item).sum::<u64>()
+        let (mut items, mut added) = (Vec::with_capacity(new.items.len()), 0);
+        for (index, item) in new.items.iter().enumerate() {
+            let (item, bytes) = match old.items.get(index) {
+                Some(older) => item.rebased_on(older).unwrap_or_else(|| (older.clone(), 0)),
+                None => (item.clone(), item.size().bytes),
+            };
+            items.push(item);
+            added += bytes;
+        }
+        let is_same = added == 0 && new.items.len() == old.items.len();
+        added += ARRAY_BYTES + SCALAR_BYTES / 2 * items.len() as u64;
+        let values = Array { items, contents: new.contents };
+        match (self, older) {
+            (Value::Map(new), Value::Map(old)) if new.keys == old.keys => {
+                let keys = Arc::clone(&old.keys);
+                (!is_same).then(|| (Map { keys, key_bytes: new.key_bytes, values }.into(), added))
+            }
+            (Value::Map(new), _) => {
+                let map = Map { keys: Arc::clone(&new.keys), key_bytes: new.key_bytes, values };
+                Some((map.into(), added + new.key_bytes))
+            }
+            _ => (!is_same).then(|| (Value::Array(Arc::new(values)), added)),
+        }
     }
 
     /// Whether it has parts that a later change may have to copy.
@@ -159,6 +182,22 @@ impl From<Vec<Value>> for Value {
 impl From<Map> for Value {
     fn from(map: Map) -> Self {
         Value::Map(Arc::new(map))
+    }
+}
+
+/// One of Rhai's own values.
+#[derive(Debug)]
+pub struct Opaque {
+    pub value: Dynamic,
+    /// The heap memory that it owns.
+    pub bytes: usize,
+}
+
+impl std::ops::Deref for Opaque {
+    type Target = Dynamic;
+
+    fn deref(&self) -> &Dynamic {
+        &self.value
     }
 }
 
