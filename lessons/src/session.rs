@@ -269,7 +269,7 @@ impl Session {
     pub fn challenge(&self, learners: &Run) -> Option<Run> {
         let checkpoint = self.checkpoints.get(self.step)?;
         checkpoint.run.lab().code(&checkpoint.parameters)?;
-        self.step().until.as_ref().filter(|until| until.text().contains("survived"))?;
+        self.step().until.as_ref().filter(|until| until.calls("survived"))?;
         let mut run = checkpoint.run.clone();
         run.commands.clear();
         run.parameters = checkpoint.parameters.clone();

@@ -57,6 +57,21 @@ pub(crate) enum Node {
     Call(String, Vec<Node>),
 }
 
+impl Node {
+    fn calls(&self, function: &str) -> bool {
+        match self {
+            Node::Call(name, arguments) => name == function || arguments.iter().any(|it| it.calls(function)),
+            Node::Not(inner) => inner.calls(function),
+            Node::And(a, b)
+            | Node::Or(a, b)
+            | Node::Compare(_, a, b)
+            | Node::Add(a, b)
+            | Node::Subtract(a, b) => a.calls(function) || b.calls(function),
+            Node::Number(_) | Node::Span(_) | Node::Words(_) => false,
+        }
+    }
+}
+
 /// How two values are compared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Comparison {
@@ -106,6 +121,11 @@ impl Condition {
     /// As [`Condition::check`].
     pub fn check_value(&self, run: Option<&Run>) -> Result<(), String> {
         names::Names::new(run).check_value(self)
+    }
+
+    /// Whether it calls this function anywhere.
+    pub(crate) fn calls(&self, function: &str) -> bool {
+        self.root.calls(function)
     }
 
     /// The functions it names that do not exist, for the check of a lesson.

@@ -102,6 +102,10 @@ fn every_pothole_is_told_by_the_step_at_which_it_decides() {
         run.chaos = Level::High;
         run.lab().quick().iter().for_each(|set| run.parameters.assign(set).unwrap());
         run.parameters.assign(set).unwrap();
+        // SWIM replies from memory by default, so fixing this pothole changes a run only if replies should wait for the disk.
+        if set == "ack_without_work=on" {
+            run.parameters.assign("check_disk=on").unwrap();
+        }
         let pothole = set.split('=').next().unwrap();
         all.extend(wrong(run, pothole).map(|wrong| format!("{line}: {wrong}")));
     }

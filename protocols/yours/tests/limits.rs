@@ -95,8 +95,7 @@ fn hostile_programs_end_in_a_sentence() {
 fn work_is_charged_before_it_is_done() {
     let keys: String = (0..2_000).map(|key| format!("k{key}: 0, ")).collect();
     let abandons_a_literal = on_start(&format!("loop {{ #{{ a: {{ continue; }}, {keys} }}; }}"));
-    let quotes_a_long_name =
-        on_start(&format!("loop {{ try {{ {}; }} catch (e) {{}} }}", "x".repeat(8_000)));
+    let quotes_a_long_name = on_start(&format!("loop {{ try {{ {}; }} catch (e) {{}} }}", "x".repeat(8_000)));
     let has_no_handler = format!(
         "const X = {{ for i in 0..9000 {{ let a = 1; || a; }} 1 }};\n{}",
         on_start("for i in 0..900 { send(me(), #{ type: \"x\" }); }")
