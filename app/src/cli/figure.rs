@@ -16,8 +16,8 @@ use super::out::Out;
 use super::{Bad, HELD, OPEN, ask, file, short};
 use crate::background::Figures;
 use crate::canvas::labels::Labels;
-use crate::panels::figures::figure_chart;
-use crate::plot::svg::svg;
+use crate::panels::figures::{curve_sources, figure_chart};
+use crate::plot::svg::svg_with_sources;
 use crate::raster::{self, Shot};
 use crate::theme::{self, Palette};
 
@@ -44,9 +44,9 @@ pub(crate) fn figure(asked: &FigureOrder, out: &mut Out<'_, '_>) -> Result<u8, B
     });
     let curves = figures.making().curves();
     if let (Some(path), Some(ending)) = (&asked.output, ending) {
-        let chart = figure_chart(lab, figure, &curves);
+        let (chart, sources) = (figure_chart(figure, &curves), curve_sources(lab, figure));
         let file = match ending {
-            Ending::Svg => svg(&chart, SIZE, palette).into_bytes(),
+            Ending::Svg => svg_with_sources(&chart, SIZE, palette, &sources).into_bytes(),
             Ending::Png => {
                 let theme = if palette.dark { Theme::Dark } else { Theme::Light };
                 let size = SIZE + Vec2::new(2.0 * MARGIN, LEGEND + 2.0 * MARGIN);
@@ -56,7 +56,7 @@ pub(crate) fn figure(asked: &FigureOrder, out: &mut Out<'_, '_>) -> Result<u8, B
                     labels.begin(ui.ctx());
                     theme::canvas_frame(ui).inner_margin(MARGIN).show(ui, |ui| {
                         ui.set_min_size(ui.available_size());
-                        chart.show(ui, &mut labels, SIZE.y);
+                        chart.show_with_sources(ui, &mut labels, SIZE.y, &sources);
                     });
                 });
                 raster::png(&image)

@@ -6,7 +6,7 @@ use run::figure::compare::{self, Pair};
 use run::figure::provenance;
 use run::figure::spread::Spread;
 use sim::Lab;
-use sim::figure::{Figure, Ours};
+use sim::figure::{Figure, Ours, Provenance};
 
 use crate::action::{Action, FigureChoice, FigureForm, Figures};
 use crate::amount::amount;
@@ -62,7 +62,12 @@ impl Page {
         make_ui(ui, &figures::offered(figure), computed, "Make it here", actions);
         ui.add_space(space::GAP);
         let made = computed.map(|computed| computed.curves.as_slice()).unwrap_or_default();
-        figure_chart(lab, figure, made).show(ui, &mut self.labels, CHART);
+        figure_chart(figure, made).show_with_sources(
+            ui,
+            &mut self.labels,
+            CHART,
+            &curve_sources(lab, figure),
+        );
         ui.add_space(space::WIDE);
         pairs_ui(ui, figure, &compare::pairs(figure, made));
         if !figure.tolerance.is_empty() {
@@ -116,14 +121,7 @@ impl Page {
         let x = Axis { name: id, unit, log: false };
         let y = Axis { name: "runs", unit: "", log: false };
         let steps = if shares { spread.steps() } else { Vec::new() };
-        let curve = Series {
-            name: id,
-            number: 0,
-            published: false,
-            provenance: None,
-            kind: Kind::Shares,
-            points: &steps,
-        };
+        let curve = Series { name: id, number: 0, published: false, kind: Kind::Shares, points: &steps };
         let chart = Chart {
             title: "Distribution",
             x,
@@ -184,7 +182,7 @@ fn is_spread(computed: &Computed) -> bool {
 }
 
 fn series_of(number: usize, curve: &run::figure::Curve, kind: Kind) -> Series<'_> {
-    Series { name: &curve.name, number, published: false, provenance: None, kind, points: &curve.points }
+    Series { name: &curve.name, number, published: false, kind, points: &curve.points }
 }
 
 /// The published figure that is shown.
@@ -195,8 +193,17 @@ fn chosen_figure(state: &State, choice: FigureChoice) -> Option<&'static Figure>
     }
 }
 
+/// Returns the provenance of each of a figure's reference curves.
+pub fn curve_sources(lab: &dyn Lab, figure: &Figure) -> Vec<(&'static str, Provenance)> {
+    figure
+        .published
+        .iter()
+        .filter_map(|curve| Some((curve.name, lab.provenance(figure.id, curve.name)?)))
+        .collect()
+}
+
 /// Returns the chart of a figure's reference curves and our results.
-pub fn figure_chart<'a>(lab: &dyn Lab, figure: &'a Figure, made: &'a [run::figure::Curve]) -> Chart<'a> {
+pub fn figure_chart<'a>(figure: &'a Figure, made: &'a [run::figure::Curve]) -> Chart<'a> {
     let shares = matches!(figure.ours, Ours::Distribution { .. });
     let kind = if shares { Kind::Shares } else { Kind::Line };
     let names = compare::names(figure, made);
@@ -205,7 +212,6 @@ pub fn figure_chart<'a>(lab: &dyn Lab, figure: &'a Figure, made: &'a [run::figur
         name: curve.name,
         number: number(curve.name),
         published: true,
-        provenance: lab.provenance(figure.id, curve.name),
         kind,
         points: curve.points,
     });
@@ -487,7 +493,8 @@ mod tests {
     fn the_legend_gives_the_provenance_of_each_reference_curve() {
         let entries = |lab| {
             let lab = catalog::lab(lab).unwrap();
-            figure_chart(lab, &lab.figures()[0], &[]).reference_entries()
+            let figure = &lab.figures()[0];
+            figure_chart(figure, &[]).reference_entries(&curve_sources(lab, figure))
         };
         assert_eq!(entries("raft"), ["reference (published)"]);
         assert_eq!(entries("derived"), ["reference (ours)"]);
@@ -514,7 +521,7 @@ mod tests {
         let mut making = run::figure::Making::new(plan);
         while !making.advance(100_000) {}
         let made = making.curves();
-        let chart = figure_chart(catalog::lab("raft").unwrap(), figure, &made);
+        let chart = figure_chart(figure, &made);
         assert_eq!(chart.series.len(), 12);
         for series in chart.series.iter().filter(|series| !series.published) {
             let paper =

@@ -55,12 +55,19 @@ pub struct Series<'a> {
     pub number: usize,
     /// Whether this is a reference curve rather than one of our results.
     pub published: bool,
-    /// Where a reference curve comes from, if its lab declares that.
-    pub provenance: Option<Provenance>,
     /// How it runs.
     pub kind: Kind,
     /// In order of x.
     pub points: &'a [(f64, f64)],
+}
+
+/// The provenance of a chart's reference curves, by name.
+pub type Sources<'a> = &'a [(&'a str, Provenance)];
+
+impl Series<'_> {
+    fn provenance(&self, sources: Sources<'_>) -> Option<Provenance> {
+        sources.iter().find(|(name, _)| *name == self.name).map(|(_, provenance)| *provenance)
+    }
 }
 
 /// Returns the label of a reference curve, such as `reference (derived)`.
@@ -242,10 +249,17 @@ impl Chart<'_> {
 
     /// Paints it as wide as there is room, `height` points tall, the legend under it.
     pub fn show(&self, ui: &mut Ui, labels: &mut Labels, height: f32) {
+        self.show_with_sources(ui, labels, height, &[]);
+    }
+
+    /// Like [`Chart::show`], and labels each reference curve with its provenance.
+    pub fn show_with_sources(&self, ui: &mut Ui, labels: &mut Labels, height: f32, sources: Sources<'_>) {
         let width = ui.available_width();
         let (rect, response) = ui.allocate_exact_size(vec2(width, height), Sense::hover());
         response.widget_info(|| WidgetInfo::labeled(Role::Figure, true, self.title));
-        ui.ctx().accesskit_node_builder(response.id, |node| node.set_description(self.summary()));
+        ui.ctx().accesskit_node_builder(response.id, |node| {
+            node.set_description(self.summary_with_sources(sources))
+        });
         let palette = theme::palette(ui);
         let placed = self.place(rect);
         let mut paint = Paint::new(ui.painter_at(rect.expand(2.0)), palette, labels);
@@ -276,7 +290,7 @@ impl Chart<'_> {
             }
         }
         paint.flush();
-        self.legend_ui(ui, labels);
+        self.legend_ui(ui, labels, sources);
         let pointed = ui.input(|input| input.pointer.hover_pos()).filter(|at| placed.room.contains(*at));
         if let Some(at) = pointed.filter(|_| response.contains_pointer()) {
             let line = Stroke::new(space::HAIRLINE, palette.link);
@@ -288,7 +302,7 @@ impl Chart<'_> {
             }
             response.on_hover_ui_at_pointer(|ui| {
                 ui.label(theme::heading(self.place_words(x)));
-                ui.label(theme::secondary(ui, self.told_at(x)));
+                ui.label(theme::secondary(ui, self.told_at(x, sources)));
             });
         }
     }
@@ -398,9 +412,9 @@ impl Chart<'_> {
 
     /// Returns the legend's entries for the reference curves, one per provenance. The entries name the curves if there is
     /// more than one provenance.
-    pub fn reference_entries(&self) -> Vec<String> {
+    pub fn reference_entries(&self, sources: Sources<'_>) -> Vec<String> {
         let references = self.series.iter().filter(|series| series.published);
-        let groups = provenance::grouped(references.map(|series| (series.name, series.provenance)));
+        let groups = provenance::grouped(references.map(|series| (series.name, series.provenance(sources))));
         let entry = |(source, names): &(Option<Provenance>, Vec<&str>)| match groups.len() {
             1 => reference_label(*source),
             _ => format!("{}: {}", reference_label(*source), names.join(", ")),
@@ -409,8 +423,8 @@ impl Chart<'_> {
     }
 
     /// Each curve's name with how it is drawn, as many in a line as fit.
-    fn legend_ui(&self, ui: &mut Ui, labels: &mut Labels) {
-        let references = self.reference_entries();
+    fn legend_ui(&self, ui: &mut Ui, labels: &mut Labels, sources: Sources<'_>) {
+        let references = self.reference_entries(sources);
         if self.series.len() < 2 && references.is_empty() {
             return;
         }
@@ -464,9 +478,16 @@ impl Chart<'_> {
 
     /// What a screen reader says of it.
     pub fn summary(&self) -> String {
+        self.summary_with_sources(&[])
+    }
+
+    fn summary_with_sources(&self, sources: Sources<'_>) -> String {
         let of = |series: &Series<'_>| {
-            let whose =
-                if series.published { reference_label(series.provenance) } else { "made here".to_owned() };
+            let whose = if series.published {
+                reference_label(series.provenance(sources))
+            } else {
+                "made here".to_owned()
+            };
             if !self.categories.is_empty() && !series.points.is_empty() {
                 let of = |(x, y): &(f64, f64)| {
                     format!("{} {}", self.place_words(*x), self.height_words(rounded(*y)))
@@ -498,11 +519,11 @@ impl Chart<'_> {
     }
 
     /// What is said of a place along the axis.
-    fn told_at(&self, x: f64) -> String {
+    fn told_at(&self, x: f64, sources: Sources<'_>) -> String {
         let series = |series: &Series<'_>| {
             let value = series_at(series, x)?;
             let whose = if series.published {
-                format!(", {}", reference_label(series.provenance))
+                format!(", {}", reference_label(series.provenance(sources)))
             } else {
                 String::new()
             };
@@ -619,16 +640,10 @@ mod tests {
     const Y: Axis<'static> = Axis { name: "crashes", unit: "", log: false };
     const RECT: Rect = Rect { min: pos2(0.0, 0.0), max: pos2(666.0, 348.0) };
 
+    const SOURCES: Sources<'static> = &[("a", Provenance::Derived)];
+
     fn series<'a>(number: usize, published: bool, points: &'a [(f64, f64)]) -> Series<'a> {
-        let provenance = published.then_some(Provenance::Derived);
-        Series {
-            name: ["a", "b", "c", "d"][number],
-            number,
-            published,
-            provenance,
-            kind: Kind::Shares,
-            points,
-        }
+        Series { name: ["a", "b", "c", "d"][number], number, published, kind: Kind::Shares, points }
     }
 
     fn chart<'a>(series: Vec<Series<'a>>) -> Chart<'a> {
@@ -665,10 +680,10 @@ mod tests {
     fn what_is_pointed_at_is_told() {
         let (paper, ours) = ([(20.0, 0.1), (40.0, 0.5)], [(30.0, 0.5), (90.0, 1.0)]);
         let chart = chart(vec![series(0, true, &paper), series(0, false, &ours)]);
-        assert_eq!(chart.told_at(30.0), "a, reference (derived): 30 %\na: 50 %");
-        assert_eq!(chart.told_at(10.0), "a: 0 %");
+        assert_eq!(chart.told_at(30.0, SOURCES), "a, reference (derived): 30 %\na: 50 %");
+        assert_eq!(chart.told_at(10.0, SOURCES), "a: 0 %");
         assert_eq!(
-            chart.summary(),
+            chart.summary_with_sources(SOURCES),
             "a reference (derived): from 10 % at 20 ms to 50 % at 40 ms; a made here: from 50 % at 30 ms to 100 % at 90 ms"
         );
         let bins = Chart {
@@ -678,7 +693,7 @@ mod tests {
             x: Axis { log: false, ..X },
             ..chart
         };
-        assert_eq!(bins.told_at(4.0), "0 to 10: 3 runs");
+        assert_eq!(bins.told_at(4.0, SOURCES), "0 to 10: 3 runs");
         assert_eq!(bins.summary(), "0 to 10 ms: 3");
     }
 
@@ -715,11 +730,11 @@ mod tests {
         let names: Vec<&str> = chart.names(&placed).map(|name| name.2).collect();
         assert_eq!((names, chart.ticks(&placed).1.len()), (vec!["disks", "SSDs"], 0));
         assert_eq!(
-            chart.summary(),
+            chart.summary_with_sources(SOURCES),
             "a reference (derived): disks 97.4, SSDs 0; a made here: disks 97, SSDs 40"
         );
         assert_eq!(
-            (chart.place_words(1.0), chart.told_at(1.0)),
+            (chart.place_words(1.0), chart.told_at(1.0, SOURCES)),
             ("SSDs".to_owned(), "a, reference (derived): 0\na: 40".to_owned())
         );
         assert!(Chart { categories: &[], ..chart }.bars(&placed).is_empty());
@@ -735,7 +750,7 @@ mod tests {
                 let placed = chart.place(RECT);
                 assert!(placed.x.from < placed.x.to && placed.y.from < placed.y.to);
                 assert!(placed.curves[0].iter().all(|point| point.x.is_finite()));
-                let _ = (chart.summary(), chart.told_at(1.0));
+                let _ = (chart.summary(), chart.told_at(1.0, SOURCES));
             }
         }
     }

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use eframe::egui::{Color32, Pos2, Rect, Vec2, pos2};
 
-use super::chart::{Chart, LEFT, Placed, Series};
+use super::chart::{Chart, LEFT, Placed, Series, Sources};
 use super::scale::Scale;
 use crate::theme::Palette;
 
@@ -15,8 +15,13 @@ const LETTER: f32 = 6.4;
 
 /// The file. `size` is that of the axes and all around them; the legend comes below.
 pub fn svg(chart: &Chart<'_>, size: Vec2, palette: &Palette) -> String {
+    svg_with_sources(chart, size, palette, &[])
+}
+
+/// Like [`svg`], and labels each reference curve with its provenance.
+pub fn svg_with_sources(chart: &Chart<'_>, size: Vec2, palette: &Palette, sources: Sources<'_>) -> String {
     let placed = chart.place(Rect::from_min_size(Pos2::ZERO, size));
-    let legend = legend(chart, size, palette);
+    let legend = legend(chart, size, palette, sources);
     let height = size.y + legend.1;
     let mut file = String::new();
     let ground = hex(palette.canvas);
@@ -163,7 +168,7 @@ fn disc(file: &mut String, at: Pos2, number: usize, palette: &Palette) {
 }
 
 /// The legend, and how tall it is.
-fn legend(chart: &Chart<'_>, size: Vec2, palette: &Palette) -> (String, f32) {
+fn legend(chart: &Chart<'_>, size: Vec2, palette: &Palette, sources: Sources<'_>) -> (String, f32) {
     let mut file = String::new();
     let mut names: Vec<(&str, usize)> = Vec::new();
     for series in &chart.series {
@@ -171,7 +176,7 @@ fn legend(chart: &Chart<'_>, size: Vec2, palette: &Palette) -> (String, f32) {
             names.push((series.name, series.number));
         }
     }
-    let references = chart.reference_entries();
+    let references = chart.reference_entries(sources);
     if names.len() < 2 && references.is_empty() {
         return (file, 0.0);
     }
@@ -217,14 +222,8 @@ mod tests {
     #[test]
     fn a_file_holds_each_curve_and_its_name() {
         let points = [(10.0, 0.2), (90.0, 1.0)];
-        let series = |name, number, published| Series {
-            name,
-            number,
-            published,
-            provenance: None,
-            kind: Kind::Shares,
-            points: &points,
-        };
+        let series =
+            |name, number, published| Series { name, number, published, kind: Kind::Shares, points: &points };
         let chart = Chart {
             title: "Outages & <others>",
             x: Axis { name: "time", unit: "ms", log: true },

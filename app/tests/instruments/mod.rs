@@ -7,6 +7,7 @@ mod drafts;
 mod histories;
 mod home;
 mod models;
+mod notes;
 mod teachers;
 
 use eframe::egui::{Color32, Theme, Vec2, vec2};
