@@ -253,12 +253,12 @@ fn colours(ui: &mut Ui) {
         }
         for term in 1..6 {
             let (rect, _) = ui.allocate_exact_size(vec2(40.0, 17.0), egui::Sense::hover());
-            ui.painter().rect_filled(rect, 3, palette.term_number_fill_colour(term));
+            ui.painter().rect_filled(rect, 3, palette.term_fill_colour(term));
             let font = theme::mono_font(TextSize::Small);
             ui.painter().text(rect.center(), egui::Align2::CENTER_CENTER, "1 tea", font, palette.term_ink);
         }
         let (rect, _) = ui.allocate_exact_size(vec2(40.0, 17.0), egui::Sense::hover());
-        let line = egui::Stroke::new(spacing::LINE_WIDTH, palette.term_number_outline_colour(2));
+        let line = egui::Stroke::new(spacing::LINE_WIDTH, palette.term_outline_colour(2));
         ui.painter().rect_stroke(rect, 3, line, egui::StrokeKind::Inside);
     });
 }

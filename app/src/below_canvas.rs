@@ -41,7 +41,7 @@ impl BelowCanvasPane {
 
     /// Passes a time range requested by a shared link to both timelines, and records the user's chosen range for new links.
     pub(crate) fn sync_timeline_range_with_link(&mut self, other: &mut BelowCanvasPane, state: &mut State) {
-        let viewing = &mut state.view_state;
+        let viewing = &mut state.linkable_view;
         if let (true, Some(range)) =
             (std::mem::take(&mut viewing.has_unapplied_link_range), viewing.timeline_range)
         {
@@ -149,7 +149,7 @@ pub fn playback_timeline_ui(
     actions: &mut Vec<UiAction>,
 ) {
     // The markers for explanations and comparisons belong to the main run.
-    let markers = if is_main_run(state, playback) { state.timeline_markers() } else { Vec::new() };
+    let markers = if is_main_playback(state, playback) { state.timeline_markers() } else { Vec::new() };
     lower.timeline.set_displayed_run(playback, state.timeline_auto_fit_target(), state.is_beginner_mode());
     actions.extend(lower.timeline.show_with_playback(
         ui,
@@ -158,7 +158,7 @@ pub fn playback_timeline_ui(
     ));
 }
 
-fn is_main_run(state: &State, playback: &Playback) -> bool {
+fn is_main_playback(state: &State, playback: &Playback) -> bool {
     std::ptr::eq(playback, &state.playback)
 }
 
@@ -172,7 +172,7 @@ fn timeline_inputs_for<'a>(
     playback: &'a Playback,
     markers: &'a [(Time, String)],
 ) -> timeline::TimelineInputs<'a> {
-    let is_main = is_main_run(state, playback);
+    let is_main = is_main_playback(state, playback);
     let proof: &[OperationId] = match (playback.main_verdict(), playback.counterexample()) {
         (LiveVerdict::Broken { .. }, Some(evidence)) => &evidence.operations,
         _ => &[],

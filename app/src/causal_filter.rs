@@ -39,7 +39,7 @@ impl CausalFilter<'_> {
     }
 
     /// The highlight level of an event.
-    pub fn event_highlight(&self, event: EventId) -> CausalVisibility {
+    pub fn event_visibility(&self, event: EventId) -> CausalVisibility {
         match self {
             CausalFilter::Causes(cone) if cone.classify_event(event) == CausalRelation::Concurrent => {
                 CausalVisibility::Dimmed
@@ -52,7 +52,7 @@ impl CausalFilter<'_> {
     }
 
     /// The highlight level of a message.
-    pub fn message_highlight(&self, arrow: &MessageArrow) -> CausalVisibility {
+    pub fn message_visibility(&self, arrow: &MessageArrow) -> CausalVisibility {
         match self {
             CausalFilter::Causes(cone) if cone.classify_arrow(arrow) == CausalRelation::Concurrent => {
                 CausalVisibility::Dimmed
@@ -71,7 +71,7 @@ impl CausalFilter<'_> {
     }
 
     /// The highlight level of a client operation.
-    pub fn operation_highlight(&self, operation: &OperationRecord) -> CausalVisibility {
+    pub fn operation_visibility(&self, operation: &OperationRecord) -> CausalVisibility {
         match self {
             CausalFilter::Causes(cone)
                 if cone.classify_operation(operation) == CausalRelation::Concurrent =>

@@ -16,7 +16,7 @@ const fn shift_shortcut(key: Key) -> KeyboardShortcut {
     KeyboardShortcut::new(Modifiers::SHIFT, key)
 }
 
-const fn command_shortcut(key: Key) -> KeyboardShortcut {
+const fn ctrl_or_cmd_shortcut(key: Key) -> KeyboardShortcut {
     KeyboardShortcut::new(Modifiers::COMMAND, key)
 }
 
@@ -28,22 +28,26 @@ pub enum CommandCategory {
     /// Injecting faults into the selection, and healing them.
     Faults,
     /// Commands on the whole run, such as undo, copy link and run until.
-    Run,
+    WholeRun,
     /// Pages, panels and appearance.
     Window,
 }
 
 impl CommandCategory {
     /// Every topic, in the order of the shortcuts page.
-    pub const ALL: &'static [CommandCategory] =
-        &[CommandCategory::Playback, CommandCategory::Faults, CommandCategory::Run, CommandCategory::Window];
+    pub const ALL: &'static [CommandCategory] = &[
+        CommandCategory::Playback,
+        CommandCategory::Faults,
+        CommandCategory::WholeRun,
+        CommandCategory::Window,
+    ];
 
     /// The topic's heading.
-    pub const fn name(self) -> &'static str {
+    pub const fn display_name(self) -> &'static str {
         match self {
             CommandCategory::Playback => "Time",
             CommandCategory::Faults => "Faults",
-            CommandCategory::Run => "Run",
+            CommandCategory::WholeRun => "Run",
             CommandCategory::Window => "Window",
         }
     }
@@ -128,30 +132,30 @@ commands! {
     HealAllFaults: "heal", "Heal everything", "End all partitions and other faults, and restart crashed nodes", Faults,
         [unmodified_shortcut(Key::H)], Some(Icon::Restart);
 
-    Undo: "undo", "Undo", "Undo the last change and keep its outcome as a branch", Run,
-        [command_shortcut(Key::Z)], Some(Icon::Undo);
-    Redo: "redo", "Redo", "Redo the last change that you undid", Run,
-        [KeyboardShortcut::new(Modifiers::COMMAND.plus(Modifiers::SHIFT), Key::Z), command_shortcut(Key::Y)], Some(Icon::Redo);
-    CopyLink: "copy_link", "Copy link", "Copy a link that opens this run at this moment", Run,
-        [command_shortcut(Key::C)], Some(Icon::Link);
-    AddCaption: "tell", "Add a caption …", "Write the caption that people see when they open a link to this run", Run, [], None;
-    Export: "export", "Export …", "Save the space-time diagram, or a log for another viewer, as a file", Run,
-        [command_shortcut(Key::S)], None;
-    RunUntil: "run_until", "Run until …", "Play the run until a condition is true", Run, [unmodified_shortcut(Key::U)], Some(Icon::Flag);
-    ShowCommandList: "commands", "Commands", "View and edit the commands in this run", Run,
+    Undo: "undo", "Undo", "Undo the last change and keep its outcome as a branch", WholeRun,
+        [ctrl_or_cmd_shortcut(Key::Z)], Some(Icon::Undo);
+    Redo: "redo", "Redo", "Redo the last change that you undid", WholeRun,
+        [KeyboardShortcut::new(Modifiers::COMMAND.plus(Modifiers::SHIFT), Key::Z), ctrl_or_cmd_shortcut(Key::Y)], Some(Icon::Redo);
+    CopyLink: "copy_link", "Copy link", "Copy a link that opens this run at this moment", WholeRun,
+        [ctrl_or_cmd_shortcut(Key::C)], Some(Icon::Link);
+    AddCaption: "tell", "Add a caption …", "Write the caption that people see when they open a link to this run", WholeRun, [], None;
+    Export: "export", "Export …", "Save the space-time diagram, or a log for another viewer, as a file", WholeRun,
+        [ctrl_or_cmd_shortcut(Key::S)], None;
+    RunUntil: "run_until", "Run until …", "Play the run until a condition is true", WholeRun, [unmodified_shortcut(Key::U)], Some(Icon::Flag);
+    ShowCommandList: "commands", "Commands", "View and edit the commands in this run", WholeRun,
         [unmodified_shortcut(Key::E)], None;
-    ShowLabSettings: "parameters", "Settings and planted bugs", "Change the lab's settings, potholes (planted bugs) and seed", Run,
+    ShowLabSettings: "parameters", "Settings and planted bugs", "Change the lab's settings, potholes (planted bugs) and seed", WholeRun,
         [unmodified_shortcut(Key::O)], Some(Icon::Gear);
     SearchForViolation: "break_it", "Break something",
-        "Open a ready-made failure, or search for a run that violates a guarantee", Run,
+        "Open a ready-made failure, or search for a run that violates a guarantee", WholeRun,
         [unmodified_shortcut(Key::B)], Some(Icon::Lightning);
-    EditProgram: "program", "Your program", "Edit the program that the nodes run", Run, [], None;
-    CompareSideBySide: "beside", "Side by side", "Compare this run with another lab or setting under the same faults", Run,
+    EditProgram: "program", "Your program", "Edit the program that the nodes run", WholeRun, [], None;
+    CompareSideBySide: "beside", "Side by side", "Compare this run with another lab or setting under the same faults", WholeRun,
         [unmodified_shortcut(Key::V)], None;
-    SendRequest: "client", "Send a request", "Send a client request manually", Run, [unmodified_shortcut(Key::A)], Some(Icon::Hand);
+    SendRequest: "client", "Send a request", "Send a client request manually", WholeRun, [unmodified_shortcut(Key::A)], Some(Icon::Hand);
 
     OpenCommandPalette: "palette", "Search", "Search labs, lessons, faults and commands", Window,
-        [command_shortcut(Key::P), command_shortcut(Key::K), unmodified_shortcut(Key::Slash)], Some(Icon::Search);
+        [ctrl_or_cmd_shortcut(Key::P), ctrl_or_cmd_shortcut(Key::K), unmodified_shortcut(Key::Slash)], Some(Icon::Search);
     GoHome: "home", "Home", "Continue where you left off, or browse lessons, labs and failures", Window,
         [shift_shortcut(Key::H)], None;
     BrowseLessons: "lessons", "Lessons", "Browse the lessons and see your progress", Window, [], None;
@@ -173,7 +177,7 @@ commands! {
     ToggleInspector: "inspector", "Inspector", "Show or hide the details of the selection", Window, [unmodified_shortcut(Key::I)], None;
     ToggleTheme: "theme", "Switch theme", "Switch between the dark and light themes", Window, [], Some(Icon::Theme);
     ShowPreferences: "settings", "Shortcuts and preferences", "See keyboard shortcuts, and change the theme, motion and text size", Window,
-        [command_shortcut(Key::Comma), shift_shortcut(Key::Questionmark), unmodified_shortcut(Key::Questionmark)], Some(Icon::Gear);
+        [ctrl_or_cmd_shortcut(Key::Comma), shift_shortcut(Key::Questionmark), unmodified_shortcut(Key::Questionmark)], Some(Icon::Gear);
     ShowWelcomeScreen: "first", "Welcome screen", "Return to the welcome screen", Window, [], None;
     ShowRhaiReference: "reference", "Rhai for Python and JavaScript programmers",
         "Open the reference for Rhai, the programming language in which you write your own protocol", Window, [], None;

@@ -11,12 +11,12 @@ macro_rules! aliases {
         use Tab => SidePanelTab;
         use Aside => RecoveryBackupAction;
         use Beside => ComparisonAction;
-        use Change => ComparedRunVariation;
+        use Change => RunVariation;
         use Edit => RunEdit;
         use Export => ExportRequest;
         use FigureForm => CustomFigureForm;
         use Figures => FiguresAction;
-        use Futures => ForecastOrBranchComparisonAction;
+        use Futures => AlternativeRunsAction;
         use History => ImportedHistoryAction;
         use Lecture => LectureAction;
         use Lesson => LessonAction;
@@ -25,13 +25,9 @@ macro_rules! aliases {
         use Tale => RunSummaryAction;
     } };
     (action::layout) => { sim::renamed! {
-        impl WindowLayoutMode {
-            Desk => AllPanels;
-            Embed => Embedded;
-            Present => Presentation;
-        }
+        impl WindowLayoutMode { Desk => AllPanels; Embed => Embedded; Present => Presentation; }
         impl AppPage {
-            FieldGuide => CausedFailuresList;
+            FieldGuide => CausedFailures;
             Words => Glossary;
             Models => ConsistencyModels;
             Gallery => FailureGallery;
@@ -49,10 +45,7 @@ macro_rules! aliases {
         }
     } };
     (action::panel_actions) => { sim::renamed! {
-        impl LectureAction {
-            Next => NextStop;
-            Back => PreviousStop;
-        }
+        impl LectureAction { Next => PlayToNextStop; Back => GoToPreviousStop; }
         impl LessonAction {
             Answer => SubmitAnswer;
             Next => NextStep;
@@ -61,22 +54,18 @@ macro_rules! aliases {
             DoIt => PerformStepForLearner;
             Leave => CloseLesson;
         }
-        impl FigureChoice {
-            First => LabDefault;
-            Free => Custom;
-        }
-        impl ComparisonAction { Picture => SavePicture; }
-        impl RunSummaryAction {
-            Write => EditCaption;
-            Try => RewindToFirstCause;
-        }
+        impl FigureChoice { First => LabDefault; Free => CustomFigure; }
+        impl ComparisonAction { Picture => SavePicture; Stop => EndComparison; }
+        impl RunSummaryAction { Write => EditCaption; Try => RewindToFirstCause; }
         impl ViolationSearchAction {
-            Begin => Start;
+            Begin => StartSearch;
             Show => OpenFoundRun;
             Play => PlayFoundRun;
+            Stop => StopSearch;
         }
-        impl ForecastOrBranchComparisonAction { Back => ReturnToOriginalRun; }
+        impl AlternativeRunsAction { Back => ReturnToOriginalRun; Stop => StopForecast; }
         impl RecoveryBackupAction { Save => SaveToFile; }
+        impl FiguresAction { Cancel => CancelComputation; }
     } };
     (action::selection) => { sim::renamed! {
         impl Selection {
@@ -98,7 +87,7 @@ macro_rules! aliases {
     } };
     (background::forecast) => { sim::renamed! {
         impl BackgroundFailureForecast {
-            fn fate(&self) -> &ForkedFuturesEstimator => forecast;
+            fn fate(&self) -> &ForkedFuturesEstimator => estimator;
             fn is_working(&self) -> bool => is_running;
         }
     } };
@@ -139,11 +128,11 @@ macro_rules! aliases {
         struct Region => FramedActorRegion;
         struct Arrangement => ActorLayout;
         const RADIUS_NAME: f32 => MIN_DISC_RADIUS_FOR_NAME;
-        const RADIUS_CROWN: f32 => MIN_RADIUS_CROWN_ABOVE_DISC;
+        const RADIUS_CROWN: f32 => MIN_RADIUS_FOR_RAISED_CROWN;
         fn reach(radius: f32) -> f32 => radius_with_status_rings;
         fn crown_size(radius: f32) -> f32 => leader_crown_width;
         impl ActorLayout {
-            fn or_together(self, actors: &[ActorId], canvas_size: Vec2, reserved_top: f32) -> Self => or_default_layout_if_cramped;
+            fn or_together(self, actors: &[ActorId], canvas_size: Vec2, reserved_top: f32) -> Self => or_default_if_cramped;
             fn columns(actors: &[ActorId], columns: &[Vec<ActorId>], size: Vec2, reserved_top: f32) -> Self => in_columns;
             fn column(&self, actor: ActorId) -> u16 => column_index_of;
             fn spot(&self, actor: ActorId) -> Option<&ActorPosition> => position_of;
@@ -202,12 +191,12 @@ macro_rules! aliases {
         use Target => FaultMenuTarget;
         struct Choice => MenuButton;
         struct Row => MenuRow;
-        use Extras => LabSpecificMenuEntries;
-        fn rows(target: FaultMenuTarget, view: &ClusterView, lab_entries: LabSpecificMenuEntries<'_>) -> Vec<MenuRow> => menu_rows;
+        use Extras => LabMenuEntries;
+        fn rows(target: FaultMenuTarget, view: &ClusterView, lab_entries: LabMenuEntries<'_>) -> Vec<MenuRow> => menu_rows;
         fn title(target: FaultMenuTarget, view: &ClusterView) -> String => menu_title;
         fn selector(flight: &InFlightMessageView) -> MessageSelector => message_selector;
-        struct Open => OpenFaultMenuState;
-        fn show(ui: &mut Ui, menu: OpenFaultMenuState, view: &ClusterView, lab_entries: LabSpecificMenuEntries<'_>, actions: &mut Vec<UiAction>) -> bool => show_fault_menu;
+        struct Open => OpenFaultMenu;
+        fn show(ui: &mut Ui, menu: OpenFaultMenu, view: &ClusterView, lab_entries: LabMenuEntries<'_>, actions: &mut Vec<UiAction>) -> bool => show_fault_menu;
     } };
     (canvas::messages) => { sim::renamed! {
         impl CanvasPainter<'_> {
@@ -230,15 +219,12 @@ macro_rules! aliases {
         struct Loss => LostMessageMarker;
         struct Placed => NetworkGeometry;
         use Scene => NetworkGeometryInputs;
-        struct Talked => FirstMessageTimePerPair;
-        use Told => GeometryTextDump;
+        struct Talked => LinkFirstUseTimes;
+        use Told => GeometryDebugDump;
         impl PartitionBoundary { fn stops(&self, from: ActorId, to: ActorId) -> bool => blocks_messages; }
-        impl LinkFault {
-            Poor => Degraded;
-            Held => HoldsMessages;
-        }
+        impl LinkFault { Poor => Degraded; Held => HoldsMessages; }
         impl DeliveryState { Moving => InFlight; }
-        impl FirstMessageTimePerPair { fn keep_up(&mut self, story: &TimelineData) => update_from; }
+        impl LinkFirstUseTimes { fn keep_up(&mut self, story: &TimelineData) => scan_new_messages; }
     } };
     (canvas::nodes) => { sim::renamed! {
         const PULSE: Span => STATE_CHANGE_PULSE_DURATION;
@@ -266,7 +252,7 @@ macro_rules! aliases {
             Title => SectionTitle;
             Marker => TimeMarker;
             Tick => AxisLabel;
-            Flag => TimelineCommandMarker;
+            Flag => CommandFlag;
             Operation => OperationLabel;
             Notch => EventLabel;
         }
@@ -300,7 +286,7 @@ macro_rules! aliases {
         fn dashed_ring(shapes: &mut Vec<Shape>, centre: Pos2, radius: f32, stroke: Stroke) => push_dashed_ring;
         fn dashed(shapes: &mut Vec<Shape>, line: &[Pos2], stroke: Stroke) => push_dashed_line;
         fn cross(shapes: &mut Vec<Shape>, centre: Pos2, half_size: f32, stroke: Stroke) => push_cross;
-        fn ring_dot(shapes: &mut Vec<Shape>, centre: Pos2, radius: f32, rim_colour: Color32, fill: Color32) => push_rimmed_dot;
+        fn ring_dot(shapes: &mut Vec<Shape>, centre: Pos2, radius: f32, rim_colour: Color32, fill: Color32) => push_outlined_dot;
         struct Lines => LineBatch;
         fn around(centre: Pos2, width: f32, height: f32) -> Rect => centred_rect;
         fn crisp(rect: Rect, pixels_per_point: f32) -> Rect => round_to_pixels;
@@ -322,31 +308,23 @@ macro_rules! aliases {
         fn paint(painter: &mut CanvasPainter<'_>, regions: &[FramedActorRegion]) => paint_region_backgrounds;
     } };
     (canvas::text_layout) => { sim::renamed! {
-        const STACK: (Vec2, f32, u32) => QUEUE_BAR_SIZE_PITCH_LIMIT;
+        const STACK: (Vec2, f32, u32) => QUEUE_BAR_GEOMETRY;
         use Ink => TextEmphasis;
         struct Text => PlacedText;
         struct Pill => MessageLabelPill;
         struct Stack => QueueIndicator;
         struct Texts => PlacedCanvasTexts;
         use Page => TextLayoutInputs;
-        impl TextEmphasis {
-            Text => Normal;
-            Soft => Secondary;
-        }
+        impl TextEmphasis { Text => Normal; Soft => Secondary; }
     } };
     (causal_filter) => { sim::renamed! {
         use Light => CausalVisibility;
         use Lens => CausalFilter;
-        impl CausalVisibility {
-            Full => Normal;
-            Dim => Dimmed;
-            Begun => OutcomeUnknown;
-            Out => Hidden;
-        }
+        impl CausalVisibility { Full => Normal; Dim => Dimmed; Begun => OutcomeUnknown; Out => Hidden; }
         impl CausalFilter<'_> {
-            fn event(&self, event: EventId) -> CausalVisibility => event_highlight;
-            fn arrow(&self, arrow: &MessageArrow) -> CausalVisibility => message_highlight;
-            fn operation(&self, operation: &OperationRecord) -> CausalVisibility => operation_highlight;
+            fn event(&self, event: EventId) -> CausalVisibility => event_visibility;
+            fn arrow(&self, arrow: &MessageArrow) -> CausalVisibility => message_visibility;
+            fn operation(&self, operation: &OperationRecord) -> CausalVisibility => operation_visibility;
             fn veil(&self, actor: ActorId) -> Option<(Option<Time>, Option<Time>)> => dimmed_lane_interval;
             fn is_veiled(&self, actor: ActorId, at: Time) -> bool => is_dimmed_at;
             fn middle(&self) -> Option<(ActorId, Time)> => focused_event_actor_and_time;
@@ -387,7 +365,11 @@ macro_rules! aliases {
         fn key_name(context: &Context, shortcut: &KeyboardShortcut) -> String => format_shortcut;
         struct Pressed => PressedShortcuts;
         fn pressed(context: &Context, letter_shortcuts_enabled: bool) -> PressedShortcuts => take_pressed_shortcuts;
-        impl CommandCategory { Time => Playback; }
+        impl CommandCategory {
+            Time => Playback;
+            Run => WholeRun;
+            const fn name(self) -> &'static str => display_name;
+        }
         impl Command {
             PlayBack => PlayBackwards;
             Step => StepForward;
@@ -463,7 +445,7 @@ macro_rules! aliases {
     } };
     (icons) => { sim::renamed! {
         fn paint(painter: &Painter, icon: Icon, centre: Pos2, size: f32, colour: Color32) => paint_icon;
-        fn paint_on(painter: &Painter, icon: Icon, centre: Pos2, size: f32, colour: Color32, background: Color32) => paint_on_background;
+        fn paint_on(painter: &Painter, icon: Icon, centre: Pos2, size: f32, colour: Color32, background: Color32) => paint_icon_on_background;
         fn show(ui: &mut Ui, icon: Icon, size: f32, colour: Color32) -> Response => show_icon;
         impl Icon {
             Crown => LeaderCrown;
@@ -509,18 +491,19 @@ macro_rules! aliases {
         fn show(ui: &mut Ui, state: &State, branch_menu: &mut BranchMenu, actions: &mut Vec<UiAction>) => show_status_chip_row;
     } };
     (panels::client) => { sim::renamed! {
-        struct Client => RequestForm;
-        impl RequestForm { fn focus(&mut self) => request_focus; }
+        struct Client => ClientRequestForm;
+        impl ClientRequestForm { fn focus(&mut self) => request_focus; }
     } };
     (panels::code) => { sim::renamed! { struct Code => ProgramPanel; } };
     (panels::command_palette) => { sim::renamed! {
-        struct Finder => SearchField;
+        struct Finder => CommandSearch;
         struct Palette => CommandPalette;
-        impl SearchField {
+        impl CommandSearch {
             fn ask(&mut self, query: &str) => start_search;
             fn is_idle(&self) -> bool => is_query_blank;
             fn field_ui(&mut self, ui: &mut Ui, state: &State, hint: &str) => show_field;
             fn list_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) -> bool => show_results;
+            fn focus(&mut self, typed_events: &[Event]) => focus_and_type;
         }
     } };
     (panels::commands) => { sim::renamed! { struct Commands => CommandListPanel; } };
@@ -564,12 +547,12 @@ macro_rules! aliases {
         fn place_ui(ui: &mut Ui, active_lesson: &ActiveLesson) => show_title_and_step;
     } };
     (panels::pages) => { sim::renamed! {
-        struct Pages => ModalPageStates;
-        fn show(ui: &mut Ui, state: &State, pages: &mut ModalPageStates, actions: &mut Vec<UiAction>) -> Option<Preferences> => show_open_page;
+        struct Pages => ModalPages;
+        fn show(ui: &mut Ui, state: &State, pages: &mut ModalPages, actions: &mut Vec<UiAction>) -> Option<Preferences> => show_open_page;
     } };
     (panels::run_summary) => { sim::renamed! {
         fn show(ui: &mut Ui, state: &State, story: &RunSummaryState, actions: &mut Vec<UiAction>) => show_run_summary_panel;
-        fn line_ui(ui: &mut Ui, story: &RunSummaryState) => show_summary_line;
+        fn line_ui(ui: &mut Ui, story: &RunSummaryState) => show_summary_headline;
     } };
     (panels::run_until) => { sim::renamed! { struct RunUntil => RunUntilDialog; } };
     (panels::settings) => { sim::renamed! {
@@ -589,7 +572,7 @@ macro_rules! aliases {
         fn show(ui: &mut Ui, state: &State, bottom_inset: f32, actions: &mut Vec<UiAction>) -> Option<usize> => show_toasts;
     } };
     (panels::top_bar) => { sim::renamed! {
-        const LINE_WIDTH: f32 => MIN_BAR_WIDTH;
+        const LINE_WIDTH: f32 => MIN_TOP_BAR_WIDTH;
         fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) => show_desktop_bar;
         fn phone_ui(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) => show_phone_bar;
         fn low_ui(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) => show_landscape_phone_bar;
@@ -637,7 +620,7 @@ macro_rules! aliases {
         use Kind => SeriesInterpolation;
         const LEFT: f32 => Y_AXIS_LABEL_WIDTH;
         struct Placed => ChartLayout;
-        impl SeriesInterpolation { Shares => CumulativeSteps; }
+        impl SeriesInterpolation { Shares => CumulativeSteps; Line => Linear; }
         impl Chart<'_> {
             fn place(&self, rect: Rect) -> ChartLayout => lay_out;
             fn bars(&self, layout: &ChartLayout) -> Vec<(&Series<'_>, Vec<Rect>)> => bar_rects;
@@ -700,18 +683,15 @@ macro_rules! aliases {
         use FRAMES => SCREENSHOT_SETTLE_FRAMES;
     } };
     (server_requests) => { sim::renamed! {
-        use Arrived => DownloadOrSubmissionResult;
-        fn taken() -> Vec<DownloadOrSubmissionResult> => take_fetch_results;
+        use Arrived => ServerResponse;
+        fn taken() -> Vec<ServerResponse> => take_fetch_results;
         use fetch => fetch_hosted_file;
         use hand_in => submit_assignment;
     } };
     (shell) => { sim::renamed! {
         use Room => WidthClass;
         use FRAMES => SCREENSHOT_SETTLE_FRAMES;
-        impl WidthClass {
-            Desk => Medium;
-            fn of(width: f32) -> WidthClass => from_width;
-        }
+        impl WidthClass { Desk => Medium; fn of(width: f32) -> WidthClass => from_width; }
         impl App {
             #[cfg(not(target_arch = "wasm32"))] fn open_written(&mut self, content: UserLessonContent, path: std::path::PathBuf) => open_and_watch;
             fn on(state: State) -> App => from_state;
@@ -755,7 +735,7 @@ macro_rules! aliases {
         impl State { fn pause_at_a_break(&mut self, since_event: EventId) => pause_at_violation; }
     } };
     (state::alternative_runs) => { sim::renamed! {
-        struct Futures => ForecastAndBranchComparison;
+        struct Futures => AlternativeRunsState;
         impl State {
             fn futures(&self) -> Option<&background::BackgroundFailureForecast> => failure_forecast;
             fn futures_are_of_this_run(&self) -> bool => forecast_matches_current_run;
@@ -793,10 +773,10 @@ macro_rules! aliases {
     (state::comparison) => { sim::renamed! {
         struct Difference => RunDifference;
         struct Beside => SideBySideComparison;
-        fn derived(run: &Run, variation: &ComparedRunVariation) -> Result<(Run, usize), String> => derive_variant_run;
-        fn name(variation: &ComparedRunVariation, variant_lab: &'static dyn Lab) -> String => variant_title;
+        fn derived(run: &Run, variation: &RunVariation) -> Result<(Run, usize), String> => derive_variant_run;
+        fn name(variation: &RunVariation, variant_lab: &'static dyn Lab) -> String => variant_title;
         impl SideBySideComparison {
-            fn change(&self) -> &ComparedRunVariation => variation;
+            fn change(&self) -> &RunVariation => variation;
             fn other(&self) -> &Playback => variant_playback;
             fn left_out(&self) -> usize => omitted_command_count;
             fn inside(&self) -> Option<&RunDifference> => first_trace_difference;
@@ -814,7 +794,7 @@ macro_rules! aliases {
         impl State {
             fn model_map(&self) -> Option<&ModelStatusMap> => model_status_map;
             fn models_share(&self) -> f32 => model_check_progress;
-            fn models_scope(&self) -> ModelHistoryKind => model_map_scope;
+            fn models_scope(&self) -> ModelHistoryKind => model_map_history_kind;
             fn model_chosen(&self) -> Option<&ModelStatusEntry> => selected_model_entry;
             fn model_proof(&self) -> Vec<OperationId> => selected_model_counterexample;
         }
@@ -833,17 +813,17 @@ macro_rules! aliases {
         struct Choice => FaultMenuItem;
         fn clock_choices(actor: ActorId) -> Vec<FaultMenuItem> => clock_fault_menu;
         fn disk_choices(actor: ActorId) -> Vec<FaultMenuItem> => disk_fault_menu;
-        fn more_choices(actor: ActorId, lab: &dyn Lab) -> Vec<FaultMenuItem> => miscellaneous_fault_menu;
+        fn more_choices(actor: ActorId, lab: &dyn Lab) -> Vec<FaultMenuItem> => other_faults_menu;
         fn link_choices(from: ActorId, to: ActorId) -> Vec<FaultMenuItem> => link_fault_menu;
         fn selector(flight: &InFlightMessageView) -> MessageSelector => message_selector;
         fn message_choices(flight: &InFlightMessageView, lab: &dyn Lab) -> Vec<FaultMenuItem> => message_fault_menu;
     } };
     (state::figures) => { sim::renamed! {
         const RUNS: [u64; 4] => RUN_COUNT_OPTIONS;
-        const SUMMARIES: [SummaryStatistic; 2] => PLOTTED_STATISTICS;
+        const SUMMARIES: [Statistic; 2] => PLOTTED_STATISTICS;
         struct Computed => FigureResult;
         struct Figures => FiguresPageState;
-        fn offered(figure: &Figure) -> Vec<u64> => offered_run_counts;
+        fn offered(figure: &Figure) -> Vec<u64> => run_count_options;
         impl FigureResult {
             fn share(&self) -> f32 => progress_fraction;
             fn is_working(&self) -> bool => is_computing;
@@ -854,17 +834,15 @@ macro_rules! aliases {
             fn form(&self, run: &Run) -> CustomFigureForm => custom_figure_form;
             fn computed(&self, lab: &dyn Lab) -> Option<&FigureResult> => selected_result;
             fn finish(&mut self) => finish_all_computations;
+            fn advance(&mut self, is_page_open: bool) -> bool => poll_computations;
         }
     } };
     (state::frame) => { sim::renamed! {
-        impl State {
-            fn stand(&mut self) => pause_playback;
-            fn at_end(&self) -> bool => is_playback_at_end;
-        }
+        impl State { fn stand(&mut self) => pause_playback; fn at_end(&self) -> bool => is_playback_at_end; }
     } };
     (state::gallery) => { sim::renamed! {
         struct Failure => GalleryFailure;
-        use Outcome => ObservableFailureSymptom;
+        use Outcome => FailureSymptom;
         fn all() -> impl Iterator<Item = GalleryFailure> => all_failures;
         impl GalleryFailure {
             fn run(&self) -> Result<Run, String> => parse_run;
@@ -875,11 +853,7 @@ macro_rules! aliases {
         struct Headline => VerdictHeadline;
         use About => HeadlineSubject;
         fn broken_invariants(playback: &Playback) -> Vec<(&'static Invariant, EventId, Time)> => violated_invariants;
-        impl HeadlineSubject {
-            History => HistoryCheck;
-            Service => Unavailability;
-            Promises => AllGuarantees;
-        }
+        impl HeadlineSubject { History => HistoryCheck; Service => Unavailability; Promises => NoViolation; }
         impl VerdictHeadline {
             fn least(&self) -> &str => status_badge_text;
             fn of(playback: &Playback) -> Self => for_playback;
@@ -908,8 +882,8 @@ macro_rules! aliases {
             fn moment(&self) -> RunPosition => current_moment;
             fn judged(&self) -> Option<&IncrementalHistoryCheck> => consistency_check;
             fn why_not_judged(&self) -> Option<&str> => check_error;
-            fn finish(&mut self) => finish_check;
-            fn scope(&self) -> ModelHistoryKind => model_scope;
+            fn finish(&mut self) => run_check_to_completion;
+            fn scope(&self) -> ModelHistoryKind => history_kind;
             fn plays(&self) -> bool => is_playing;
             fn operation_at(&self, history_index: u64) -> Option<OperationId> => timeline_operation_id;
             fn is_asked(&self, guarantee: Guarantee) -> bool => is_guarantee_expected;
@@ -926,6 +900,7 @@ macro_rules! aliases {
             fn claims(&self) -> &[GuaranteeResult] => guarantee_results;
             fn map(&self) -> &ModelStatusMap => model_status_map;
             fn imported(&self) -> &ImportedHistory => imported_history;
+            fn advance(&mut self) -> bool => advance_one_frame;
         }
     } };
     (state::home) => { sim::renamed! {
@@ -949,7 +924,7 @@ macro_rules! aliases {
         impl LectureLinkParams {
             fn is_any(&self) -> bool => is_any_param_set;
             fn show(&mut self, parts: &str) => set_view_names;
-            fn stop(&mut self, text: &str) -> Result<(), String> => add_stop;
+            fn stop(&mut self, text: &str) -> Result<(), String> => parse_and_add_stop;
         }
         impl State {
             fn staged_parts(&self) -> [bool; 2] => view_and_timeline_visibility;
@@ -971,8 +946,8 @@ macro_rules! aliases {
             fn name(&self) -> &str => lesson_id;
             fn step(&self) -> usize => step_index;
             fn text(&self) -> &LessonStep => current_step;
-            fn waits(&self) -> bool => is_awaiting_simulation_event;
-            fn acted_by_hand(&mut self, saved: &mut SavedState) => on_manual_command;
+            fn waits(&self) -> bool => is_waiting_on_simulation;
+            fn acted_by_hand(&mut self, saved: &mut SavedState) => on_learner_command;
             fn is_held(&self) -> bool => is_prediction_pending;
             fn chosen(&self) -> Option<usize> => selected_answer_index;
             fn reply(&self, playback: &Playback) -> Option<AnswerFeedback> => answer_feedback;
@@ -997,10 +972,10 @@ macro_rules! aliases {
     } };
     (state::link_params) => { sim::renamed! {
         struct Linked => ParsedLinkParams;
-        fn change(text: &str) -> Option<ComparedRunVariation> => parse_run_variation;
+        fn change(text: &str) -> Option<RunVariation> => parse_run_variation;
         use encoded => percent_encode;
         impl ParsedLinkParams {
-            fn has_words(&self) -> bool => has_params_for_open_run;
+            fn has_words(&self) -> bool => applies_to_open_run;
             fn read(link: &str) -> ParsedLinkParams => parse;
         }
         impl State {
@@ -1008,7 +983,7 @@ macro_rules! aliases {
             fn work_out(&mut self) => finish_background_work;
             fn set_stage(&mut self, mode: WindowLayoutMode) => set_window_mode;
             fn address(&self) -> Option<String> => url_fragment;
-            fn take_address(&mut self) -> Option<String> => save_and_return_url_fragment;
+            fn take_address(&mut self) -> Option<String> => record_url_fragment;
         }
     } };
     (state::narration) => { sim::renamed! { impl State { fn story_line(&self) -> String => narration_line; } } };
@@ -1046,8 +1021,8 @@ macro_rules! aliases {
             fn short_words(&self) -> String => short_speed_label;
             fn step_factor(&mut self, is_faster: bool) => step_speed_factor;
             fn advance(&mut self, frame_seconds: f64, desired_rate: f64) -> u64 => virtual_ns_for_frame;
-            fn hurry(&mut self, frame_seconds: f64, desired_rate: f64, view: &ClusterView) -> f64 => accelerated_rate_while_lesson_waits;
-            fn settle(&mut self) => reset_smoothing;
+            fn hurry(&mut self, frame_seconds: f64, desired_rate: f64, view: &ClusterView) -> f64 => lesson_wait_rate;
+            fn settle(&mut self) => reset_rate_smoothing;
         }
     } };
     (state::pothole_demos) => { sim::renamed! {
@@ -1073,18 +1048,14 @@ macro_rules! aliases {
         struct Otherwise => WhatIfAlternative;
         use Went => WhatIfOutcome;
         struct Telling => RunSummaryState;
-        impl WhatIfOutcome {
-            OnItsWay => Pending;
-            Wrong => SameFailure;
-            Well => FailureAvoided;
-        }
+        impl WhatIfOutcome { OnItsWay => Pending; Wrong => SameFailure; Well => FailureAvoided; }
         impl RunSummaryState {
             fn sentence(&self) -> &str => headline;
             fn because(&self) -> impl Iterator<Item = &str> => cause_sentences;
             fn found(&self) -> &RunSummary => generated_summary;
             fn said(&self) -> &str => link_caption;
             fn is_told(&self) -> bool => has_content;
-            fn is_of(&self, run: &Run) -> bool => describes_run;
+            fn is_of(&self, run: &Run) -> bool => is_summary_of;
             fn others(&self) -> Vec<WhatIfAlternative> => what_if_alternatives;
             fn went(&self, playback: &Playback) -> WhatIfOutcome => what_if_outcome;
         }
@@ -1100,7 +1071,7 @@ macro_rules! aliases {
         struct Layout => PanelLayout;
         struct Shelf => LabTabSelection;
         const PLOTS: usize => MAX_CHARTS;
-        struct FieldNote => CausedFailureRecord;
+        struct FieldNote => UserCausedViolation;
         struct Written => SavedProgram;
         struct Saved => SavedState;
         const FIELD_NOTES: usize => MAX_CAUSED_FAILURE_RECORDS;
@@ -1171,7 +1142,7 @@ macro_rules! aliases {
         impl State {
             fn strip_tabs(&self) -> Vec<&'static str> => view_tab_ids;
             fn strip_title(&self) -> &'static str => active_view_id;
-            fn strip(&self) -> Option<&Strip> => active_lab_view;
+            fn strip(&self) -> Option<&StatePanel> => active_lab_view;
             fn figures_shown(&self) -> bool => is_charts_tab_shown;
             fn plots(&self) -> Vec<Plot> => available_charts;
             fn plots_chosen(&self) -> Vec<String> => selected_chart_ids;
@@ -1181,12 +1152,12 @@ macro_rules! aliases {
         use Shown => LabViewPanelInputs;
         struct StripPanel => LabViewPanel;
         const HEAD: f32 => HEADER_HEIGHT;
-        fn height(strip: &Strip) -> f32 => preferred_height;
+        fn height(strip: &StatePanel) -> f32 => preferred_height;
         fn head_height(ui: &Ui, tab_count: usize) -> f32 => header_height;
         fn head_ui(ui: &mut Ui, labels: &mut LabelCache, header_rect: Rect, title: &str, legend: &str, tabs: &[&str], actions: &mut Vec<UiAction>) => show_header;
         use scale => clock_offsets;
         impl<'a> LabViewPanelInputs<'a> {
-            fn alone(strip: &'a Strip, selection: &'a Selection, version_word: &'a str) -> Self => without_tabs;
+            fn alone(strip: &'a StatePanel, selection: &'a Selection, version_word: &'a str) -> Self => without_tabs;
         }
         impl LabViewPanel { fn newest(&mut self) => scroll_to_newest; }
     } };
@@ -1240,19 +1211,15 @@ macro_rules! aliases {
         use words_to_fit => text_font_sized;
     } };
     (theme::palette) => { sim::renamed! {
-        impl Verdict {
-            Broken => Violated;
-            Open => Undecided;
-            NotPromised => NotGuaranteed;
-        }
+        impl Verdict { Broken => Violated; Open => Undecided; NotPromised => NotGuaranteed; }
         impl Palette {
             const fn of(is_dark: bool) -> &'static Self => for_theme;
             const fn role(&self, role: NodeRole) -> Color32 => role_colour;
             const fn role_fill(&self, role: NodeRole) -> Color32 => role_fill_colour;
             const fn verdict(&self, verdict: Verdict) -> Color32 => verdict_colour;
             const fn verdict_ground(&self, verdict: Verdict) -> Color32 => verdict_background;
-            const fn term(&self, number: u64) -> Color32 => term_number_fill_colour;
-            const fn term_line(&self, number: u64) -> Color32 => term_number_outline_colour;
+            const fn term(&self, number: u64) -> Color32 => term_fill_colour;
+            const fn term_line(&self, number: u64) -> Color32 => term_outline_colour;
             const fn series(&self, index: usize) -> Color32 => series_colour;
             const fn hovered(&self, resting_colour: Color32) -> Color32 => hovered_colour;
             const fn pressed(&self, resting_colour: Color32) -> Color32 => pressed_colour;
@@ -1283,13 +1250,7 @@ macro_rules! aliases {
         const TEXT_WIDTH: f32 => TEXT_COLUMN_WIDTH;
         const CODE_WIDTH: f32 => MIN_EDITOR_WIDTH;
     } };
-    (theme::type_scale) => { sim::renamed! {
-        impl TextSize {
-            Text => Body;
-            Name => Subtitle;
-            Sentence => Headline;
-        }
-    } };
+    (theme::type_scale) => { sim::renamed! { impl TextSize { Text => Body; Name => Subtitle; Sentence => Headline; } } };
     (timeline) => { sim::renamed! {
         use Shown => TimelineInputs;
         fn height(story: &TimelineData) -> f32 => preferred_height;
@@ -1313,11 +1274,7 @@ macro_rules! aliases {
         use Detail => ArrowDetailLevel;
         struct Drawn => ArrowFilter;
         fn causes(story: &TimelineData, message: MessageId, max_length: usize) -> Vec<MessageId> => causal_chain;
-        impl ArrowDetailLevel {
-            All => AllMessages;
-            Some => SignificantMessages;
-            Asked => HighlightedOnly;
-        }
+        impl ArrowDetailLevel { All => AllMessages; Some => SignificantOnly; Asked => HighlightedOnly; }
         impl ArrowFilter { fn has(&self, viewport: &TimelineViewport<'_>, arrow: &MessageArrow) -> bool => includes; }
         impl TimelineViewport<'_> {
             fn lines(&self, story: &TimelineData, filter: &ArrowFilter, area: Rect) -> Shape => arrows_mesh;
@@ -1329,15 +1286,12 @@ macro_rules! aliases {
         use Spacing => AxisSpacing;
         struct Window => VisibleRange;
         use Axis => TimeAxis;
-        impl AxisSpacing {
-            Time => ByTime;
-            Events => ByEvent;
-        }
+        impl AxisSpacing { Time => ByTime; Events => ByEvent; }
         impl TimeAxis<'_> {
-            fn position(&self, time: Time) -> f64 => time_to_position;
-            fn time_at(&self, position: f64) -> Time => position_to_time;
+            fn position(&self, time: Time) -> f64 => time_to_axis_position;
+            fn time_at(&self, position: f64) -> Time => axis_position_to_time;
             fn x(&self, time: Time) -> f32 => time_to_x;
-            fn x_of(&self, position: f64) -> f32 => position_to_x;
+            fn x_of(&self, position: f64) -> f32 => axis_position_to_x;
             fn time(&self, x: f32) -> Time => x_to_time;
             fn shown(&self) -> (Time, Time) => visible_time_range;
             fn ticks(&self, spacing_points: f32) -> Vec<(f32, String)> => tick_marks;
@@ -1353,7 +1307,7 @@ macro_rules! aliases {
         fn wanted(story: &TimelineData) -> f32 => preferred_height_of_lanes;
         fn least(story: &TimelineData) -> f32 => min_height_of_lanes;
         impl LaneLayout {
-            fn in_sight(&self, scroll: f32, available_height: f32) -> (f32, f32) => whole_lane_top_and_height;
+            fn in_sight(&self, scroll: f32, available_height: f32) -> (f32, f32) => snap_viewport_to_lanes;
             fn y(&self, actor: ActorId) -> Option<f32> => lane_y;
             fn nodes_end(&self) -> f32 => node_lanes_bottom;
         }
@@ -1372,23 +1326,24 @@ macro_rules! aliases {
     } };
     (timeline::paint) => { sim::renamed! {
         use Brush => TimelinePainter;
+        use Scrubber => RunScrubber;
         impl<'a> TimelinePainter<'a> {
             fn flush(&mut self) => flush_shapes_and_icons;
             fn clipped(&mut self, clip: Rect, paint: impl FnOnce(&mut TimelinePainter<'_>)) => with_clip;
             fn is_free(&self, rect: Rect) -> bool => is_area_free;
-            fn text_if_free(&mut self, kind: PaintedElementKind, argument1: (Pos2, Align2), style: LabelStyle, text: &str, colour: Color32) -> bool => paint_text_unless_overlapping;
+            fn text_if_free(&mut self, kind: PaintedElementKind, argument1: (Pos2, Align2), style: LabelStyle, text: &str, colour: Color32) -> bool => paint_text_if_clear;
             fn ticks(&mut self, y: f32, bottom: f32) => paint_time_ticks;
             fn names(&mut self, story: &TimelineData, right_x: f32, is_simplified: bool, is_selected: impl Fn(sim::ActorId) -> bool) => paint_lane_names;
             fn lane(&mut self, lane: &TimelineLane, end: Time) => paint_lane;
             fn veils(&mut self, story: &TimelineData) => paint_causal_filter_dimming;
             fn flags<'m>(&mut self, marks: &'m [ExecutedCommand], y: f32, bottom: f32) -> Vec<(Rect, &'m ExecutedCommand)> => paint_command_flags;
-            fn keep_markers(&mut self, top: f32, playhead: Option<Time>, violated_at: Option<Time>) -> Option<Pos2> => reserve_playhead_and_violation_space;
+            fn keep_markers(&mut self, top: f32, playhead: Option<Time>, violated_at: Option<Time>) -> Option<Pos2> => reserve_marker_space;
             fn playhead(&mut self, at: Time, top: f32, bottom: f32) => paint_playhead;
             fn notches(&mut self, labelled_times: &[(Time, String)], top: f32, bottom: f32) => paint_time_marker_lines;
             fn notch_words(&mut self, labelled_times: &[(Time, String)], bottom: f32) => paint_time_marker_captions;
             fn broken(&mut self, violated_at: Time, icon_centre: Pos2, bottom: f32) => paint_violation_marker;
         }
-        impl Scrubber<'_> {
+        impl RunScrubber<'_> {
             fn x(&self, at: Time) -> f32 => time_to_x;
             fn time(&self, x: f32) -> Time => x_to_time;
         }

@@ -2,7 +2,7 @@
 //! search keywords and the glossary's definitions. The desktop program has all of it built in.
 //!
 //! `cargo web build` puts these texts into one file (`web/tool/src/deferred_text.rs` describes it), and `page.js` downloads that file
-//! and passes it to [`receive_download`]. Until then the texts are empty, so anything that is computed from them may be cached only once
+//! and passes it to [`receive_text_download`]. Until then the texts are empty, so anything that is computed from them may be cached only once
 //! [`are_texts_available`] is true. The labs' source code is downloaded separately, and only on demand ([`sources`]).
 
 pub mod sources;
@@ -18,7 +18,7 @@ use sim::rules::RuleCard;
 pub enum LoadState<T> {
     Ready(T),
     Loading,
-    /// The download failed. [`retry_download`] starts it again.
+    /// The download failed. [`retry_text_download`] starts it again.
     Failed,
 }
 
@@ -53,7 +53,7 @@ pub fn are_texts_available() -> bool {
 }
 
 /// Starts a failed download again.
-pub fn retry_download() {
+pub fn retry_text_download() {
     if download_status() == LoadState::Failed {
         DOWNLOAD_STATUS.set(LoadState::Loading);
     }
@@ -61,7 +61,7 @@ pub fn retry_download() {
 
 /// Parses and stores the downloaded file. Invalid contents, such as an empty string or a proxy's error page, count as a
 /// failed download.
-pub fn receive_download(contents: String) {
+pub fn receive_text_download(contents: String) {
     if are_texts_available() {
         return;
     }
@@ -165,18 +165,18 @@ pub(crate) mod tests {
         mock_pending_download();
         assert_eq!(rule_card(lab), LoadState::Loading);
         for wrong in ["", "<!doctype html>", &FILE[..FILE.len() - 9]] {
-            receive_download(wrong.to_owned());
+            receive_text_download(wrong.to_owned());
             assert_eq!(rule_card(lab), LoadState::Failed);
-            retry_download();
+            retry_text_download();
             assert_eq!(download_status(), LoadState::Loading);
         }
-        receive_download(FILE.to_owned());
+        receive_text_download(FILE.to_owned());
         assert!(rule_card(lab).into_ready().is_some());
         assert_eq!(glossary_definition("quorum", ""), "Enough nodes.");
         assert_eq!(glossary_definition("quorum", "A lab's own definition."), "A lab's own definition.");
         assert_eq!(DownloadableText { path: "a.txt", built_in_text: "" }.text(), "one\ntwo\n");
-        receive_download(String::new());
-        retry_download();
+        receive_text_download(String::new());
+        retry_text_download();
         assert!(are_texts_available(), "texts that have arrived stay available");
     }
 }

@@ -39,7 +39,7 @@ pub fn render_export(
 ) -> Result<Vec<u8>, String> {
     let text = match format {
         ExportFormat::Svg => {
-            svg::export_svg(source, part, &svg_style(Palette::for_theme(theme == Theme::Dark)))
+            svg::export_svg(source, part, &svg_diagram_style(Palette::for_theme(theme == Theme::Dark)))
         }
         ExportFormat::Png => return render_timeline_png(source, part, theme),
         ExportFormat::Shiviz => shiviz::export_shiviz(source, part),
@@ -84,7 +84,7 @@ pub fn export_open_run(state: &State, export: &ExportRequest) -> Result<Vec<u8>,
     render_export(&source, &part, export.format, theme)
 }
 
-fn svg_style(palette: &Palette) -> DiagramStyle {
+fn svg_diagram_style(palette: &Palette) -> DiagramStyle {
     let rgb = |colour: Color32| -> Rgb { [colour.r(), colour.g(), colour.b()] };
     DiagramStyle {
         width: f64::from(IMAGE_WIDTH_POINTS),

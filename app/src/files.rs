@@ -84,7 +84,7 @@ mod inner {
         use super::*;
 
         #[test]
-        fn files_go_to_the_first_existing_folder() {
+        fn saves_to_first_existing_folder() {
             let (here, gone) = (env::temp_dir(), env::temp_dir().join("no such folder of potholes"));
             let first =
                 |folders: [Option<&PathBuf>; 3]| first_existing_folder(folders.map(|folder| folder.cloned()));

@@ -10,7 +10,7 @@ use crate::state::deferred;
 use crate::state::saved_state::{STATE_STORAGE_KEY, SavedState};
 
 /// The result of a request.
-pub enum DownloadOrSubmissionResult {
+pub enum ServerResponse {
     /// A downloaded file, or the reason the download failed.
     File { name: String, bytes: Result<Vec<u8>, String> },
     /// The message to show after submitting an assignment.
@@ -18,15 +18,15 @@ pub enum DownloadOrSubmissionResult {
 }
 
 thread_local! {
-    static PENDING_RESULTS: RefCell<Vec<DownloadOrSubmissionResult>> = const { RefCell::new(Vec::new()) };
+    static PENDING_RESULTS: RefCell<Vec<ServerResponse>> = const { RefCell::new(Vec::new()) };
 }
 
 /// Returns the results that have arrived since the last call.
-pub fn take_fetch_results() -> Vec<DownloadOrSubmissionResult> {
+pub fn take_fetch_results() -> Vec<ServerResponse> {
     PENDING_RESULTS.with_borrow_mut(std::mem::take)
 }
 
-fn push_fetch_result(context: &Context, result: DownloadOrSubmissionResult) {
+fn push_fetch_result(context: &Context, result: ServerResponse) {
     PENDING_RESULTS.with_borrow_mut(|all| all.push(result));
     context.request_repaint();
 }
@@ -46,14 +46,14 @@ pub use inner::{fetch_hosted_file, submit_assignment};
 
 #[cfg(not(target_arch = "wasm32"))]
 mod inner {
-    use super::{Context, DownloadOrSubmissionResult, push_fetch_result};
+    use super::{Context, ServerResponse, push_fetch_result};
 
     /// Reports that hosted files can only be downloaded in a browser.
     pub fn fetch_hosted_file(context: &Context, file_name: &str) {
         let message = "this file is hosted with the web page. Open the link in a browser, or download the file and open it here";
         push_fetch_result(
             context,
-            DownloadOrSubmissionResult::File { name: file_name.to_owned(), bytes: Err(message.to_owned()) },
+            ServerResponse::File { name: file_name.to_owned(), bytes: Err(message.to_owned()) },
         );
     }
 
@@ -61,7 +61,7 @@ mod inner {
     pub fn submit_assignment(context: &Context, _: &str, _: &str) {
         push_fetch_result(
             context,
-            DownloadOrSubmissionResult::Said(
+            ServerResponse::Said(
                 "To submit, open the assignment in a browser from your teacher's server".to_owned(),
             ),
         );
@@ -70,7 +70,7 @@ mod inner {
 
 #[cfg(target_arch = "wasm32")]
 mod inner {
-    use super::{Context, DownloadOrSubmissionResult, push_fetch_result};
+    use super::{Context, ServerResponse, push_fetch_result};
     use wasm_bindgen::{JsCast, JsValue};
     use wasm_bindgen_futures::{JsFuture, spawn_local};
     use web_sys::{Headers, RequestInit, Response};
@@ -85,7 +85,7 @@ mod inner {
                 Ok((false, _)) => Err("the file was not found on the server".to_owned()),
                 Err(_) => Err("the server is not responding".to_owned()),
             };
-            push_fetch_result(&context, DownloadOrSubmissionResult::File { name, bytes });
+            push_fetch_result(&context, ServerResponse::File { name, bytes });
         });
     }
 
@@ -102,7 +102,7 @@ mod inner {
                         .to_owned()
                 }
             };
-            push_fetch_result(&context, DownloadOrSubmissionResult::Said(said));
+            push_fetch_result(&context, ServerResponse::Said(said));
         });
     }
 

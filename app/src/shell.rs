@@ -22,7 +22,7 @@ use crate::action::{Selection, SidePanelTab, UiAction, WindowLayoutMode};
 use crate::below_canvas::{
     BelowCanvasPane, lab_view_ui, preferred_lab_view_height, preferred_timeline_height, timeline_ui,
 };
-use crate::canvas::{self, Canvas, menu::LabSpecificMenuEntries};
+use crate::canvas::{self, Canvas, menu::LabMenuEntries};
 use crate::command;
 use crate::dropped_files;
 use crate::export;
@@ -30,14 +30,14 @@ use crate::files;
 #[cfg(not(target_arch = "wasm32"))]
 use crate::lesson_files::{self, FileWatcher};
 use crate::panels::{
-    assignment, branches::BranchMenu, chips, client::RequestForm, code::ProgramPanel,
-    code::reference::ReferencePage, command_palette::CommandPalette, commands::CommandListPanel, comparison,
-    export::ExportDialog, history, home::HomePage, inspector::Inspector, lesson, pages, run_summary,
-    run_until::RunUntilDialog, settings::SettingsPanel, shopping_lists, source, toasts, top_bar, verdict,
-    violation_search, welcome,
+    assignment, branches::BranchMenu, chips, client::ClientRequestForm, code::ProgramPanel,
+    code::reference::LanguageReferencePage, command_palette::CommandPalette, commands::CommandListPanel,
+    comparison, export::ExportDialog, history, home::HomePage, inspector::Inspector, lesson, pages,
+    run_summary, run_until::RunUntilDialog, settings::SettingsPanel, shopping_lists, source, toasts, top_bar,
+    verdict, violation_search, welcome,
 };
 use crate::persistence::{self, StatePersister};
-use crate::server_requests::{self, DownloadOrSubmissionResult};
+use crate::server_requests::{self, ServerResponse};
 use crate::state::saved_state;
 #[cfg(not(target_arch = "wasm32"))]
 use crate::state::user_lessons::UserLessonContent;
@@ -84,43 +84,43 @@ impl WidthClass {
 #[derive(Default)]
 struct PanelStates {
     canvas: Canvas,
-    lower_pane: BelowCanvasPane,
+    below_canvas_pane: BelowCanvasPane,
     inspector: Inspector,
     commands_panel: CommandListPanel,
     settings_panel: SettingsPanel,
-    client_panel: RequestForm,
+    request_form: ClientRequestForm,
     code_editor: ProgramPanel,
-    language_reference: ReferencePage,
+    language_reference: LanguageReferencePage,
     /// While the language reference is open, the index of the run that was current when it opened. Opening another run closes it.
-    run_index_under_language_reference: Option<u32>,
+    reference_opened_in_run: Option<u32>,
     editor_column_sizes: editor_column::EditorColumnSizes,
     command_palette: CommandPalette,
     run_until_dialog: RunUntilDialog,
     home_page: HomePage,
-    pages: pages::ModalPageStates,
+    modal_pages: pages::ModalPages,
     export_dialog: ExportDialog,
     source_viewer: source::SourceViewer,
     branch_picker: BranchMenu,
     history_view: history::HistoryViewer,
     comparison_panel: comparison::ComparisonPanel,
     comparison_canvas: Canvas,
-    comparison_lower_pane: BelowCanvasPane,
+    comparison_below_canvas: BelowCanvasPane,
     /// Identifies the run that was painted last. See [`State::run_navigation_index`].
     last_painted_run_index: u32,
-    divider_offsets: center_column::DraggedPaneDividerOffsets,
+    divider_offsets: center_column::PaneDividerOffsets,
     /// Whether everything that names the lab or gives away the verdict is hidden, as in a picture for a quiz.
-    hides_lab_name_and_verdict: bool,
+    hides_spoilers: bool,
 }
 
 impl PanelStates {
     /// Resets zoom and scrolling when a different run has been opened.
     fn reset_view_if_new_run(&mut self, run_index: u32) {
-        self.run_index_under_language_reference.take_if(|opened_over| *opened_over != run_index);
+        self.reference_opened_in_run.take_if(|opened_over| *opened_over != run_index);
         if std::mem::replace(&mut self.last_painted_run_index, run_index) != run_index {
             self.canvas.reset_view();
             self.comparison_canvas.reset_view();
-            self.lower_pane.reset_timeline();
-            self.comparison_lower_pane.reset_timeline();
+            self.below_canvas_pane.reset_timeline();
+            self.comparison_below_canvas.reset_timeline();
         }
     }
 }
@@ -231,12 +231,12 @@ impl App {
 
     /// The timeline as it was last painted, for tests.
     pub fn timeline(&self) -> &Timeline {
-        self.panel_states.lower_pane.timeline()
+        self.panel_states.below_canvas_pane.timeline()
     }
 
     /// The lab's picture as it was painted last, for tests.
     pub fn overview_tab(&self) -> &crate::whiteboard::OverviewTab {
-        self.panel_states.lower_pane.overview_tab()
+        self.panel_states.below_canvas_pane.overview_tab()
     }
 
     /// The program panel, for tests.
@@ -272,7 +272,7 @@ impl App {
         self.open_incoming_files(&context);
         #[cfg(not(target_arch = "wasm32"))]
         self.reload_watched_file(&context);
-        self.advance_time(&context);
+        self.advance_frame_time(&context);
         let mut actions = Vec::new();
         self.paint_window(ui, &mut actions);
         self.apply_actions(&context, actions);
@@ -300,13 +300,13 @@ impl App {
         let at_home = self.state.home.is_some();
         // An overlay captures the keys, even a dialog whose field has lost the focus after invalid input.
         let is_covered = context.memory(|memory| memory.top_modal_layer().is_some());
-        let is_covered = is_covered || self.panel_states.run_index_under_language_reference.is_some();
+        let is_covered = is_covered || self.panel_states.reference_opened_in_run.is_some();
         let is_overlay_open =
             self.panel_states.command_palette.is_open() || self.state.page.is_some() || at_home || is_covered;
         let pressed = command::take_pressed_shortcuts(context, letters && !is_overlay_open);
         for command in pressed.commands {
             match command {
-                command::Command::OpenCommandPalette => self.open_search(&pressed.typed),
+                command::Command::OpenCommandPalette => self.focus_search_or_palette(&pressed.typed),
                 // The run is hidden on the home page, so ignore commands that would affect it.
                 command if at_home && command.entry().topic != command::CommandCategory::Window => {}
                 command => self.apply_action(UiAction::Window(command)),
@@ -328,7 +328,7 @@ impl App {
     }
 
     /// Focuses the home page's search field, or opens the palette elsewhere, and passes on the input that was already typed.
-    fn open_search(&mut self, typed_events: &[egui::Event]) {
+    fn focus_search_or_palette(&mut self, typed_events: &[egui::Event]) {
         if self.state.home.is_some() && self.state.page.is_none() {
             self.panel_states.home_page.focus_search(typed_events);
         } else {
@@ -340,8 +340,8 @@ impl App {
     fn open_incoming_files(&mut self, context: &Context) {
         for arrived in server_requests::take_fetch_results() {
             match arrived {
-                DownloadOrSubmissionResult::File { name, bytes } => self.state.on_file_fetched(&name, bytes),
-                DownloadOrSubmissionResult::Said(text) => self.state.toasts.show_message(text),
+                ServerResponse::File { name, bytes } => self.state.on_file_fetched(&name, bytes),
+                ServerResponse::Said(text) => self.state.toasts.show_message(text),
             }
         }
         for file in dropped_files::take_dropped_files(context) {
@@ -352,7 +352,7 @@ impl App {
         }
     }
 
-    fn advance_time(&mut self, context: &Context) {
+    fn advance_frame_time(&mut self, context: &Context) {
         // A press and its release can each be seen a frame late. Allow for that, so that slow frames do not turn a click into a
         // long press.
         let frame = context.input(|input| f64::from(input.stable_dt));
@@ -379,9 +379,9 @@ impl App {
     /// Applies a user's action. Opening the client request form also moves the keyboard focus there.
     fn apply_action(&mut self, action: UiAction) {
         if matches!(action, UiAction::Window(command::Command::SendRequest)) {
-            self.panel_states.client_panel.request_focus();
+            self.panel_states.request_form.request_focus();
         }
-        self.update_language_reference_visibility(&action);
+        self.sync_reference_visibility(&action);
         self.state.apply_action(action);
     }
 
@@ -398,12 +398,12 @@ impl App {
         for request in std::mem::take(&mut self.state.requests) {
             match request {
                 UiShellRequest::Copy(text) => context.copy_text(text),
-                UiShellRequest::OpenPalette => self.open_search(&[]),
+                UiShellRequest::OpenPalette => self.focus_search_or_palette(&[]),
                 UiShellRequest::OpenRunUntilDialog => self.panel_states.run_until_dialog.open(),
                 UiShellRequest::OpenExportDialog => self
                     .panel_states
                     .export_dialog
-                    .open(&self.state, self.panel_states.lower_pane.visible_time_range()),
+                    .open(&self.state, self.panel_states.below_canvas_pane.visible_time_range()),
                 UiShellRequest::Export(part) => match export::export_open_run(&self.state, &part) {
                     Ok(bytes) => self.save_file(&part.name, &bytes),
                     Err(refused) => self.state.toasts.show_message(refused),
@@ -437,8 +437,8 @@ impl App {
     fn paint_window(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         self.panel_states.reset_view_if_new_run(self.state.run_navigation_index());
         self.panel_states
-            .lower_pane
-            .sync_timeline_range_with_link(&mut self.panel_states.comparison_lower_pane, &mut self.state);
+            .below_canvas_pane
+            .sync_timeline_range_with_link(&mut self.panel_states.comparison_below_canvas, &mut self.state);
         let width_class = WidthClass::from_width(ui.available_width());
         let size = ui.available_size();
         // Only a phone in landscape is this short and wide.
@@ -454,7 +454,7 @@ impl App {
             self.state.history.is_none() && self.state.home.is_none() && !self.state.is_welcome_screen();
         let shows_editor =
             is_desk && shows_run && self.has_editor_column() && self.state.is_inspector_shown();
-        if self.panel_states.run_index_under_language_reference.is_some() && !shows_editor {
+        if self.panel_states.reference_opened_in_run.is_some() && !shows_editor {
             self.language_reference_ui(ui);
             return self.overlays_ui(ui, 0.0, actions);
         }
@@ -474,7 +474,7 @@ impl App {
             return self.overlays_ui(ui, 0.0, actions);
         }
         self.panel_states.home_page.reset_search_and_scroll();
-        if self.panel_states.hides_lab_name_and_verdict {
+        if self.panel_states.hides_spoilers {
             let frame = theme::canvas_frame(ui);
             CentralPanel::default()
                 .frame(frame)
@@ -509,7 +509,7 @@ impl App {
     /// Shows the overlays: modal pages, dialogs and toasts.
     fn overlays_ui(&mut self, ui: &mut Ui, bottom_bar_height: f32, actions: &mut Vec<UiAction>) {
         if let Some(preferences) =
-            pages::show_open_page(ui, &self.state, &mut self.panel_states.pages, actions)
+            pages::show_open_page(ui, &self.state, &mut self.panel_states.modal_pages, actions)
         {
             self.state.saved.preferences = preferences;
             self.state.requests.push(UiShellRequest::ApplyPreferences);
@@ -628,16 +628,18 @@ impl App {
                 }
             });
         }
-        scrollable_tab_ui(ui, (tab, self.state.run_navigation_index()), |ui| self.tab_ui(ui, tab, actions));
+        scrollable_tab_ui(ui, (tab, self.state.run_navigation_index()), |ui| {
+            self.side_panel_tab_ui(ui, tab, actions)
+        });
     }
 
-    fn tab_ui(&mut self, ui: &mut Ui, tab: SidePanelTab, actions: &mut Vec<UiAction>) {
+    fn side_panel_tab_ui(&mut self, ui: &mut Ui, tab: SidePanelTab, actions: &mut Vec<UiAction>) {
         let Self { state, panel_states, .. } = self;
         match tab {
             SidePanelTab::Verdict => verdict::show_verdict_panel(ui, state, actions),
             SidePanelTab::Commands => panel_states.commands_panel.show(ui, state, actions),
             SidePanelTab::Settings => panel_states.settings_panel.show(ui, state, actions),
-            SidePanelTab::ClientRequests => panel_states.client_panel.show(ui, state, actions),
+            SidePanelTab::ClientRequests => panel_states.request_form.show(ui, state, actions),
             SidePanelTab::ViolationSearch => {
                 violation_search::show_violation_search_panel(ui, state, actions)
             }
@@ -656,14 +658,16 @@ impl App {
             SidePanelTab::LabViews => {
                 let size = vec2(ui.available_width(), preferred_lab_view_height(state).max(120.0));
                 ui.allocate_ui(size, |ui| {
-                    lab_view_ui(ui, &mut panel_states.lower_pane, state, false, actions)
+                    lab_view_ui(ui, &mut panel_states.below_canvas_pane, state, false, actions)
                 });
             }
             SidePanelTab::Timeline => {
                 let least = crate::timeline::min_height(state.playback.timeline());
                 let height = preferred_timeline_height(state).min(ui.available_height()).max(least);
                 let size = vec2(ui.available_width(), height);
-                ui.allocate_ui(size, |ui| timeline_ui(ui, &mut panel_states.lower_pane, state, actions));
+                ui.allocate_ui(size, |ui| {
+                    timeline_ui(ui, &mut panel_states.below_canvas_pane, state, actions)
+                });
             }
             SidePanelTab::Inspector | SidePanelTab::Cluster => {
                 panel_states.inspector.show(ui, state, actions)
@@ -679,16 +683,16 @@ impl App {
         let canvas_area =
             if state.is_ui_element_revealed("lists") { shopping_lists::cluster_rect(area) } else { area };
         let low = rect.height() < MIN_HEIGHT_FOR_NARRATION;
-        let has_chips = state.is_ui_element_revealed("chips") && !panel_states.hides_lab_name_and_verdict;
+        let has_chips = state.is_ui_element_revealed("chips") && !panel_states.hides_spoilers;
         let no_chips = state.displayed_view().broken.is_empty() && state.playback.next_undo_label().is_none();
-        let is_tight = rect.height() < MIN_HEIGHT_FOR_CHIP_MARGINS;
+        let is_tight = rect.height() < COMPACT_CHIPS_BELOW_HEIGHT;
         let chips = if is_tight {
             theme::control_height(ui) + if low { spacing::TIGHT_GAP } else { spacing::STANDARD_GAP }
         } else {
             chip_row_height(ui)
         };
         let above = if !has_chips || low && no_chips { 0.0 } else { chips };
-        let no_story = low || plain || panel_states.hides_lab_name_and_verdict;
+        let no_story = low || plain || panel_states.hides_spoilers;
         let below = if no_story { 0.0 } else { NARRATION_HEIGHT };
         with_clipped_ui(ui, canvas_area, "canvas", |ui| {
             canvas_ui(ui, &mut panel_states.canvas, state, plain, [above, below], actions)
@@ -725,7 +729,7 @@ const NARRATION_HEIGHT: f32 = 24.0;
 /// A cluster diagram shorter than this has no narration line, and reserves no space for chips while there are none.
 const MIN_HEIGHT_FOR_NARRATION: f32 = 190.0;
 /// If the cluster diagram is shorter than this, the chips above it get narrower margins.
-const MIN_HEIGHT_FOR_CHIP_MARGINS: f32 = 300.0;
+const COMPACT_CHIPS_BELOW_HEIGHT: f32 = 300.0;
 
 impl App {
     /// Runs a frame with crash detection, and saves any changes that it made.
@@ -832,7 +836,7 @@ fn canvas_ui(
     };
     let shown = canvas::CanvasInputs {
         columns: &columns,
-        extras: LabSpecificMenuEntries { lies: lab.lies(), timers: lab.timers() },
+        extras: LabMenuEntries { lies: lab.lies(), timers: lab.timers() },
         preview: state.preview.as_ref().map(|(command, _)| command),
         you: (state.actor_display_name(you) == "you").then_some(you),
         plain: is_beginner_mode,
@@ -846,7 +850,7 @@ fn canvas_ui(
     };
     canvas.set_lab_names(lab.names());
     // Omit the name plates on a newcomer's screen, which stays plain and has its lists in their place.
-    let no_cast = sim::roster::ActorRoster::default();
+    let no_cast = sim::roster::Roster::default();
     canvas.set_actor_descriptions(if is_beginner_mode || shown.lists {
         &no_cast
     } else {

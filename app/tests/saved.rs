@@ -6,7 +6,7 @@
 use crate::random as fuzz;
 
 use potholes::state::State;
-use potholes::state::saved_state::{CausedFailureRecord, SavedState};
+use potholes::state::saved_state::{SavedState, UserCausedViolation};
 use proptest::prelude::*;
 
 /// A typical visitor's saved state.
@@ -17,7 +17,7 @@ fn saved() -> SavedState {
     saved.lesson = Some(("leader-nobody-hears".to_owned(), 2));
     saved.run = Some("potholes 1\nlab raft 1\nset nodes=3\nat 1s crash n1\nshown 2s\n".to_owned());
     let (sentence, lab) = ("A write was lost".to_owned(), "raft".to_owned());
-    saved.field_guide.push(CausedFailureRecord { sentence, lab, link: "2AAAA".to_owned() });
+    saved.field_guide.push(UserCausedViolation { sentence, lab, link: "2AAAA".to_owned() });
     saved
 }
 

@@ -138,7 +138,7 @@ fn every_page_and_panel_at_the_smallest_and_the_largest() {
         AppPage::Home,
         AppPage::Lessons,
         AppPage::Labs,
-        AppPage::CausedFailuresList,
+        AppPage::CausedFailures,
         AppPage::Glossary,
         AppPage::Settings,
         AppPage::FailureGallery,
@@ -278,7 +278,7 @@ fn every_lab_shows_its_parts_and_groups() {
             if size != LOOKED_AT[0] && size != LOOKED_AT[3] {
                 continue;
             }
-            let has_cast = *playback.actor_roles() != sim::roster::ActorRoster::default();
+            let has_cast = *playback.actor_roles() != sim::roster::Roster::default();
             let (named, all) =
                 (canvas.actors_labelled_with_component_name().len(), playback.view().actors.len());
             if has_cast && size == LOOKED_AT[0] && named < all {

@@ -12,7 +12,7 @@ use egui_kittest::kittest::Queryable;
 use lessons::StepPhase;
 use potholes::App;
 use potholes::action::{
-    AppPage, ExportRequest, ForecastOrBranchComparisonAction, LessonAction, Selection, SidePanelTab, UiAction,
+    AlternativeRunsAction, AppPage, ExportRequest, LessonAction, Selection, SidePanelTab, UiAction,
 };
 use potholes::command::Command;
 use potholes::state::State;

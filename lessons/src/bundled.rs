@@ -10,7 +10,7 @@ static BUNDLED_LESSONS: OnceLock<Vec<Lesson>> = OnceLock::new();
 /// Adds lessons for the rest of the process, each given as its ID and its text. They then behave like built-in lessons. One
 /// without a `path:` line goes on a path that is named after its lab.
 ///
-/// Call this once at startup, after `catalog::register_labs` and before the first call to [`all`](crate::all).
+/// Call this once at startup, after `catalog::register_labs` and before the first call to [`bundled_lessons`](crate::bundled_lessons).
 ///
 /// # Errors
 /// Fails if a lesson cannot be parsed, if its ID is invalid or already in use, or if lessons have been bundled before. No
@@ -18,27 +18,27 @@ static BUNDLED_LESSONS: OnceLock<Vec<Lesson>> = OnceLock::new();
 pub fn register_lessons(texts: &[(&str, &str)]) -> Result<(), LessonFileError> {
     let Some((first, _)) = texts.first() else { return Ok(()) };
     BUNDLED_LESSONS
-        .set(parse_all(texts)?)
-        .map_err(|_| lesson_error(first, "lessons can be bundled only once"))
+        .set(parse_lessons(texts)?)
+        .map_err(|_| lesson_file_error(first, "lessons can be bundled only once"))
 }
 
 /// The lessons that have been bundled.
-pub(crate) fn all() -> &'static [Lesson] {
+pub(crate) fn bundled_lessons() -> &'static [Lesson] {
     BUNDLED_LESSONS.get().map_or(&[], Vec::as_slice)
 }
 
 /// The bundled lesson with this ID.
-pub(crate) fn find(id: &str) -> Option<&'static Lesson> {
-    all().iter().find(|lesson| lesson.id == id)
+pub(crate) fn find_bundled_lesson(id: &str) -> Option<&'static Lesson> {
+    bundled_lessons().iter().find(|lesson| lesson.id == id)
 }
 
-fn parse_all(texts: &[(&str, &str)]) -> Result<Vec<Lesson>, LessonFileError> {
+fn parse_lessons(texts: &[(&str, &str)]) -> Result<Vec<Lesson>, LessonFileError> {
     let mut lessons: Vec<Lesson> = Vec::new();
     for (id, text) in texts {
         // Links use dots and tildes to separate a lesson's ID from its step.
         let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
         if id.is_empty() || !id.chars().all(is_allowed) {
-            return Err(lesson_error(
+            return Err(lesson_file_error(
                 id,
                 "a lesson's ID must consist of lowercase letters, digits and hyphens",
             ));
@@ -47,7 +47,7 @@ fn parse_all(texts: &[(&str, &str)]) -> Result<Vec<Lesson>, LessonFileError> {
             || catalog::lab(id).is_some()
             || lessons.iter().any(|other| other.id == *id)
         {
-            return Err(lesson_error(
+            return Err(lesson_file_error(
                 id,
                 "there is already a lesson or a lab with this ID. Choose another ID",
             ));
@@ -65,7 +65,7 @@ fn parse_all(texts: &[(&str, &str)]) -> Result<Vec<Lesson>, LessonFileError> {
     Ok(lessons)
 }
 
-fn lesson_error(id: &str, reason: &str) -> LessonFileError {
+fn lesson_file_error(id: &str, reason: &str) -> LessonFileError {
     LessonFileError { file: display_file_name(id), line: 1, reason: reason.to_owned() }
 }
 
@@ -77,7 +77,7 @@ mod tests {
 
     #[test]
     fn lessons_without_a_path_are_numbered_under_their_lab() {
-        let lessons = parse_all(&[("mine", TEXT), ("mine-2", TEXT)]).unwrap();
+        let lessons = parse_lessons(&[("mine", TEXT), ("mine-2", TEXT)]).unwrap();
         let title = catalog::lab("raft").unwrap().about().title;
         let places: Vec<_> = lessons.iter().map(|lesson| (lesson.path.as_str(), lesson.number)).collect();
         assert_eq!(places, [(title, 1), (title, 2)]);
@@ -92,7 +92,7 @@ mod tests {
             ("raft", "already"),
             ("mine", "already"),
         ] {
-            let reason = parse_all(&[("mine", TEXT), (id, TEXT)]).unwrap_err().reason;
+            let reason = parse_lessons(&[("mine", TEXT), (id, TEXT)]).unwrap_err().reason;
             assert!(reason.contains(expected), "{id}: {reason}");
         }
     }

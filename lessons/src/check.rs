@@ -50,22 +50,22 @@ impl LessonCheckReport {
 
 /// Replays a lesson and makes every check.
 pub fn check_lesson(lesson: impl Into<LessonHandle>) -> LessonCheckReport {
-    check_steps(lesson.into(), CheckRedundantActions::Yes)
+    check_steps(lesson.into(), RedundancyCheck::Enabled)
 }
 
 /// Replays a lesson once. This makes every check except the slow one, which repeats each step without each of its actions.
-pub fn check_lesson_without_redundancy_test(lesson: impl Into<LessonHandle>) -> LessonCheckReport {
-    check_steps(lesson.into(), CheckRedundantActions::No)
+pub fn check_lesson_quickly(lesson: impl Into<LessonHandle>) -> LessonCheckReport {
+    check_steps(lesson.into(), RedundancyCheck::Disabled)
 }
 
 /// Whether to check that a step's solution needs every one of its actions.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum CheckRedundantActions {
-    Yes,
-    No,
+enum RedundancyCheck {
+    Enabled,
+    Disabled,
 }
 
-fn check_steps(lesson: LessonHandle, leave_one_out: CheckRedundantActions) -> LessonCheckReport {
+fn check_steps(lesson: LessonHandle, leave_one_out: RedundancyCheck) -> LessonCheckReport {
     let mut checked = LessonCheckReport {
         lesson: lesson.id.clone(),
         wrong: check_referenced_names(&lesson),
@@ -161,7 +161,7 @@ pub fn check_referenced_names(lesson: &Lesson) -> Vec<LessonProblem> {
 /// Reports the `continue` actions that name a step that does not exist. A step in another file cannot be checked from here.
 fn unknown_step_problems(lesson: &Lesson) -> impl Iterator<Item = LessonProblem> {
     lesson.steps.iter().filter_map(move |step| {
-        let (source, id) = step.step_whose_program_continues(lesson)?;
+        let (source, id) = step.program_source_step(lesson)?;
         let exists = match crate::find(source) {
             _ if source == lesson.id => lesson.step_index(id).is_some(),
             Some(built_in) => built_in.step_index(id).is_some(),
@@ -228,7 +228,7 @@ pub(crate) fn step_expressions(step: &LessonStep) -> Vec<(usize, &Condition, Req
     for paragraph in step.prose.iter().chain(&step.then).chain(choices.map(|choice| &choice.reply)) {
         found.extend(
             paragraph
-                .live_value_texts_and_expressions()
+                .live_expressions()
                 .map(|(_, is)| (paragraph.line, is, RequiredExpressionType::AnyValue)),
         );
     }
@@ -251,7 +251,7 @@ fn check_step(
     session: &mut LessonSession,
     playback: &mut Playback,
     step: &LessonStep,
-    leave_one_out: CheckRedundantActions,
+    leave_one_out: RedundancyCheck,
     problems: &mut Vec<LessonProblem>,
 ) -> Result<(), SolutionReplayError> {
     let problem = |line: usize, reason: &str| LessonProblem {
@@ -269,7 +269,7 @@ fn check_step(
                 "the step's “until:” condition already holds before the learner does anything",
             ));
         }
-        if leave_one_out == CheckRedundantActions::Yes {
+        if leave_one_out == RedundancyCheck::Enabled {
             check_every_action_needed(session, playback, step, problems);
         }
     } else if !step.solution.is_empty() {
@@ -340,7 +340,7 @@ fn check_prose_values_match_run(
     problems: &mut Vec<LessonProblem>,
 ) {
     for paragraph in paragraphs {
-        for (written, is) in paragraph.live_value_texts_and_expressions() {
+        for (written, is) in paragraph.live_expressions() {
             let value = is.evaluate(playback, ConditionEventScope::default()).to_string();
             if value != written {
                 let reason = format!(

@@ -6,10 +6,11 @@ macro_rules! aliases {
     (assignment) => { sim::renamed! {
         struct Given => AssignmentStartingRun;
         use alike => similarity;
-        use ASKS => REQUIREMENT_KEYS;
+        use ASKS => GRADED_REQUIREMENT_KEYS;
         use Judging => Grader;
         use Mark => Grade;
         use faults_of => fault_count;
+        struct Solution => ReferenceSolution;
         impl Assignment {
             fn of_words(task: &str, goal: &str, max_faults: Option<u32>, run: Option<&Run>) -> Result<Self, String> => from_task_and_goal;
             fn write(run: &Run, task: &str, goal: &str, max_faults: Option<u32>) -> String => generate_file_text;
@@ -17,10 +18,7 @@ macro_rules! aliases {
         }
     } };
     (assignment::grading) => { sim::renamed! {
-        impl Grader {
-            fn mark(&self) -> &Grade => grade;
-            fn judge(self) -> Grade => grade_to_completion;
-        }
+        impl Grader { fn mark(&self) -> &Grade => grade; fn judge(self) -> Grade => grade_to_completion; }
         impl Assignment {
             fn seems_done(&self, playback: &Playback) -> bool => might_meet_requirements;
             fn check_goal(&self) -> Result<(), String> => check_not_already_solved;
@@ -47,18 +45,14 @@ macro_rules! aliases {
         use Seen => NamesInSampleRuns;
         use seen => collect_sample_run_names;
         use BadCondition => ConditionSyntaxError;
+        use Value => ConditionValue;
         impl Condition {
-            fn value(&self, playback: &Playback, scope: ConditionEventScope) -> Value => evaluate;
+            fn value(&self, playback: &Playback, scope: ConditionEventScope) -> ConditionValue => evaluate;
             fn check(&self, run: Option<&Run>) -> Result<(), String> => validate_as_boolean;
             fn check_value(&self, run: Option<&Run>) -> Result<(), String> => validate_as_any_type;
         }
     } };
-    (condition::eval) => { sim::renamed! {
-        impl Value {
-            Nothing => Missing;
-            fn truth(&self) -> bool => is_truthy;
-        }
-    } };
+    (condition::eval) => { sim::renamed! { impl ConditionValue { Nothing => Missing; fn truth(&self) -> bool => is_truthy; } } };
     (crate) => { sim::renamed! {
         fn of_path(path: &str) -> Vec<&'static Lesson> => lessons_on_learning_path;
         use packed => link_encoding;
@@ -125,7 +119,7 @@ macro_rules! aliases {
             fn words(&self) -> usize => word_count;
             fn plain(&self) -> String => plain_text;
             fn shown(&self, playback: &Playback, scope: ConditionEventScope) -> Vec<RenderedProseSpan> => render;
-            fn values(&self) -> impl Iterator<Item = (&str, &Condition)> => live_value_texts_and_expressions;
+            fn values(&self) -> impl Iterator<Item = (&str, &Condition)> => live_expressions;
         }
     } };
     (session) => { sim::renamed! {
@@ -141,10 +135,7 @@ macro_rules! aliases {
             Predicting => AwaitingPrediction;
             Acting => AwaitingLearnerAction;
         }
-        impl StepPhaseChange {
-            Ask => AwaitingLearner;
-            Done => StepDone;
-        }
+        impl StepPhaseChange { Ask => AwaitingLearner; Done => StepDone; }
         impl LearnerAnswer { Unknown => NotSure; }
         impl LessonSession {
             fn finished(&self) -> bool => is_finished;

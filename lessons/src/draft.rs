@@ -16,11 +16,11 @@ const EVENTS_PER_CHECKER_ROUND: u64 = 100_000;
 
 /// The placeholder sentences that the teacher should replace.
 const PLACEHOLDER_SENTENCES: [&str; 4] =
-    [TAKEAWAY_TEMPLATE, INTRO_TEMPLATE, RESULT_TEMPLATE, WRONG_ANSWER_TEMPLATE];
-const TAKEAWAY_TEMPLATE: &str = "Write the lesson's one-sentence takeaway here.";
-const INTRO_TEMPLATE: &str = "Describe what the learner sees and why this step matters.";
-const RESULT_TEMPLATE: &str = "Describe the result here.";
-const WRONG_ANSWER_TEMPLATE: &str = "Explain why this answer is tempting but wrong.";
+    [TAKEAWAY_PLACEHOLDER, INTRO_PLACEHOLDER, RESULT_PLACEHOLDER, WRONG_ANSWER_PLACEHOLDER];
+const TAKEAWAY_PLACEHOLDER: &str = "Write the lesson's one-sentence takeaway here.";
+const INTRO_PLACEHOLDER: &str = "Describe what the learner sees and why this step matters.";
+const RESULT_PLACEHOLDER: &str = "Describe the result here.";
+const WRONG_ANSWER_PLACEHOLDER: &str = "Explain why this answer is tempting but wrong.";
 
 /// Finds the placeholder sentences that remain in a lesson, each with its line number.
 pub fn remaining_placeholders(text: &str) -> Vec<(usize, &'static str)> {
@@ -79,7 +79,7 @@ fn draft_header(run: &Run, file_name: &str) -> String {
     for set in run.parameters.non_default_assignments() {
         let _ = write!(text, " {set}");
     }
-    let _ = write!(text, "\nsay: {TAKEAWAY_TEMPLATE}\nsource: {}\n---\n", about.source);
+    let _ = write!(text, "\nsay: {TAKEAWAY_PLACEHOLDER}\nsource: {}\n---\n", about.source);
     if let Some(code) = run.parameters.code() {
         let _ = write!(text, "```program begin\n{}\n```\n", code.text().trim_end());
     }
@@ -113,7 +113,7 @@ fn draft_step(
     let title = sim::kit::capitalized(descriptions.first()?);
     let words: Vec<String> = done.iter().map(|command| names.format_with_aliases(command)).collect();
     let until: Vec<String> = words.iter().map(|words| command_issued_condition(words)).collect();
-    let mut text = format!("## {title} {{#step-{step_number}}}\n{INTRO_TEMPLATE}\n");
+    let mut text = format!("## {title} {{#step-{step_number}}}\n{INTRO_PLACEHOLDER}\n");
     if at > from || !first.is_empty() {
         let wait = if at > from {
             format!("wait {}", Span(at.0 - from.0).to_command_syntax())
@@ -124,7 +124,7 @@ fn draft_step(
     }
     let _ = write!(
         text,
-        "do: {}\nuntil: {}\nwaiting: {title}\nhint 30s: offer\nthen: {RESULT_TEMPLATE}\n",
+        "do: {}\nuntil: {}\nwaiting: {title}\nhint 30s: offer\nthen: {RESULT_PLACEHOLDER}\n",
         words.join("; "),
         until.join(" and ")
     );
@@ -162,9 +162,9 @@ fn draft_outcome_step(playback: &mut Playback) -> String {
     let title = run::guarantees::describe_guarantee(playback.lab(), guarantee).title;
     let see = if is_broken { format!(" see: broken({guarantee})") } else { String::new() };
     let (yes, no) = if is_broken {
-        (WRONG_ANSWER_TEMPLATE, sentence.as_str())
+        (WRONG_ANSWER_PLACEHOLDER, sentence.as_str())
     } else {
-        (sentence.as_str(), WRONG_ANSWER_TEMPLATE)
+        (sentence.as_str(), WRONG_ANSWER_PLACEHOLDER)
     };
     let wait = if end > from {
         format!("first: wait {}\n", Span(end.0 - from.0).to_command_syntax())

@@ -41,7 +41,7 @@
 //! A step's instructions must be in this order. A line that starts with a misspelt key is reported as an error.
 
 use crate::condition::Condition;
-use crate::header::{ASSIGNMENT_HEADER_KEYS, LabHeaderLine, REQUIREMENT_KEYS, display_file_name};
+use crate::header::{ASSIGNMENT_HEADER_KEYS, GRADED_REQUIREMENT_KEYS, LabHeaderLine, display_file_name};
 use crate::prose::Paragraph;
 use crate::suggestions::closest_match;
 use sim::Span;
@@ -55,7 +55,7 @@ pub const MAX_FILE_BYTES: usize = 200_000;
 /// The maximum number of steps. Opening a link to the last step has to replay all the earlier ones.
 const MAX_STEPS_PER_LESSON: usize = 60;
 /// The maximum number of runs in a `search` action.
-const MAX_RUNS_PER_SEARCH_ACTION: u64 = 1_000;
+const MAX_RUNS_PER_SEARCH: u64 = 1_000;
 
 /// The UI elements that a step can reveal with `show:`. An element is hidden until the step that reveals it.
 ///
@@ -433,7 +433,7 @@ impl LessonParser<'_> {
             "source" => lesson.source = value.to_owned(),
             "say" => lesson.say = value.to_owned(),
             _ if ASSIGNMENT_HEADER_KEYS.contains(&key) => {
-                let asks = REQUIREMENT_KEYS.join(":”, “");
+                let asks = GRADED_REQUIREMENT_KEYS.join(":”, “");
                 return Err(self.error(format!(
                     "“{key}:” is only valid in an assignment, which needs one of these header keys: “{asks}:”"
                 )));
@@ -480,7 +480,7 @@ impl LessonParser<'_> {
             if strip_leading_word(&line, "##").is_some() {
                 break;
             }
-            let Some((key, value)) = self.split_instruction_key_and_value(&line)? else {
+            let Some((key, value)) = self.split_instruction(&line)? else {
                 if last > 0 {
                     if line.trim().is_empty() {
                         self.line_index += 1;
@@ -527,10 +527,7 @@ impl LessonParser<'_> {
     }
 
     /// Splits a line into its key and value if it is an instruction. Fails if the key looks like a misspelt instruction.
-    fn split_instruction_key_and_value(
-        &self,
-        line: &str,
-    ) -> Result<Option<(String, String)>, LessonFileError> {
+    fn split_instruction(&self, line: &str) -> Result<Option<(String, String)>, LessonFileError> {
         let Some((key, value)) = line.split_once([':', '：']) else { return Ok(None) };
         let words: Vec<&str> = key.split_whitespace().collect();
         let (key, word) = (words.join(" "), words.first().copied().unwrap_or_default());
@@ -716,10 +713,8 @@ impl LessonParser<'_> {
                     let wrong =
                         |_| self.error(format!("“search {runs}” needs a number of runs, as in “search 100”"));
                     let runs = runs.parse().map_err(wrong)?;
-                    if runs > MAX_RUNS_PER_SEARCH_ACTION {
-                        return Err(
-                            self.error(format!("a search is limited to {MAX_RUNS_PER_SEARCH_ACTION} runs"))
-                        );
+                    if runs > MAX_RUNS_PER_SEARCH {
+                        return Err(self.error(format!("a search is limited to {MAX_RUNS_PER_SEARCH} runs")));
                     }
                     StepAction::Search(runs)
                 }

@@ -7,7 +7,7 @@ use crate::handle::LessonHandle;
 use crate::session::{LearnerAnswer, LessonSession};
 
 /// The correct choice stands out if it is this much longer than all the others, as a percentage and in characters.
-const GIVEAWAY_LENGTH_PERCENT_AND_CHARS: (usize, usize) = (150, 15);
+const GIVEAWAY_LENGTH_MARGIN: (usize, usize) = (150, 15);
 
 /// The order in which a step's choices are shown, as indices into the file's order. It is the same for every learner, so that a
 /// class can talk about "the second one". A last choice such as "Both" or "None of these" stays last.
@@ -71,7 +71,7 @@ fn answer_giveaways(heading: &str, choices: &[&str], correct_index: usize) -> Ve
         choices[correct_index].chars().count(),
         others().map(|text| text.chars().count()).max().unwrap_or(0),
     );
-    let (percent, characters) = GIVEAWAY_LENGTH_PERCENT_AND_CHARS;
+    let (percent, characters) = GIVEAWAY_LENGTH_MARGIN;
     let is_in_heading =
         |text: &str| format!(" {} ", heading.to_lowercase()).contains(&format!(" {} ", text.to_lowercase()));
     let found = [

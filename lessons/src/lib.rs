@@ -177,7 +177,12 @@ const BUILT_IN_LESSON_TEXTS: &[(&str, &str)] = &[
 ];
 
 static ALL_LESSONS: LazyLock<Vec<Lesson>> = LazyLock::new(|| {
-    BUILT_IN_LESSON_TEXTS.iter().filter_map(|(id, _)| find(id)).chain(bundled::all()).cloned().collect()
+    BUILT_IN_LESSON_TEXTS
+        .iter()
+        .filter_map(|(id, _)| find(id))
+        .chain(bundled::bundled_lessons())
+        .cloned()
+        .collect()
 });
 
 /// Each lesson is parsed on first use, so that the welcome screen does not wait for all of them.
@@ -197,7 +202,7 @@ pub fn set_lesson_text_lookup(source: LessonTextLookup) {
 
 /// Whether a built-in or [bundled](register_lessons) lesson has this ID, even if its text has not been [supplied](set_lesson_text_lookup) yet.
 pub fn lesson_exists(id: &str) -> bool {
-    BUILT_IN_LESSON_TEXTS.iter().any(|(name, _)| *name == id) || bundled::find(id).is_some()
+    BUILT_IN_LESSON_TEXTS.iter().any(|(name, _)| *name == id) || bundled::find_bundled_lesson(id).is_some()
 }
 
 /// All lessons, in the order of their paths.
@@ -215,7 +220,7 @@ pub fn lessons_on_learning_path(path: &str) -> Vec<&'static Lesson> {
 /// Looks up a built-in or bundled lesson by its ID.
 pub fn find(id: &str) -> Option<&'static Lesson> {
     let Some(index) = BUILT_IN_LESSON_TEXTS.iter().position(|(name, _)| *name == id) else {
-        return bundled::find(id);
+        return bundled::find_bundled_lesson(id);
     };
     let text = match BUILT_IN_LESSON_TEXTS[index].1 {
         "" => LESSON_TEXT_LOOKUP.get()?(id)?,

@@ -95,7 +95,7 @@ impl Paragraph {
     }
 
     /// The live values, each as its written text and its expression.
-    pub fn live_value_texts_and_expressions(&self) -> impl Iterator<Item = (&str, &Condition)> {
+    pub fn live_expressions(&self) -> impl Iterator<Item = (&str, &Condition)> {
         self.pieces.iter().filter_map(|piece| match piece {
             ProseSpan::Value { written, is } => Some((written.as_str(), is)),
             _ => None,
@@ -166,7 +166,7 @@ mod tests {
         )
         .unwrap();
         assert_eq!(p.pieces.len(), 7);
-        assert_eq!(p.live_value_texts_and_expressions().count(), 1);
+        assert_eq!(p.live_expressions().count(), 1);
         assert_eq!(p.word_count(), 8);
         assert!(Paragraph::parse("[x](= leads(n1)").is_err());
         assert!(Paragraph::parse("[x](= and)").is_err());

@@ -4,7 +4,7 @@
 //! ([`StepPhase::AwaitingPrediction`]), waits for the learner to act ([`StepPhase::AwaitingLearnerAction`]) and then is done ([`StepPhase::Done`]). The start of
 //! each step is a checkpoint. This module never reads a clock: the caller supplies the learner's idle time.
 
-use crate::condition::{Condition, ConditionEventScope, Value};
+use crate::condition::{Condition, ConditionEventScope, ConditionValue};
 use crate::file::{AnswerChoice, HintKind, Lesson, LessonStep, StepAction};
 use crate::handle::LessonHandle;
 use crate::header::LabHeaderLine;
@@ -272,7 +272,7 @@ impl LessonSession {
             let program = playback.run().parameters.code().cloned();
             self.restore_checkpoint(self.step_index, playback);
             if self.tests_learners_program() {
-                playback.set_code(program);
+                playback.set_program(program);
                 while playback.advance_pending_work(MAX_EVENTS_PER_WAIT) != run::PlaybackProgress::Done {}
             }
         }
@@ -300,8 +300,7 @@ impl LessonSession {
 
     /// Whether the step's solution is a test of the program that the learner has brought from an earlier step.
     fn tests_learners_program(&self) -> bool {
-        self.step().step_whose_program_continues(&self.lesson).is_some()
-            && !self.step().is_solved_by_program()
+        self.step().program_source_step(&self.lesson).is_some() && !self.step().is_solved_by_program()
     }
 
     /// If this step asks for a program that survives a search, returns the run to search from: the settings that the step began
@@ -464,7 +463,7 @@ impl LessonSession {
         };
         let choice = &prediction.choices[explained_index];
         let see = choice.see.as_ref().and_then(|see| match self.evaluate_jump_time(see, playback) {
-            Value::Happened(Some(index)) => Some(RunPosition::end_of(index)),
+            ConditionValue::Happened(Some(index)) => Some(RunPosition::end_of(index)),
             _ => None,
         });
         Some(AnswerFeedback {
@@ -658,7 +657,7 @@ impl LessonSession {
                         return Err(self.solution_error(format!("program {name}"), why));
                     }
                 };
-                playback.set_code(code);
+                playback.set_program(code);
                 while playback.advance_pending_work(MAX_EVENTS_PER_WAIT) != run::PlaybackProgress::Done {}
             }
             StepAction::Search(runs) if self.skips_recorded_searches => {
@@ -689,7 +688,7 @@ impl LessonSession {
                 }
             }
             StepAction::Look(moment) => {
-                let Value::Happened(Some(at)) = self.evaluate_jump_time(moment, playback) else {
+                let ConditionValue::Happened(Some(at)) = self.evaluate_jump_time(moment, playback) else {
                     return Err(self.solution_error(format!("look {moment}"), "that event has not happened"));
                 };
                 playback.jump_to(RunPosition::end_of(at));
@@ -737,7 +736,11 @@ impl LessonSession {
     }
 
     /// Evaluates the time that a reply jumps to. It looks in the current step first, and then in the whole run.
-    pub(crate) fn evaluate_jump_time(&self, time_expression: &Condition, playback: &Playback) -> Value {
+    pub(crate) fn evaluate_jump_time(
+        &self,
+        time_expression: &Condition,
+        playback: &Playback,
+    ) -> ConditionValue {
         let here = time_expression.evaluate(playback, self.condition_event_scope());
         if here.is_truthy() {
             here

@@ -21,7 +21,7 @@ pub(crate) fn parse_continue_action(action: &StepAction) -> Option<(Option<&str>
 
 impl LessonStep {
     /// The IDs of the lesson and the step whose program this step continues. `lesson` is the lesson that contains this step.
-    pub fn step_whose_program_continues<'a>(&'a self, lesson: &'a Lesson) -> Option<(&'a str, &'a str)> {
+    pub fn program_source_step<'a>(&'a self, lesson: &'a Lesson) -> Option<(&'a str, &'a str)> {
         let (other, step) = self.first.iter().find_map(parse_continue_action)?;
         Some((other.unwrap_or(&lesson.id), step))
     }
@@ -63,7 +63,7 @@ mod tests {
             ("first-program~b", ("first-program", "b"), 1),
         ] {
             let lesson = lesson(&format!("continue {reference}"));
-            assert_eq!(lesson.steps[0].step_whose_program_continues(&lesson), Some(expected));
+            assert_eq!(lesson.steps[0].program_source_step(&lesson), Some(expected));
             assert_eq!(crate::check::check_referenced_names(&lesson).len(), problems, "{reference}");
         }
     }

@@ -20,7 +20,7 @@ fn single_lab_warnings(lesson: &LessonHandle) -> Vec<LessonProblem> {
     let Ok(run) = starting_run(lesson) else { return Vec::new() };
     let mut vocabulary = LabVocabulary::new(&run);
     lesson.programs.iter().for_each(|(_, text)| vocabulary.add_program(text));
-    extend_vocabulary_by_replay(lesson, &mut vocabulary);
+    learn_names_from_replay(lesson, &mut vocabulary);
     let mut warnings = Vec::new();
     for step in &lesson.steps {
         for (line, condition, _) in step_expressions(step) {
@@ -33,7 +33,7 @@ fn single_lab_warnings(lesson: &LessonHandle) -> Vec<LessonProblem> {
 }
 
 /// Collects the names that the lesson's own run shows, as far as its solution works. `check` reports where it does not.
-fn extend_vocabulary_by_replay(lesson: &LessonHandle, vocabulary: &mut LabVocabulary) -> Option<()> {
+fn learn_names_from_replay(lesson: &LessonHandle, vocabulary: &mut LabVocabulary) -> Option<()> {
     let (mut session, mut playback) = LessonSession::begin(lesson.clone()).ok()?;
     session.skip_recorded_searches();
     while let Some(step) = lesson.steps.get(session.step_index()) {

@@ -37,7 +37,7 @@ fn each_stage_continues_the_one_before() {
     assert_eq!(stages().len(), 4);
     for pair in stages().windows(2) {
         let step = &pair[1].steps[pair[1].step_index("implement").unwrap()];
-        assert_eq!(step.step_whose_program_continues(pair[1]), Some((pair[0].id.as_str(), "implement")));
+        assert_eq!(step.program_source_step(pair[1]), Some((pair[0].id.as_str(), "implement")));
         assert_eq!(
             challenge(pair[1]).parameters.code().map(ProgramSource::text),
             pair[0].program_text("model")
@@ -70,7 +70,7 @@ fn a_log_without_deduplication_does_not_pass() {
 fn the_solution_of_a_continuing_step_tests_the_learners_program() {
     let (mut session, mut playback) = at(lessons::find("available-transactions").unwrap(), "heal");
     let own = ProgramSource::new("fn request(r) {}");
-    playback.set_code(Some(own.clone()));
+    playback.set_program(Some(own.clone()));
     session.queue_solution(&mut playback);
     assert_eq!(playback.run().parameters.code(), Some(&own));
     assert!(session.is_performing_solution());

@@ -25,7 +25,7 @@ fn run_with_byzantine_leader(lab: &str, seed: u64, assignments: &[&str]) -> Seed
         .iter()
         .map(|text| sim::command::parse_timed_command(text).unwrap())
         .collect();
-    sweep::run_with_seed(&run, seed)
+    sweep::execute_with_seed(&run, seed)
 }
 
 #[test]
@@ -65,7 +65,7 @@ fn two_byzantine_nodes_of_four_are_outside_the_fault_model_of_pbft() {
         .collect();
     let mut broken = 0;
     for seed in 0..quick_or_deep(6, 40) {
-        for violation in sweep::run_with_seed(&run, seed).violations {
+        for violation in sweep::execute_with_seed(&run, seed).violations {
             assert!(
                 violation.blame.contains("outside the fault model: n2 turns Byzantine"),
                 "{}",
@@ -92,7 +92,7 @@ fn a_quantum_computer_is_outside_the_fault_model_of_ed25519() {
         ["load=off", signatures].iter().for_each(|set| run.parameters.assign(set).unwrap());
         run.end = Time::millis(4_000);
         run.commands = commands.iter().map(|text| sim::command::parse_timed_command(text).unwrap()).collect();
-        sweep::run_with_seed(&run, 1).violations
+        sweep::execute_with_seed(&run, 1).violations
     };
     let broken = play("signatures=ed25519");
     assert!(broken.iter().any(|violation| violation.invariant == Some("agreement")), "{broken:?}");

@@ -8,7 +8,7 @@ include!("../released/81bbf7f/outside-lab.rs");
 fn outside_lab_finds_stale_read() {
     let mut run = run::Run::new(&LAB);
     run.chaos = sim::chaos::ChaosLevel::High;
-    let violations = run::sweep::run_with_seed(&run, 0).violations;
+    let violations = run::sweep::execute_with_seed(&run, 0).violations;
     assert_eq!(violations.first().and_then(|violation| violation.guarantee), Some("linearizable"));
     assert_eq!(run::execute_run(&run.with_seed(0)).trace_hash, "f7c3d6953ae7d81a");
 }

@@ -25,7 +25,7 @@ fn rect_json(rect: CssRect) -> Value {
 
 /// The accessibility nodes as JSON for `mirror.js`. IDs are strings, because they have 64 bits and JavaScript's integers have 53.
 /// Positions are rounded to whole pixels, so that sub-pixel movement does not update the DOM.
-pub fn nodes_json(nodes: &AccessibleNodes, revision: u64) -> String {
+pub fn accessible_nodes_json(nodes: &AccessibleNodes, revision: u64) -> String {
     let all: Vec<Value> = nodes
         .in_reading_order
         .iter()
@@ -74,7 +74,7 @@ mod tests {
     #[test]
     fn numbers_of_nodes_survive_javascript() {
         let nodes_read = AccessibleNodes { focused_id: Some(u64::MAX), ..AccessibleNodes::default() };
-        let answer: Value = serde_json::from_str(&nodes_json(&nodes_read, 7)).unwrap();
+        let answer: Value = serde_json::from_str(&accessible_nodes_json(&nodes_read, 7)).unwrap();
         assert_eq!(answer["focus"], json!("18446744073709551615"));
         assert_eq!(answer["revision"], json!(7));
     }

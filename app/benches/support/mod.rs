@@ -9,11 +9,12 @@ pub mod strips;
 
 use sim::command::{ActorSelector, Command};
 use sim::timeline_data::{
-    ActorStatePeriod, ActorTimelineState, ExecutedCommand, MessageArrow, MessageOutcome, OperationOutcome,
-    OperationRecord, Role, RoleCategory, TimelineLane, Value,
+    ActorStatePeriod, ExecutedCommand, MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, Role,
+    RoleCategory, TimelineLane, TimelineState, Value,
 };
 use sim::view::{
-    ActiveFault, ActorStatus, ActorView, InFlightMessageView, LogCell, LogCellState, LogRow, Strip, StripBody,
+    ActiveFault, ActorStatus, ActorView, InFlightMessageView, LogCell, LogCellState, LogRow, StatePanel,
+    StatePanelBody,
 };
 use sim::{ActorId, ClusterView, EventId, MessageId, OperationId, RunPosition, Span, Time, TimelineData};
 
@@ -49,17 +50,13 @@ impl Scribe {
         let lanes = (1..=nodes).map(n).chain((1..=clients).map(c)).map(|actor| TimelineLane {
             actor,
             name: actor.to_string().into(),
-            bands: vec![ActorStatePeriod {
-                from: Time::ZERO,
-                event: EventId(0),
-                state: ActorTimelineState::Up,
-            }],
+            bands: vec![ActorStatePeriod { from: Time::ZERO, event: EventId(0), state: TimelineState::Up }],
         });
         let kinds = vec!["vote", "granted", "append", "ok", "heartbeat"];
         Self { story: TimelineData { lanes: lanes.collect(), kinds, ..TimelineData::default() }, events: 0 }
     }
 
-    fn band(&mut self, actor: ActorId, ms: u64, state: ActorTimelineState) {
+    fn band(&mut self, actor: ActorId, ms: u64, state: TimelineState) {
         self.events += 1;
         let event = EventId(self.events);
         if let Some(lane) = self.story.lanes.iter_mut().find(|lane| lane.actor == actor) {
@@ -68,7 +65,7 @@ impl Scribe {
     }
 
     fn becomes(&mut self, actor: ActorId, ms: u64, rank: RoleCategory, term: u64) {
-        self.band(actor, ms, ActorTimelineState::Role(role(rank, term)));
+        self.band(actor, ms, TimelineState::Role(role(rank, term)));
     }
 
     fn send(
@@ -115,7 +112,13 @@ impl Scribe {
 
     fn lose(&mut self, from: ActorId, to: &[ActorId], sent: u64, kind: u16, rank: RoleCategory) {
         for (index, &other) in (0u64..).zip(to) {
-            self.send((from, other), (sent, sent + 12 + 14 * index), kind, MessageOutcome::Partitioned, rank);
+            self.send(
+                (from, other),
+                (sent, sent + 12 + 14 * index),
+                kind,
+                MessageOutcome::LostToPartition,
+                rank,
+            );
         }
     }
 
@@ -439,7 +442,7 @@ pub fn crowd_columns() -> Vec<Vec<ActorId>> {
     ]
 }
 
-fn desk_strip() -> Strip {
+fn desk_strip() -> StatePanel {
     let cell =
         |column: u64, version: u64, text: &str, state| LogCell { column, version, text: text.into(), state };
     let row = |actor, entries: &[(u64, &str, LogCellState)]| LogRow {
@@ -453,10 +456,10 @@ fn desk_strip() -> Strip {
     use LogCellState::{Applied, Committed, Durable, Written};
     let start = [(1, "start", Applied), (1, "rice", Applied), (1, "milk", Committed)];
     let with = |more: &[(u64, &'static str, LogCellState)]| [&start[..], more].concat();
-    Strip {
+    StatePanel {
         title: "Logs",
         legend: "number and colour: term; filled: this node knows it is committed",
-        body: StripBody::Cells(vec![
+        body: StatePanelBody::Cells(vec![
             row(n(1), &start),
             row(n(2), &with(&[(2, "start", Committed), (2, "salt", Durable)])),
             row(n(3), &with(&[(2, "start", Committed), (2, "salt", Durable)])),
@@ -467,7 +470,7 @@ fn desk_strip() -> Strip {
 }
 
 /// A strip of `rows` rows with `columns` entries each.
-pub fn long_strip(rows: u16, columns: u64) -> Strip {
+pub fn long_strip(rows: u16, columns: u64) -> StatePanel {
     let row = |actor| LogRow {
         actor,
         first: 4,
@@ -480,10 +483,10 @@ pub fn long_strip(rows: u16, columns: u64) -> Strip {
             })
             .collect(),
     };
-    Strip {
+    StatePanel {
         title: "Logs",
         legend: "number and colour: term",
-        body: StripBody::Cells((1..=rows).map(|number| row(n(number))).collect()),
+        body: StatePanelBody::Cells((1..=rows).map(|number| row(n(number))).collect()),
     }
 }
 

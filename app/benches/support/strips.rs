@@ -1,8 +1,8 @@
 //! Fixtures for every kind of strip: a key-value store, a bank, a hash ring, a service under load and a set of clocks.
 
 use sim::view::{
-    Bar, BarChart, ClockOffsetChart, ClockOffsetRow, ClockReading, Emphasis, Gauge, HashRingView, RingKey,
-    RingToken, Strip, StripBody, Table, TableEntry, TableRow,
+    Bar, BarChart, ClockOffsetChart, ClockOffsetRow, ClockReading, Emphasis, Gauge, HashRingKey,
+    HashRingToken, HashRingView, StatePanel, StatePanelBody, Table, TableEntry, TableRow,
 };
 use smallvec::smallvec;
 
@@ -12,22 +12,19 @@ fn row(number: u16, entries: Vec<TableEntry>) -> TableRow {
     TableRow { actor: Some(n(number)), name: n(number).to_string().into(), entries }
 }
 
-fn strip(title: &'static str, legend: &'static str, body: StripBody) -> Strip {
-    Strip { title, legend, body }
+fn strip(title: &'static str, legend: &'static str, body: StatePanelBody) -> StatePanel {
+    StatePanel { title, legend, body }
 }
 
 /// The replicas of a key-value store, including stale values and a value held for hinted handoff.
-pub fn keys() -> Strip {
-    let old =
-        |text: &str, version| TableEntry::new(text).with_version(version).with_emphasis(Emphasis::Faint);
+pub fn keys() -> StatePanel {
+    let old = |text: &str, version| TableEntry::new(text).with_version(version).emphasised(Emphasis::Faint);
     let now = |text: &str, version| TableEntry::new(text).with_version(version);
     let rows = vec![
         row(
             1,
             vec![
-                now("milk", 3)
-                    .with_emphasis(Emphasis::Leader)
-                    .with_tooltip("milk, written by c1, version n1:3"),
+                now("milk", 3).emphasised(Emphasis::Leader).with_tooltip("milk, written by c1, version n1:3"),
                 now("12", 1),
                 now("rice", 2),
                 TableEntry::default(),
@@ -38,7 +35,7 @@ pub fn keys() -> Strip {
             vec![
                 now("milk", 3),
                 now("12", 1),
-                now("rice", 2).with_emphasis(Emphasis::Divergent),
+                now("rice", 2).emphasised(Emphasis::Divergent),
                 now("salt", 4),
             ],
         ),
@@ -47,7 +44,7 @@ pub fn keys() -> Strip {
             vec![
                 old("tea", 2).with_tooltip("tea, written by c2, version n1:2: older than what n1 has"),
                 now("14", 2)
-                    .with_emphasis(Emphasis::InTransition)
+                    .emphasised(Emphasis::InTransition)
                     .with_tooltip("14, held for n4 until it is back"),
                 old("figs", 1),
                 now("salt", 4),
@@ -57,7 +54,7 @@ pub fn keys() -> Strip {
             4,
             vec![
                 TableEntry::default(),
-                TableEntry::new("gone").with_emphasis(Emphasis::Faint),
+                TableEntry::new("gone").emphasised(Emphasis::Faint),
                 now("rice", 2),
                 now("salt", 4),
             ],
@@ -67,20 +64,20 @@ pub fn keys() -> Strip {
     strip(
         "Keys",
         "Number and colour show the version. Pale cells are stale.",
-        StripBody::Table(Table { columns, rows }),
+        StatePanelBody::Table(Table { columns, rows }),
     )
 }
 
 /// Account balances and locks on each shard.
-pub fn accounts() -> Strip {
+pub fn accounts() -> StatePanel {
     let amount = |text: &str| TableEntry::new(text);
     let rows = vec![
-        row(1, vec![amount("120"), amount("-40").with_emphasis(Emphasis::Divergent), amount("3")]),
+        row(1, vec![amount("120"), amount("-40").emphasised(Emphasis::Divergent), amount("3")]),
         row(
             2,
             vec![
                 amount("80"),
-                amount("1240").with_emphasis(Emphasis::InTransition).with_tooltip("1240, locked by t7 of c1"),
+                amount("1240").emphasised(Emphasis::InTransition).with_tooltip("1240, locked by t7 of c1"),
                 amount("77"),
             ],
         ),
@@ -88,8 +85,8 @@ pub fn accounts() -> Strip {
             3,
             vec![
                 amount("9"),
-                amount("0").with_emphasis(Emphasis::Faint),
-                amount("500").with_emphasis(Emphasis::Leader),
+                amount("0").emphasised(Emphasis::Faint),
+                amount("500").emphasised(Emphasis::Leader),
             ],
         ),
         TableRow {
@@ -99,29 +96,33 @@ pub fn accounts() -> Strip {
         },
     ];
     let columns = ["alice", "bob", "carol"].map(Into::into).to_vec();
-    strip("Accounts", "Dashed accounts are locked by a transfer.", StripBody::Table(Table { columns, rows }))
+    strip(
+        "Accounts",
+        "Dashed accounts are locked by a transfer.",
+        StatePanelBody::Table(Table { columns, rows }),
+    )
 }
 
 /// A table large enough to scroll in both directions.
-pub fn wide_table(rows: u16, columns: u16) -> Strip {
+pub fn wide_table(rows: u16, columns: u16) -> StatePanel {
     let entry = |row: u16, column: u16| match (row + column) % 7 {
         0 => TableEntry::default(),
-        1 => TableEntry::new("in doubt").with_emphasis(Emphasis::InTransition),
+        1 => TableEntry::new("in doubt").emphasised(Emphasis::InTransition),
         2 => TableEntry::new(format!("{}", u32::from(row) * 37 + u32::from(column)))
             .with_version(u64::from(row % 4)),
         _ => TableEntry::new("w17"),
     };
     let of = |number: u16| row(number, (0..columns).map(|column| entry(number, column)).collect());
     let columns = (0..columns).map(|at| format!("key {at}").into()).collect();
-    strip("Keys", "", StripBody::Table(Table { columns, rows: (1..=rows).map(of).collect() }))
+    strip("Keys", "", StatePanelBody::Table(Table { columns, rows: (1..=rows).map(of).collect() }))
 }
 
 /// A hash ring of `nodes` nodes with `points` tokens each, and `keys` keys with three replicas each.
-pub fn ring(nodes: u16, points: u16, keys: u16) -> Strip {
+pub fn ring(nodes: u16, points: u16, keys: u16) -> StatePanel {
     let hash = |number: u32| number.wrapping_mul(2_654_435_761).rotate_left(7).wrapping_mul(40_503_013);
-    let mut all: Vec<RingToken> = (1..=nodes)
+    let mut all: Vec<HashRingToken> = (1..=nodes)
         .flat_map(|node| (0..points).map(move |point| (node, point)))
-        .map(|(node, point)| RingToken {
+        .map(|(node, point)| HashRingToken {
             at: hash(u32::from(node) * 101 + u32::from(point) * 7 + 3),
             actor: n(node),
             up: node != 3,
@@ -153,19 +154,19 @@ pub fn ring(nodes: u16, points: u16, keys: u16) -> Strip {
             }
         }
         let strays = if number % 4 == 1 { owners.drain(2..).collect() } else { Vec::new() };
-        RingKey { at, name: NAMES[usize::from(number) % NAMES.len()].into(), owners, strays }
+        HashRingKey { at, name: NAMES[usize::from(number) % NAMES.len()].into(), owners, strays }
     };
-    let mut keys: Vec<RingKey> = (0..keys).map(key).collect();
+    let mut keys: Vec<HashRingKey> = (0..keys).map(key).collect();
     keys.sort_by_key(|key| key.at);
     strip(
         "Ring",
         "Each key is stored on the next three nodes clockwise.",
-        StripBody::Ring(HashRingView { points: all, keys }),
+        StatePanelBody::Ring(HashRingView { points: all, keys }),
     )
 }
 
 /// The queue length at each server.
-pub fn queues(servers: u16) -> Strip {
+pub fn queues(servers: u16) -> StatePanel {
     let bar = |number: u16| {
         let waiting = f64::from(number * 37 % 29);
         let stale = (waiting / 3.0).floor();
@@ -180,7 +181,7 @@ pub fn queues(servers: u16) -> Strip {
     strip(
         "Queues",
         "Hatched requests have already timed out.",
-        StripBody::Bars(BarChart {
+        StatePanelBody::Bars(BarChart {
             unit: "requests",
             bars: (1..=servers).map(bar).collect(),
             line: Some((12.4, "average")),
@@ -189,7 +190,7 @@ pub fn queues(servers: u16) -> Strip {
 }
 
 /// Gauges for the total amount of money and the amount in flight.
-pub fn money() -> Strip {
+pub fn money() -> StatePanel {
     let gauge = |name: &str, value: f64, expected: Option<f64>, detail: &str| Gauge {
         name: name.into(),
         value,
@@ -200,7 +201,7 @@ pub fn money() -> Strip {
     strip(
         "Money",
         "Actual and expected totals.",
-        StripBody::Gauges(vec![
+        StatePanelBody::Gauges(vec![
             gauge("all money", 1_020.0, Some(1_000.0), "980 in accounts, 40 on their way"),
             gauge("in accounts", 980.0, None, "n1 120, n2 860"),
             gauge("fees", 12.5, Some(12.5), "of 25 transfers"),
@@ -209,13 +210,13 @@ pub fn money() -> Strip {
 }
 
 /// Clock readings relative to true time, with their uncertainty intervals.
-pub fn clocks() -> Strip {
+pub fn clocks() -> StatePanel {
     let mark = |at: i64, name: &str, tone| ClockReading { at, name: name.into(), tone };
     let row = |number, marks, doubt| ClockOffsetRow { actor: n(number), marks, doubt };
     strip(
         "Clocks",
         "Each bar is a node's uncertainty interval.",
-        StripBody::Scale(ClockOffsetChart {
+        StatePanelBody::Scale(ClockOffsetChart {
             rows: vec![
                 row(
                     1,
@@ -252,7 +253,7 @@ pub fn clocks() -> Strip {
 }
 
 /// One strip of each kind, with the name of its screenshot.
-pub fn all() -> Vec<(&'static str, Strip)> {
+pub fn all() -> Vec<(&'static str, StatePanel)> {
     vec![
         ("table", keys()),
         ("numbers", accounts()),

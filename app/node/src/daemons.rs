@@ -8,8 +8,8 @@ pub(crate) const RUN_MARKER_ENV_VAR: &str = "POTHOLES_NODE";
 
 /// Returns a new marker prefix for one run, of the form `PID.RUN.`
 pub(crate) fn new_run_marker() -> String {
-    static RUN_COUNT: AtomicU64 = AtomicU64::new(0);
-    format!("{}.{}.", std::process::id(), RUN_COUNT.fetch_add(1, Ordering::Relaxed))
+    static RUN_MARKER_COUNTER: AtomicU64 = AtomicU64::new(0);
+    format!("{}.{}.", std::process::id(), RUN_MARKER_COUNTER.fetch_add(1, Ordering::Relaxed))
 }
 
 /// Kills all processes spawned by any run in this process. Call it before exiting abruptly.

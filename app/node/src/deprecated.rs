@@ -41,11 +41,7 @@ macro_rules! aliases {
         }
     } };
     (report) => { derive::renamed! {
-        impl OverallVerdict {
-            Held => GuaranteesHeld;
-            Broken => Violated;
-            Open => Undecided;
-        }
+        impl OverallVerdict { Held => GuaranteesHeld; Broken => Violated; Open => Undecided; }
         impl ClusterRunReport { fn standing(&self) -> OverallVerdict => overall_verdict; }
     } };
     (results_edn) => { derive::renamed! { impl ClusterRunReport { fn results(&self) -> String => to_results_edn; } } };

@@ -16,7 +16,7 @@ use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
-use workload::{KafkaGenerator, LeaderByTerm, LogAnomaly, LogChecker, MaelstromService, Workload};
+use workload::{KafkaGenerator, KafkaLogChecker, LeaderByTerm, LogAnomaly, MaelstromService, Workload};
 
 use crate::config::RunConfig;
 use crate::daemons;
@@ -87,7 +87,7 @@ enum ScheduledAction {
     /// Send the next client request.
     SendRequest,
     /// A request times out. Holds the client's index and the message ID.
-    RequestTimeout(usize, u64),
+    TimeOutRequest(usize, u64),
     /// Start or heal a fault.
     InjectOrHealFault,
     /// End the current phase.
@@ -153,7 +153,7 @@ pub(crate) struct EventLoop<'a> {
     /// Since when a request has been overdue because all clients are busy.
     request_overdue_since: Option<u64>,
     /// The total time for which all clients were busy while a request was due, in nanoseconds.
-    clients_busy_ns: u64,
+    all_clients_busy_ns: u64,
     /// The number of operations started before the time limit.
     started_operation_count: u64,
     /// The active fault.
@@ -164,7 +164,7 @@ pub(crate) struct EventLoop<'a> {
     rng: SplitMix64,
     /// For the election workload, the reported leader of each term.
     leader_by_term: LeaderByTerm,
-    log_checker: LogChecker,
+    log_checker: KafkaLogChecker,
     /// The rules that have been reported. Each is reported once.
     reported_log_anomalies: BTreeSet<LogAnomaly>,
     kafka_generator: KafkaGenerator,
@@ -174,7 +174,7 @@ pub(crate) struct EventLoop<'a> {
     /// Warnings about unusual behaviour that does not fail the run.
     warnings: FindingList,
     /// Traced messages that have not been passed to the caller yet.
-    undelivered_trace_lines: Vec<(bool, u64, String)>,
+    pending_trace_lines: Vec<(bool, u64, String)>,
     /// The marker prefix that identifies this run's processes.
     process_marker_prefix: String,
     early_end_reason: Option<&'static str>,
@@ -187,7 +187,7 @@ impl<'a> EventLoop<'a> {
     /// # Errors
     /// If a program cannot be started.
     pub(crate) fn new(config: &'a RunConfig) -> std::io::Result<Self> {
-        let built_in_services = MaelstromService::one_of_each();
+        let built_in_services = MaelstromService::all_services();
         let mut participant_names = config.nodes.clone();
         participant_names.extend(built_in_services.iter().map(|service| service.name().to_owned()));
         // Every node gets final reads, if necessary from a client that does nothing else.
@@ -210,21 +210,21 @@ impl<'a> EventLoop<'a> {
             scheduled_actions: BinaryHeap::new(),
             phase: RunPhase::SendingInit,
             request_overdue_since: None,
-            clients_busy_ns: 0,
+            all_clients_busy_ns: 0,
             started_operation_count: 0,
             active_fault: None,
             injected_faults: Vec::new(),
             nemesis_rng: SplitMix64(!config.seed),
             rng: SplitMix64(config.seed),
             leader_by_term: LeaderByTerm::default(),
-            log_checker: LogChecker::default(),
+            log_checker: KafkaLogChecker::default(),
             reported_log_anomalies: BTreeSet::new(),
             kafka_generator: KafkaGenerator::new(config.asked),
             history: HistoryRecorder::new(config.workload),
             message_log: MessageLog::new(config.limits.messages),
             findings: FindingList::default(),
             warnings: FindingList::default(),
-            undelivered_trace_lines: Vec::new(),
+            pending_trace_lines: Vec::new(),
             process_marker_prefix: daemons::new_run_marker(),
             early_end_reason: None,
             program_events: mpsc::sync_channel(EVENT_QUEUE_CAPACITY),
@@ -298,7 +298,7 @@ impl<'a> EventLoop<'a> {
     }
 
     fn flush_traced_messages(&mut self, on_progress: &mut dyn FnMut(RunProgressEvent<'_>)) {
-        for (sent, at, line) in self.undelivered_trace_lines.drain(..) {
+        for (sent, at, line) in self.pending_trace_lines.drain(..) {
             on_progress(RunProgressEvent::Message { sent, at: Duration::from_nanos(at), line: &line });
         }
     }
@@ -451,7 +451,7 @@ impl<'a> EventLoop<'a> {
         match action {
             ScheduledAction::SendRequest => self.send_next_request(scheduled_at),
             ScheduledAction::RetryFinalRead(worker) => self.send_final_read(worker),
-            ScheduledAction::RequestTimeout(worker, message) => self.on_request_timeout(worker, message),
+            ScheduledAction::TimeOutRequest(worker, message) => self.on_request_timeout(worker, message),
             ScheduledAction::InjectOrHealFault => self.inject_or_heal_fault(scheduled_at),
             ScheduledAction::NextPhase => self.enter_next_phase(),
             ScheduledAction::RestartClient => self.restart_random_client(),

@@ -16,16 +16,18 @@ pub struct InjectedFault {
     /// `partition` or `kill`.
     pub kind: &'static str,
     /// When the fault began.
-    pub start: f64,
+    #[serde(rename = "start")]
+    pub started_at: f64,
     /// When the fault healed, or `None` if the run ended first.
-    pub end: Option<f64>,
+    #[serde(rename = "end")]
+    pub healed_at: Option<f64>,
     /// The affected nodes, in words.
     pub description: String,
 }
 
 impl InjectedFault {
     pub(crate) fn new(kind: &'static str, start_ns: u64, description: String) -> Self {
-        Self { kind, start: start_ns as f64 / 1e9, end: None, description }
+        Self { kind, started_at: start_ns as f64 / 1e9, healed_at: None, description }
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use serde_json::Value;
-use workload::{Request, RequestOutcome, Workload};
+use workload::{RequestOutcome, Workload, WorkloadRequest};
 
 use crate::network::ParticipantIndex;
 use crate::verdict::required_guarantees;
@@ -68,7 +68,7 @@ impl HistoryRecorder {
         at: u64,
         client: ClientIdentity<'_>,
         node: ParticipantIndex,
-        request: &Request,
+        request: &WorkloadRequest,
     ) -> usize {
         self.node_by_event_index.insert(self.event_count, node);
         self.write_client_event(at, client, "invoke", request, None);
@@ -90,7 +90,7 @@ impl HistoryRecorder {
         at: u64,
         client: ClientIdentity<'_>,
         index: usize,
-        request: &Request,
+        request: &WorkloadRequest,
         answer: &RequestOutcome,
     ) {
         let (outcome, error) = match answer {
@@ -113,7 +113,7 @@ impl HistoryRecorder {
     }
 
     /// Returns a request's `:f` in the history.
-    fn jepsen_function_name(&self, request: &Request) -> &'static str {
+    fn jepsen_function_name(&self, request: &WorkloadRequest) -> &'static str {
         match (self.workload, request.function) {
             (Workload::Broadcast, "add") => "broadcast",
             (_, function) => function,
@@ -132,7 +132,7 @@ impl HistoryRecorder {
         at: u64,
         client: ClientIdentity<'_>,
         kind: &str,
-        request: &Request,
+        request: &WorkloadRequest,
         answer: Option<&RequestOutcome>,
     ) {
         let is_read = request.function == "read";

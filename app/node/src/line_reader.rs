@@ -43,7 +43,10 @@ impl<R: BufRead> BoundedLineReader<R> {
     /// Reads the next line, and returns whether it is complete, or `None` at the end of the input. An overlong line is
     /// returned truncated as soon as it exceeds the limit, because it may never end. `on_partial_line` receives the line
     /// so far whenever the reader has to wait for the rest.
-    pub(crate) fn read_line(&mut self, mut on_partial_line: impl FnMut(&[u8])) -> io::Result<Option<bool>> {
+    pub(crate) fn read_bounded_line(
+        &mut self,
+        mut on_partial_line: impl FnMut(&[u8]),
+    ) -> io::Result<Option<bool>> {
         self.line.clear();
         loop {
             let piece = match self.reader.fill_buf() {
@@ -131,16 +134,16 @@ mod tests {
         for (expected, whole) in
             [("one", true), ("", true), ("xxxxxxxxxx", false), ("next", true), ("yyyyyyyyyy", false)]
         {
-            assert_eq!(lines.read_line(|_| {}).unwrap(), Some(whole), "{expected}");
+            assert_eq!(lines.read_bounded_line(|_| {}).unwrap(), Some(whole), "{expected}");
             assert_eq!(String::from_utf8_lossy(&lines.line), expected);
         }
-        assert_eq!(lines.read_line(|_| {}).unwrap(), None);
+        assert_eq!(lines.read_bounded_line(|_| {}).unwrap(), None);
     }
 
     #[test]
     fn a_line_that_never_ends_is_known_once_it_is_too_long() {
         let mut lines = BoundedLineReader::new(io::BufReader::new(io::repeat(b'x')), 1_000);
-        assert_eq!(lines.read_line(|_| {}).unwrap(), Some(false));
+        assert_eq!(lines.read_bounded_line(|_| {}).unwrap(), Some(false));
         assert_eq!(lines.line.len(), 1_000);
     }
 

@@ -67,7 +67,7 @@ pub(crate) struct MessageLog {
 /// The maximum number of distinct message types, because a program could invent one per message. Others share a generic name.
 const MAX_MESSAGE_TYPES: usize = 1_000;
 /// The total size of the recorded bodies, in bytes, after which messages are recorded without them.
-const MAX_BODY_BYTES: usize = 64 << 20;
+const MAX_TOTAL_BODY_BYTES: usize = 64 << 20;
 
 impl MessageLog {
     pub(crate) fn new(max_records: usize) -> Self {
@@ -94,7 +94,7 @@ impl MessageLog {
 
     /// Records the body of the message that is about to be sent.
     pub(crate) fn record_body(&mut self, body: &Value) {
-        if self.bodies.len() < self.max_records && self.body_bytes < MAX_BODY_BYTES {
+        if self.bodies.len() < self.max_records && self.body_bytes < MAX_TOTAL_BODY_BYTES {
             let text = body.to_string();
             self.body_bytes += text.len();
             self.bodies.push(text);

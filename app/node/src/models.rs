@@ -15,11 +15,12 @@ use crate::verdict::run_checker;
 /// The verdict on one consistency model.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[non_exhaustive]
-pub struct ModelResult {
+pub struct ModelVerdict {
     /// The model that was checked.
     pub model: Model,
     /// Whether the model holds, or `None` if that is undecided.
-    pub holds: Option<bool>,
+    #[serde(rename = "holds")]
+    pub is_satisfied: Option<bool>,
     /// A sentence that explains the verdict.
     pub reason: String,
 }
@@ -55,14 +56,14 @@ impl FinishedRun {
         let statuses = checker.consistency_model_statuses();
         for model in models {
             let entry = statuses.entry(model);
-            let holds = match entry.standing {
+            let is_satisfied = match entry.standing {
                 ModelStatus::Holds => Some(true),
                 ModelStatus::Violated => Some(false),
                 ModelStatus::Undecided => None,
             };
-            if holds.is_none() {
+            if is_satisfied.is_none() {
                 self.report.open.push(format!("{} could not be decided. {}", model.name(), entry.reason));
-            } else if holds == Some(false) {
+            } else if is_satisfied == Some(false) {
                 let proof = entry.evidence.iter().flat_map(|proof| {
                     let operations = proof.operations.iter().map(|operation| {
                         let name = operation.name.as_deref().unwrap_or(&operation.client);
@@ -87,7 +88,7 @@ impl FinishedRun {
                     times: 1,
                 });
             }
-            self.models.push(ModelResult { model, holds, reason: entry.reason.clone() });
+            self.model_verdicts.push(ModelVerdict { model, is_satisfied, reason: entry.reason.clone() });
         }
     }
 }

@@ -155,7 +155,7 @@ fn forward_stdout(stdout: impl Read, max_line_bytes: usize, send: impl Fn(Progra
     let mut lines =
         BoundedLineReader::new(BufReader::with_capacity(READ_BUFFER_BYTES, stdout), max_line_bytes);
     let mut is_first_line = true;
-    while let Ok(Some(is_whole)) = lines.read_line(|partial| {
+    while let Ok(Some(is_whole)) = lines.read_bounded_line(|partial| {
         if is_first_line && line_reader::parse_message(partial).is_ok() {
             send(ProgramOutput::UnterminatedMessage(line_reader::truncate_for_display(partial)));
         }
@@ -178,7 +178,7 @@ fn forward_stdout(stdout: impl Read, max_line_bytes: usize, send: impl Fn(Progra
 fn forward_stderr(stderr: impl Read, max_line_bytes: usize, send: impl Fn(ProgramOutput) -> bool) {
     let mut lines =
         BoundedLineReader::new(BufReader::with_capacity(READ_BUFFER_BYTES, stderr), max_line_bytes);
-    while let Ok(Some(_)) = lines.read_line(|_| {}) {
+    while let Ok(Some(_)) = lines.read_bounded_line(|_| {}) {
         if !send(ProgramOutput::StderrLine(String::from_utf8_lossy(&lines.line).into_owned())) {
             return;
         }

@@ -15,13 +15,13 @@ use crate::faults::InjectedFault;
 use crate::findings::MisbehaviourFinding;
 use crate::history_recorder::RequestRecord;
 use crate::message_log::{MessageLog, NetworkStats};
-use crate::models::ModelResult;
+use crate::models::ModelVerdict;
 use crate::network::ParticipantIndex;
 use crate::statistics::{self, RequestStats, SetElementStats};
 use crate::verdict::{self, HistoryCheckResult};
 
 /// A correct program may reject this many requests of one kind in a row, such as compare-and-sets with stale values.
-const MAX_REJECTIONS_BY_CHANCE: u64 = 20;
+const MAX_BENIGN_REJECTIONS: u64 = 20;
 /// How the finding about a missed `--availability` target ends.
 pub(crate) const AVAILABILITY_SHORTFALL_SUFFIX: &str = "% were required";
 
@@ -112,7 +112,7 @@ pub struct FinishedRun {
     /// The injected faults, in order.
     pub faults: Vec<InjectedFault>,
     /// The results of [`FinishedRun::check_models`].
-    pub models: Vec<ModelResult>,
+    pub model_verdicts: Vec<ModelVerdict>,
     node_by_event_index: BTreeMap<u64, ParticipantIndex>,
     pub(crate) participant_names: Vec<String>,
     pub(crate) message_log: MessageLog,
@@ -184,7 +184,7 @@ impl FinishedRun {
             marks: history.nemesis_actions,
             seed: plan.seed,
             faults,
-            models: Vec::new(),
+            model_verdicts: Vec::new(),
             node_by_event_index: history.node_by_event_index,
             participant_names,
             message_log,
@@ -201,7 +201,9 @@ impl FinishedRun {
     pub fn fault_during(&self, operation: &CitedOperation) -> Option<&InjectedFault> {
         let invoked = operation.invoked?;
         let (from, to) = (invoked as f64 / 1e9, operation.answered.unwrap_or(invoked) as f64 / 1e9);
-        self.faults.iter().find(|fault| fault.start <= to && fault.end.is_none_or(|end| from <= end))
+        self.faults
+            .iter()
+            .find(|fault| fault.started_at <= to && fault.healed_at.is_none_or(|end| from <= end))
     }
 
     /// Returns the report as JSON, with the seed, the faults, and the node and fault of each operation in a proof.
@@ -209,8 +211,8 @@ impl FinishedRun {
         let mut document = json!(self.report);
         document["seed"] = self.seed.into();
         document["faults"] = json!(self.faults);
-        if !self.models.is_empty() {
-            document["models"] = json!(self.models);
+        if !self.model_verdicts.is_empty() {
+            document["models"] = json!(self.model_verdicts);
         }
         for (claim_index, claim) in self.report.claims.iter().enumerate() {
             for (index, operation) in claim.evidence.iter().flat_map(|proof| &proof.operations).enumerate() {
@@ -234,7 +236,7 @@ fn availability_findings(
     for (name, function) in functions {
         let RequestStats { ok, failed, unknown, refused, .. } = function;
         if *ok == 0 {
-            let is_chance_plausible = *refused && failed + unknown < MAX_REJECTIONS_BY_CHANCE;
+            let is_chance_plausible = *refused && failed + unknown < MAX_BENIGN_REJECTIONS;
             let advice = if is_chance_plausible {
                 ". In so short a run that can happen by chance, so try a higher --rate or --time-limit"
             } else {

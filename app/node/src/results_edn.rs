@@ -34,7 +34,8 @@ impl ClusterRunReport {
         let undecided: Vec<String> = self.open.iter().cloned().chain(undecided).collect();
         for (key, sentences) in [("errors", errors.collect()), ("undecided", undecided)] {
             if !sentences.is_empty() {
-                let quoted: Vec<String> = sentences.iter().map(|sentence| quote(sentence)).collect();
+                let quoted: Vec<String> =
+                    sentences.iter().map(|sentence| quote_edn_string(sentence)).collect();
                 let _ = writeln!(text, " :{key} [{}],", quoted.join("\n          "));
             }
         }
@@ -70,7 +71,7 @@ impl ClusterRunReport {
             .claims
             .iter()
             .filter_map(|claim| {
-                Some(format!(":{} {}", claim.guarantee, quote(&claim.evidence.as_ref()?.sentence)))
+                Some(format!(":{} {}", claim.guarantee, quote_edn_string(&claim.evidence.as_ref()?.sentence)))
             })
             .collect();
         if !anomalies.is_empty() {
@@ -101,7 +102,7 @@ fn format_validity(verdict: OverallVerdict) -> &'static str {
 }
 
 /// Formats text as an EDN string.
-fn quote(text: &str) -> String {
+fn quote_edn_string(text: &str) -> String {
     Value::from(text).to_string()
 }
 

@@ -21,21 +21,21 @@ pub(crate) struct StderrLog {
 }
 
 /// The memory that a line takes, so that empty lines count too.
-fn stored_size(line: &str) -> usize {
+fn stored_line_bytes(line: &str) -> usize {
     line.len() + size_of::<TimedLine>()
 }
 
 impl StderrLog {
     pub(crate) fn push(&mut self, at: u64, line: String) {
         if self.head_bytes < MAX_HEAD_BYTES {
-            self.head_bytes += stored_size(&line);
+            self.head_bytes += stored_line_bytes(&line);
             return self.head.push((at, line));
         }
-        self.tail_bytes += stored_size(&line);
+        self.tail_bytes += stored_line_bytes(&line);
         self.tail.push_back((at, line));
         while self.tail_bytes > MAX_TAIL_BYTES {
             let Some((_, oldest)) = self.tail.pop_front() else { break };
-            self.tail_bytes -= stored_size(&oldest);
+            self.tail_bytes -= stored_line_bytes(&oldest);
             self.omitted_line_count += 1;
         }
     }

@@ -22,7 +22,7 @@ pub enum AppPage {
     /// The list of lessons.
     Lessons,
     /// The field guide: the violations that the learner has caused, each with a link.
-    CausedFailuresList,
+    CausedFailures,
     /// Preferences and keyboard shortcuts.
     Settings,
     /// The glossary.

@@ -15,9 +15,9 @@ use crate::command;
 pub(crate) use focus::TimelineAutoFitTarget;
 pub use layout::{AppPage, CHARTS_TAB_ID, OVERVIEW_TAB_ID, RULES_TAB_ID, SidePanelTab, WindowLayoutMode};
 pub use panel_actions::{
-    ComparedRunVariation, ComparisonAction, ConsistencyMapAction, CustomFigureForm, ExportRequest,
-    FigureChoice, FiguresAction, ForecastOrBranchComparisonAction, ImportedHistoryAction, LectureAction,
-    LessonAction, RecoveryBackupAction, RunEdit, RunSummaryAction, ViolationSearchAction,
+    AlternativeRunsAction, ComparisonAction, ConsistencyMapAction, CustomFigureForm, ExportRequest,
+    FigureChoice, FiguresAction, ImportedHistoryAction, LectureAction, LessonAction, RecoveryBackupAction,
+    RunEdit, RunSummaryAction, RunVariation, ViolationSearchAction,
 };
 pub use selection::Selection;
 
@@ -83,7 +83,7 @@ pub enum UiAction {
     /// Sets the playback speed as a factor of the normal speed: 0.25 is a quarter.
     Pace(f32),
     /// Controls the search for the point of no return, and the comparison of branches.
-    Futures(ForecastOrBranchComparisonAction),
+    Futures(AlternativeRunsAction),
     /// Exports part of the run to a file.
     Export(ExportRequest),
     /// Copies this text to the clipboard.

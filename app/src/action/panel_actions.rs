@@ -35,9 +35,9 @@ pub enum RunEdit {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LectureAction {
     /// Plays to the next stop.
-    NextStop,
+    PlayToNextStop,
     /// Returns to the previous stop.
-    PreviousStop,
+    GoToPreviousStop,
 }
 
 /// An action of the lesson panel.
@@ -71,7 +71,7 @@ pub enum FiguresAction {
     /// Computes the selected figure. For a published figure, the value is the number of runs to use.
     Compute(Option<u64>),
     /// Stops computing and keeps the partial result.
-    Cancel,
+    CancelComputation,
 }
 
 /// Which figure the page shows.
@@ -83,7 +83,7 @@ pub enum FigureChoice {
     /// One of the lab's published figures, by index.
     Published(usize),
     /// A custom figure: any measure, over many seeds of the open run.
-    Custom,
+    CustomFigure,
 }
 
 /// The form for a custom figure: which measure to plot, and over which runs.
@@ -103,18 +103,18 @@ pub struct CustomFigureForm {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ComparisonAction {
     /// Starts comparing the run with a variant of it.
-    Compare(ComparedRunVariation),
+    Compare(RunVariation),
     /// Seeks to the time of the first difference.
     ToDifference(Time),
     /// Saves a picture of both runs.
     SavePicture,
     /// Ends the comparison.
-    Stop,
+    EndComparison,
 }
 
 /// How the second run of a side-by-side comparison differs from the open run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ComparedRunVariation {
+pub enum RunVariation {
     /// One setting differs, written as `PARAM=VALUE`.
     Setting(String),
     /// Another lab, with its default settings.
@@ -166,11 +166,11 @@ pub enum ViolationSearchAction {
     /// Sets whether every attempt includes the open run's commands.
     Keep(bool),
     /// Starts searching for the selected goal.
-    Start,
+    StartSearch,
     /// Selects the goal with this name and starts searching.
     BeginWith(&'static str),
     /// Stops the search and keeps the best result so far.
-    Stop,
+    StopSearch,
     /// Opens the lab's ready-made bug demonstration with this index.
     Ready(usize),
     /// Opens the run that was found, at the moment of the violation.
@@ -182,11 +182,11 @@ pub enum ViolationSearchAction {
 /// An action of the search for the point of no return, or of the comparison of branches. A future is a replay that continues from
 /// some step of the run with a new random seed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ForecastOrBranchComparisonAction {
+pub enum AlternativeRunsAction {
     /// Searches for the first violation's point of no return, with this many futures per step.
     Begin(u32),
     /// Stops the search and keeps the results so far.
-    Stop,
+    StopForecast,
     Close,
     /// Opens one of a step's futures as a branch: one that violates the guarantee if `breaks`, and otherwise one that does not.
     Open {

@@ -7,7 +7,7 @@ use workers::ReplayWorkerPool;
 
 /// A set of replays running in the background. Dropping it cancels them.
 pub struct BackgroundFailureForecast {
-    forecast: ForkedFuturesEstimator,
+    estimator: ForkedFuturesEstimator,
     is_stopped: bool,
     #[cfg(not(target_arch = "wasm32"))]
     workers: Option<ReplayWorkerPool>,
@@ -23,17 +23,17 @@ impl BackgroundFailureForecast {
             workers: (!plan.is_empty()).then(|| ReplayWorkerPool::start(&plan)),
             #[cfg(target_arch = "wasm32")]
             time_slicer: super::spare::TimeSlicer::default(),
-            forecast: ForkedFuturesEstimator::new(plan),
+            estimator: ForkedFuturesEstimator::new(plan),
         }
     }
 
     /// The results so far.
-    pub fn forecast(&self) -> &ForkedFuturesEstimator {
-        &self.forecast
+    pub fn estimator(&self) -> &ForkedFuturesEstimator {
+        &self.estimator
     }
 
     pub fn is_running(&self) -> bool {
-        !self.is_stopped && !self.forecast.is_done()
+        !self.is_stopped && !self.estimator.is_done()
     }
 
     /// Collects the worker threads' results or, in a browser, simulates in slices of about `events_per_slice` events. Returns whether work
@@ -47,9 +47,9 @@ impl BackgroundFailureForecast {
             // The workers already use every core, so this thread is left to the UI.
             let _ = events_per_slice;
             if let Some(workers) = &self.workers {
-                workers.drain_results_into(&mut self.forecast);
+                workers.drain_results_into(&mut self.estimator);
             }
-            if self.forecast.is_done() {
+            if self.estimator.is_done() {
                 self.workers = None;
             }
         }

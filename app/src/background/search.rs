@@ -33,7 +33,7 @@ impl FailureSearchStatus {
 #[non_exhaustive]
 pub struct SearchCoverage {
     /// See [`FailureSearch::generated_run_count`].
-    pub candidate_count: u64,
+    pub generated_run_count: u64,
     /// See [`FailureSearch::single_fault_coverage`].
     pub single_fault_coverage: Option<SingleFaultCoverage>,
 }
@@ -41,7 +41,7 @@ pub struct SearchCoverage {
 impl SearchCoverage {
     fn from_search(search: &FailureSearch) -> Self {
         Self {
-            candidate_count: search.generated_run_count(),
+            generated_run_count: search.generated_run_count(),
             single_fault_coverage: search.single_fault_coverage(),
         }
     }
@@ -74,14 +74,14 @@ impl BackgroundFailureSearch {
 
 /// The fraction of the time limit after which a search that has found a failure moves on to shrinking it.
 #[cfg(not(target_arch = "wasm32"))]
-const SHRINK_START_BUDGET_FRACTION: f64 = 0.75;
+const SHRINK_START_TIME_FRACTION: f64 = 0.75;
 /// The minimum time allowed for shrinking, even if the failure was found just before the time limit.
 #[cfg(not(target_arch = "wasm32"))]
 const MIN_SHRINKING_SECONDS: f64 = 5.0;
 
 #[cfg(not(target_arch = "wasm32"))]
 mod inner {
-    use super::{FailureSearchStatus, MIN_SHRINKING_SECONDS, SHRINK_START_BUDGET_FRACTION, SearchCoverage};
+    use super::{FailureSearchStatus, MIN_SHRINKING_SECONDS, SHRINK_START_TIME_FRACTION, SearchCoverage};
     use run::failure_search::{FailureSearch, SearchAttemptResult, SearchJob};
     use std::panic::{AssertUnwindSafe, catch_unwind};
     use std::sync::atomic::{AtomicBool, Ordering};
@@ -144,7 +144,7 @@ mod inner {
         };
         let stopped = || shared.stop_requested.load(Ordering::Relaxed);
         run_search_jobs(&mut search, shared, &|search| {
-            stopped() || over(1.0) || (over(SHRINK_START_BUDGET_FRACTION) && has_found_failure(search))
+            stopped() || over(1.0) || (over(SHRINK_START_TIME_FRACTION) && has_found_failure(search))
         });
         // Shrink the best failure so far, unless the search was cancelled.
         if search.stop_searching_and_start_shrinking() {
@@ -187,7 +187,7 @@ mod inner {
             thread::spawn(move || {
                 while let Ok(job) = next() {
                     // Results are recorded in order, so even a job that panics must report one.
-                    let empty = SearchAttemptResult { number: job.number(), events: 0, found: None };
+                    let empty = SearchAttemptResult { number: job.job_number(), events: 0, found: None };
                     let result = catch_unwind(AssertUnwindSafe(|| job.run_to_completion()))
                         .unwrap_or_else(|_| empty.into());
                     if to_search.send(result).is_err() {

@@ -10,7 +10,7 @@
 
 use eframe::egui::{Pos2, Rect, Vec2, pos2, vec2};
 use sim::ActorId;
-use sim::roster::ActorRoster;
+use sim::roster::Roster;
 use std::f32::consts::{PI, TAU};
 use std::fmt;
 use std::sync::Arc;
@@ -55,7 +55,7 @@ pub struct ActorLayout {
     pub(super) name_plate_font_size: f32,
     /// The description of each actor's part (such as "broker") that this layout was made for. It is empty if actors are shown
     /// by their IDs alone.
-    pub(super) actor_descriptions: ActorRoster,
+    pub(super) actor_descriptions: Roster,
 }
 
 /// Clusters with more nodes than this may use several concentric rings.
@@ -65,7 +65,7 @@ const MAX_DISC_RADIUS: f32 = 46.0;
 /// The radius of the smallest disc that can hold a name, in points.
 pub const MIN_DISC_RADIUS_FOR_NAME: f32 = 11.0;
 /// The smallest disc radius at which the crown is drawn above the disc. On a smaller disc it overlaps the rim.
-pub const MIN_RADIUS_CROWN_ABOVE_DISC: f32 = 14.0;
+pub const MIN_RADIUS_FOR_RAISED_CROWN: f32 = 14.0;
 /// Half the side of a client's square, as a fraction of a node's radius.
 const CLIENT_TO_NODE_SIZE_RATIO: f32 = 0.57;
 /// The minimum half-side of a client's square, in points.
@@ -97,7 +97,7 @@ pub fn leader_crown_width(radius: f32) -> f32 {
 
 /// The height that a crown needs above the rings.
 fn leader_crown_clearance(radius: f32) -> f32 {
-    if radius < MIN_RADIUS_CROWN_ABOVE_DISC {
+    if radius < MIN_RADIUS_FOR_RAISED_CROWN {
         GAP_BETWEEN_RINGS
     } else {
         0.84 * leader_crown_width(radius) + GAP_BETWEEN_RINGS
@@ -128,7 +128,7 @@ impl ReservedLabelSpace {
     }
 
     /// The extra margin at the canvas edge, so that the pulse around an actor that changed state is not clipped.
-    fn edge_margin(self) -> f32 {
+    fn extra_edge_margin(self) -> f32 {
         if self == ReservedLabelSpace::Captions { 10.0 } else { 0.0 }
     }
 
@@ -162,12 +162,7 @@ impl ActorLayout {
 
     /// Returns `self` if every node's disc can hold its name and no actors overlap. Otherwise falls back to the default
     /// layout, without columns or regions.
-    pub fn or_default_layout_if_cramped(
-        self,
-        actors: &[ActorId],
-        canvas_size: Vec2,
-        reserved_top: f32,
-    ) -> Self {
+    pub fn or_default_if_cramped(self, actors: &[ActorId], canvas_size: Vec2, reserved_top: f32) -> Self {
         let holds_names = self
             .spots
             .iter()
@@ -198,7 +193,7 @@ impl ActorLayout {
         label_space: ReservedLabelSpace,
     ) -> Option<Self> {
         let half = if label_space == ReservedLabelSpace::NamePlates {
-            half_side_of_icon_client(radius)
+            client_icon_half_side(radius)
         } else {
             client_square_half_side(radius)
         };
@@ -223,7 +218,7 @@ impl ActorLayout {
                     radius_with_status_rings(radius) + label_space.caption_height(radius),
                 ),
         );
-        let inner = inner.shrink(label_space.edge_margin());
+        let inner = inner.shrink(label_space.extra_edge_margin());
         if inner.width() < 0.0 || inner.height() < 0.0 {
             return None;
         }
@@ -399,7 +394,7 @@ fn client_square_half_side(radius: f32) -> f32 {
 }
 
 /// Half the side of a client's square that holds an icon.
-pub(super) fn half_side_of_icon_client(radius: f32) -> f32 {
+pub(super) fn client_icon_half_side(radius: f32) -> f32 {
     (radius * 0.75).max(10.5)
 }
 
@@ -513,9 +508,9 @@ impl ColumnGrid {
         // Twice the outer radius, plus a crown of 0.7 times the radius.
         let roomy = ((cell.y - CAPTION_HEIGHT - 2.0 * GAP_BETWEEN_RINGS) / 3.35).min(cell.x * 0.2);
         let close = radius_without_status_rings((cell.y - GAP_BETWEEN_RINGS) / 2.0)
-            .min(MIN_RADIUS_CROWN_ABOVE_DISC - 0.1);
+            .min(MIN_RADIUS_FOR_RAISED_CROWN - 0.1);
         across
-            .min(if roomy >= MIN_RADIUS_CROWN_ABOVE_DISC { roomy } else { close })
+            .min(if roomy >= MIN_RADIUS_FOR_RAISED_CROWN { roomy } else { close })
             .within(3.0, MAX_DISC_RADIUS * 0.8)
     }
 

@@ -91,7 +91,7 @@ pub fn partition_commands_for_line(
     let back = to_screen.inverse();
     let line: Vec<Pos2> = line.iter().map(|at| back * *at).collect();
     if layout.actor_descriptions.has_connections() {
-        return partition_commands_for_sparse_links(&line, view, geometry, layout);
+        return sparse_partition_commands(&line, view, geometry, layout);
     }
     let nodes = || view.links.iter().filter(|(_, b)| b.is_node());
     // A column layout draws only the links in use, and those are the ones that the user means.
@@ -123,7 +123,7 @@ pub fn partition_commands_for_line(
 /// Returns the partition commands for a drawn line in a lab that draws only its declared links. A line that separates the
 /// nodes blocks every link between its sides, drawn or not. Any other line blocks only the drawn or declared links that it
 /// crosses.
-fn partition_commands_for_sparse_links(
+fn sparse_partition_commands(
     line: &[Pos2],
     view: &ClusterView,
     geometry: &NetworkGeometry,

@@ -9,7 +9,7 @@ use sim::ActorId;
 use sim::command::{ActorSelector, Command};
 use sim::kit::capitalized;
 use sim::names::{DisplayNames, NameKind};
-use sim::roster::ActorRoster;
+use sim::roster::Roster;
 use sim::view::ActorStatus;
 
 use super::actor_layout::ActorLayout;
@@ -26,9 +26,9 @@ use crate::theme::{self, TextSize, spacing};
 /// The minimum width of an actor's touch target.
 const MIN_TOUCH_TARGET_SIZE: f32 = spacing::TOUCH_CONTROL_HEIGHT;
 /// How close to a link a click must be to hit it, in points: `[mouse, touch]`.
-const LINK_HIT_DISTANCE_MOUSE_TOUCH: [f32; 2] = [7.0, 18.0];
+const LINK_HIT_DISTANCES: [f32; 2] = [7.0, 18.0];
 /// How close to a message dot a click must be to hit it, in points: `[mouse, touch]`.
-const MESSAGE_HIT_DISTANCE_MOUSE_TOUCH: [f32; 2] = [9.0, 20.0];
+const MESSAGE_HIT_DISTANCES: [f32; 2] = [9.0, 20.0];
 /// The maximum number of messages, and of links, that get an accessible name of their own.
 const MAX_SCREEN_READER_ITEMS: usize = 60;
 
@@ -296,13 +296,13 @@ impl Canvas {
             .couriers
             .iter()
             .map(|courier| (at.distance(to_screen * courier.at), courier.flight))
-            .filter(|(far, _)| geometry.dots && *far < MESSAGE_HIT_DISTANCE_MOUSE_TOUCH[finger])
+            .filter(|(far, _)| geometry.dots && *far < MESSAGE_HIT_DISTANCES[finger])
             .min_by(|a, b| a.0.total_cmp(&b.0));
         let link = geometry
             .links
             .iter()
             .map(|link| (link.route.in_screen_space(to_screen).distance_to(at), link.pair))
-            .filter(|(far, _)| *far < LINK_HIT_DISTANCE_MOUSE_TOUCH[finger])
+            .filter(|(far, _)| *far < LINK_HIT_DISTANCES[finger])
             .min_by(|a, b| a.0.total_cmp(&b.0));
         let named = self.painted_elements.iter().find_map(|thing| match (thing.what, thing.outline) {
             (PaintedElementKind::Name(actor), ElementOutline::Box(rect)) if rect.contains(at) => Some(actor),
@@ -529,7 +529,7 @@ fn does_command_target_actor(command: &Command, actor: ActorId) -> bool {
     *selector == ActorSelector::Actor(actor)
 }
 
-fn show_actor_tooltip(ui: &mut Ui, actor: &sim::view::ActorView, names: DisplayNames, cast: &ActorRoster) {
+fn show_actor_tooltip(ui: &mut Ui, actor: &sim::view::ActorView, names: DisplayNames, cast: &Roster) {
     let name = capitalized(&cast.kind_name_and_id(actor.id));
     let headline = match actor.status {
         ActorStatus::Down => format!("{name} is down"),

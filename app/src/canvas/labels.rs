@@ -70,11 +70,11 @@ fn to_half_points(points: f32) -> u16 {
 }
 
 /// A galley may be evicted after this many frames without use.
-const MAX_UNUSED_FRAMES_BEFORE_EVICTION: u32 = 240;
+const MAX_IDLE_FRAMES: u32 = 240;
 /// Eviction runs only while the cache holds more galleys than this.
-const EVICTION_THRESHOLD_GALLEYS: usize = 2_000;
+const GALLEY_EVICTION_THRESHOLD: usize = 2_000;
 
-struct CacheEntry {
+struct CachedGalley {
     galley: Arc<Galley>,
     last_used_frame: u32,
 }
@@ -82,7 +82,7 @@ struct CacheEntry {
 /// A cache of galleys, keyed by style and text.
 #[derive(Default)]
 pub struct LabelCache {
-    galleys_by_style_and_text: HashMap<LabelStyle, HashMap<Box<str>, CacheEntry>>,
+    galleys_by_style_and_text: HashMap<LabelStyle, HashMap<Box<str>, CachedGalley>>,
     galley_count: usize,
     frame_number: u32,
     pixels_per_point: f32,
@@ -101,12 +101,10 @@ impl LabelCache {
         }
         (self.pixels_per_point, self.font_atlas_fill_ratio) = (pixels_per_point, fill);
         self.frame_number = self.frame_number.wrapping_add(1);
-        if self.galley_count > EVICTION_THRESHOLD_GALLEYS {
+        if self.galley_count > GALLEY_EVICTION_THRESHOLD {
             let frame = self.frame_number;
             for texts in self.galleys_by_style_and_text.values_mut() {
-                texts.retain(|_, cached| {
-                    frame.wrapping_sub(cached.last_used_frame) < MAX_UNUSED_FRAMES_BEFORE_EVICTION
-                });
+                texts.retain(|_, cached| frame.wrapping_sub(cached.last_used_frame) < MAX_IDLE_FRAMES);
             }
             self.galley_count = self.galleys_by_style_and_text.values().map(HashMap::len).sum();
         }
@@ -122,7 +120,7 @@ impl LabelCache {
         let galley = painter.layout_no_wrap(text.to_owned(), style.font_id(), Color32::PLACEHOLDER);
         texts.insert(
             text.into(),
-            CacheEntry { galley: Arc::clone(&galley), last_used_frame: self.frame_number },
+            CachedGalley { galley: Arc::clone(&galley), last_used_frame: self.frame_number },
         );
         self.galley_count += 1;
         self.text_layout_count += 1;

@@ -77,7 +77,7 @@ impl MenuRow {
 
 /// The lab-specific entries of a menu.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct LabSpecificMenuEntries<'a> {
+pub struct LabMenuEntries<'a> {
     /// The IDs of the lab's Byzantine behaviours.
     pub lies: &'a [&'static str],
     /// The IDs of the timers that can be fired manually.
@@ -89,8 +89,8 @@ const MAX_MENU_WIDTH: f32 = 400.0;
 const NODE_PAUSE_DURATION: Span = Span::millis(300);
 const INJECTED_MESSAGE_DELAY: Span = Span::millis(50);
 const NODE_SLOWDOWN_FACTOR: u32 = 10;
-const CLOCK_STEP_NANOS: i64 = 200_000_000;
-const CLOCK_DRIFT_PPB: i64 = 200_000;
+const INJECTED_CLOCK_STEP_NANOS: i64 = 200_000_000;
+const INJECTED_DRIFT_PPB: i64 = 200_000;
 const INJECTED_LOSS_BASIS_POINTS: u32 = 1_000;
 const INJECTED_DUPLICATION_BASIS_POINTS: u32 = 500;
 
@@ -98,7 +98,7 @@ const INJECTED_DUPLICATION_BASIS_POINTS: u32 = 500;
 pub fn menu_rows(
     target: FaultMenuTarget,
     view: &ClusterView,
-    lab_entries: LabSpecificMenuEntries<'_>,
+    lab_entries: LabMenuEntries<'_>,
 ) -> Vec<MenuRow> {
     menu_rows_for_lab(target, view, lab_entries, DisplayNames::COMMON_ONLY)
 }
@@ -106,7 +106,7 @@ pub fn menu_rows(
 fn menu_rows_for_lab(
     target: FaultMenuTarget,
     view: &ClusterView,
-    lab_entries: LabSpecificMenuEntries<'_>,
+    lab_entries: LabMenuEntries<'_>,
     names: DisplayNames,
 ) -> Vec<MenuRow> {
     match target {
@@ -148,7 +148,7 @@ fn menu_title_for_lab(target: FaultMenuTarget, view: &ClusterView, names: Displa
 fn actor_menu_rows(
     actor: &ActorView,
     view: &ClusterView,
-    lab_entries: LabSpecificMenuEntries<'_>,
+    lab_entries: LabMenuEntries<'_>,
     names: DisplayNames,
 ) -> Vec<MenuRow> {
     let who = || ActorSelector::Actor(actor.id);
@@ -210,10 +210,10 @@ fn actor_menu_rows(
         Icon::Clock,
         "Clock",
         [
-            ("+200 ms".to_owned(), clock(ClockChange::Step(CLOCK_STEP_NANOS))),
-            ("−200 ms".to_owned(), clock(ClockChange::Step(-CLOCK_STEP_NANOS))),
-            ("runs fast".to_owned(), clock(ClockChange::Drift(CLOCK_DRIFT_PPB))),
-            ("runs slow".to_owned(), clock(ClockChange::Drift(-CLOCK_DRIFT_PPB))),
+            ("+200 ms".to_owned(), clock(ClockChange::Step(INJECTED_CLOCK_STEP_NANOS))),
+            ("−200 ms".to_owned(), clock(ClockChange::Step(-INJECTED_CLOCK_STEP_NANOS))),
+            ("runs fast".to_owned(), clock(ClockChange::Drift(INJECTED_DRIFT_PPB))),
+            ("runs slow".to_owned(), clock(ClockChange::Drift(-INJECTED_DRIFT_PPB))),
         ],
     ));
     if actor.id.is_node() {
@@ -240,7 +240,7 @@ fn disk_fault_row(actor: &ActorView) -> MenuRow {
 
 fn lab_specific_rows(
     actor: &ActorView,
-    lab_entries: LabSpecificMenuEntries<'_>,
+    lab_entries: LabMenuEntries<'_>,
     names: DisplayNames,
 ) -> Vec<MenuRow> {
     let mut rows = Vec::new();
@@ -333,7 +333,7 @@ pub fn message_selector(flight: &InFlightMessageView) -> MessageSelector {
 
 fn message_menu_rows(
     flight: &InFlightMessageView,
-    lab_entries: LabSpecificMenuEntries<'_>,
+    lab_entries: LabMenuEntries<'_>,
     names: DisplayNames,
 ) -> Vec<MenuRow> {
     let which = || message_selector(flight);
@@ -361,7 +361,7 @@ fn message_menu_rows(
 
 /// The state of an open menu.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct OpenFaultMenuState {
+pub struct OpenFaultMenu {
     pub target: FaultMenuTarget,
     /// The screen position at which the menu was opened.
     pub at: Pos2,
@@ -370,9 +370,9 @@ pub struct OpenFaultMenuState {
 /// Paints an open menu. Returns whether it stays open.
 pub fn show_fault_menu(
     ui: &mut Ui,
-    menu: OpenFaultMenuState,
+    menu: OpenFaultMenu,
     view: &ClusterView,
-    lab_entries: LabSpecificMenuEntries<'_>,
+    lab_entries: LabMenuEntries<'_>,
     actions: &mut Vec<UiAction>,
 ) -> bool {
     show_fault_menu_for_lab(ui, menu, view, lab_entries, DisplayNames::COMMON_ONLY, actions)
@@ -381,9 +381,9 @@ pub fn show_fault_menu(
 /// Like [`show`], with a lab's titles for its messages, timers and Byzantine behaviours.
 pub(super) fn show_fault_menu_for_lab(
     ui: &mut Ui,
-    menu: OpenFaultMenuState,
+    menu: OpenFaultMenu,
     view: &ClusterView,
-    lab_entries: LabSpecificMenuEntries<'_>,
+    lab_entries: LabMenuEntries<'_>,
     names: DisplayNames,
     actions: &mut Vec<UiAction>,
 ) -> bool {
@@ -483,7 +483,7 @@ mod tests {
     use super::*;
     use crate::canvas::sample;
 
-    fn menu_text(target: FaultMenuTarget, view: &ClusterView, extras: LabSpecificMenuEntries<'_>) -> String {
+    fn menu_text(target: FaultMenuTarget, view: &ClusterView, extras: LabMenuEntries<'_>) -> String {
         let rows = menu_rows(target, view, extras);
         let row = |row: &MenuRow| {
             row.choices.iter().map(|choice| choice.name.clone()).collect::<Vec<_>>().join(", ")
@@ -494,7 +494,7 @@ mod tests {
     #[test]
     fn a_node_offers_every_fault_at_once() {
         let (view, _) = sample::desk();
-        let extras = LabSpecificMenuEntries { lies: &["equivocate"], timers: &["election"] };
+        let extras = LabMenuEntries { lies: &["equivocate"], timers: &["election"] };
         assert_eq!(
             menu_text(FaultMenuTarget::Actor(sample::n(2)), &view, extras),
             "Crash\nPause: for 300 ms, Pause: until resumed\nSlow down 10×\nIsolate\n\
@@ -507,7 +507,7 @@ mod tests {
     fn a_menu_shows_titles_and_issues_ids() {
         const NAMES: &[sim::names::Name] = &[sim::names::Name::timer("stand", "election")];
         let (view, _) = sample::desk();
-        let extras = LabSpecificMenuEntries { lies: &[], timers: &["stand"] };
+        let extras = LabMenuEntries { lies: &[], timers: &["stand"] };
         let rows =
             menu_rows_for_lab(FaultMenuTarget::Actor(sample::n(2)), &view, extras, DisplayNames::new(NAMES));
         let choice = &rows.last().unwrap().choices[0];
@@ -521,19 +521,18 @@ mod tests {
     fn a_faulty_node_offers_recovery() {
         let (view, _) = sample::broken_desk();
         assert_eq!(
-            menu_text(FaultMenuTarget::Actor(sample::n(2)), &view, LabSpecificMenuEntries::default()),
+            menu_text(FaultMenuTarget::Actor(sample::n(2)), &view, LabMenuEntries::default()),
             "Restart\nWipe disk"
         );
         assert!(
-            menu_text(FaultMenuTarget::Actor(sample::n(4)), &view, LabSpecificMenuEntries::default())
+            menu_text(FaultMenuTarget::Actor(sample::n(4)), &view, LabMenuEntries::default())
                 .contains("Resume")
         );
         assert!(
-            menu_text(FaultMenuTarget::Actor(sample::n(3)), &view, LabSpecificMenuEntries::default())
+            menu_text(FaultMenuTarget::Actor(sample::n(3)), &view, LabMenuEntries::default())
                 .contains("Restore normal speed")
         );
-        let troubled =
-            menu_text(FaultMenuTarget::Actor(sample::n(5)), &view, LabSpecificMenuEntries::default());
+        let troubled = menu_text(FaultMenuTarget::Actor(sample::n(5)), &view, LabMenuEntries::default());
         assert!(
             troubled.contains("Disk: repair") && troubled.contains("Crash: lose unsynced writes"),
             "{troubled}"
@@ -546,23 +545,20 @@ mod tests {
         let client = menu_text(
             FaultMenuTarget::Actor(sample::c(1)),
             &view,
-            LabSpecificMenuEntries { timers: &["election"], lies: &[] },
+            LabMenuEntries { timers: &["election"], lies: &[] },
         );
         assert!(
             client.contains("Isolate") && !client.contains("Crash") && !client.contains("election"),
             "{client}"
         );
-        let link = menu_text(
-            FaultMenuTarget::Link(sample::n(1), sample::n(3)),
-            &view,
-            LabSpecificMenuEntries::default(),
-        );
+        let link =
+            menu_text(FaultMenuTarget::Link(sample::n(1), sample::n(3)), &view, LabMenuEntries::default());
         assert!(link.starts_with("Block both directions\nBlock n1→n3 only\nBlock n3→n1 only"), "{link}");
         let message =
-            menu_text(FaultMenuTarget::Message(view.flights[0].id), &view, LabSpecificMenuEntries::default());
+            menu_text(FaultMenuTarget::Message(view.flights[0].id), &view, LabMenuEntries::default());
         assert_eq!(message, "Drop\nDelay by 50 ms\nDeliver now\nDuplicate");
         assert_eq!(
-            menu_text(FaultMenuTarget::Message(MessageId(123_456)), &view, LabSpecificMenuEntries::default()),
+            menu_text(FaultMenuTarget::Message(MessageId(123_456)), &view, LabMenuEntries::default()),
             ""
         );
     }
@@ -570,8 +566,7 @@ mod tests {
     #[test]
     fn names_in_a_menu_are_unique() {
         let (view, _) = sample::broken_desk();
-        let extras =
-            LabSpecificMenuEntries { lies: &["equivocate", "forge"], timers: &["election", "heartbeat"] };
+        let extras = LabMenuEntries { lies: &["equivocate", "forge"], timers: &["election", "heartbeat"] };
         for target in [
             FaultMenuTarget::Actor(sample::n(5)),
             FaultMenuTarget::Link(sample::n(1), sample::n(2)),

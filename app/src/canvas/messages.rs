@@ -251,7 +251,7 @@ impl CanvasPainter<'_> {
         }
         let inside = if flight.asks { colour } else { self.palette.canvas };
         let radius = if is_crowded { MESSAGE_DOT_RADIUS * 0.7 } else { MESSAGE_DOT_RADIUS };
-        primitives::push_rimmed_dot(&mut self.shapes, at, radius, colour, inside);
+        primitives::push_outlined_dot(&mut self.shapes, at, radius, colour, inside);
         if message.place == DeliveryState::Held {
             self.icons.push((Icon::Hand, at - vec2(0.0, 10.0), 12.0, self.palette.text));
         }

@@ -58,7 +58,7 @@ use eframe::egui::{
 };
 use sim::command::{ActorSelector, Command};
 use sim::names::DisplayNames;
-use sim::roster::ActorRoster;
+use sim::roster::Roster;
 use sim::view::{ActorStatus, ClusterView};
 use sim::{ActorId, MessageId, TimelineData};
 
@@ -69,9 +69,9 @@ use actor_layout::ActorLayout;
 use camera::Camera;
 use gesture::DragGesture;
 use labels::LabelCache;
-use menu::{FaultMenuTarget, LabSpecificMenuEntries};
-use name_plates::ActorsWithTextSizes;
-use network_geometry::{FirstMessageTimePerPair, NetworkGeometry, NetworkGeometryInputs, PartitionBoundary};
+use menu::{FaultMenuTarget, LabMenuEntries};
+use name_plates::MeasuredActors;
+use network_geometry::{LinkFirstUseTimes, NetworkGeometry, NetworkGeometryInputs, PartitionBoundary};
 use nodes::CanvasPainter;
 use overlap::PaintedElement;
 use partition::ActorPair;
@@ -86,7 +86,7 @@ pub struct CanvasInputs<'a> {
     pub story: &'a TimelineData,
     pub selection: &'a Selection,
     /// The lab's Byzantine behaviours and timers, for the fault menu.
-    pub extras: LabSpecificMenuEntries<'a>,
+    pub extras: LabMenuEntries<'a>,
     /// The lab's word for a role's version number, such as `term`.
     pub version_word: &'a str,
     /// A fault that the user is hovering over elsewhere, drawn faintly as a preview.
@@ -116,7 +116,7 @@ impl<'a> CanvasInputs<'a> {
             view,
             story,
             selection,
-            extras: LabSpecificMenuEntries::default(),
+            extras: LabMenuEntries::default(),
             version_word: "term",
             preview: None,
             you: None,
@@ -136,12 +136,12 @@ impl<'a> CanvasInputs<'a> {
 pub struct Canvas {
     camera: Camera,
     drag: Option<DragGesture>,
-    open_fault_menu: Option<menu::OpenFaultMenuState>,
+    open_fault_menu: Option<menu::OpenFaultMenu>,
     label_cache: LabelCache,
     actor_layout: ActorLayout,
     layout_cache_key: (Vec<ActorId>, Vec<Vec<ActorId>>, Vec2, f32),
     sites: Vec<sites::SiteGroup>,
-    first_message_time_per_pair: FirstMessageTimePerPair,
+    link_first_use_times: LinkFirstUseTimes,
     partition_boundaries: Vec<PartitionBoundary>,
     partition_boundaries_cache_key: Vec<(Vec<Vec<ActorId>>, bool)>,
     /// The command that the current drag last previewed.
@@ -149,7 +149,7 @@ pub struct Canvas {
     /// The outlines painted in the last frame.
     painted_elements: Vec<PaintedElement>,
     lab_names: DisplayNames,
-    actor_descriptions: ActorRoster,
+    actor_descriptions: Roster,
 }
 
 impl Canvas {
@@ -160,7 +160,7 @@ impl Canvas {
 
     /// Sets each actor's part in the system, such as "broker", for its icon and name plate. With an empty cast, actors are
     /// shown by their IDs alone.
-    pub fn set_actor_descriptions(&mut self, cast: &ActorRoster) {
+    pub fn set_actor_descriptions(&mut self, cast: &Roster) {
         if self.actor_descriptions != *cast {
             self.actor_descriptions = cast.clone();
             self.layout_cache_key = Default::default();
@@ -206,7 +206,7 @@ impl Canvas {
 
     /// Opens the fault menu for `target` at a screen position. The inspector's button uses this.
     pub fn open_menu(&mut self, target: FaultMenuTarget, position: Pos2) {
-        self.open_fault_menu = Some(menu::OpenFaultMenuState { target, at: position });
+        self.open_fault_menu = Some(menu::OpenFaultMenu { target, at: position });
     }
 
     /// Paints the canvas, handles input and returns the actions that the user requested.
@@ -236,7 +236,7 @@ impl Canvas {
             story: inputs.story,
             selection: inputs.selection,
             frontiers: &self.partition_boundaries,
-            talked: &self.first_message_time_per_pair.since,
+            talked: &self.link_first_use_times.since,
         };
         let geometry = NetworkGeometry::new(&scene);
         let preview = self.previewed_partition_boundary(&inputs);
@@ -329,7 +329,7 @@ impl Canvas {
             inputs
                 .story
                 .arrow(*id)
-                .is_some_and(|arrow| lens.message_highlight(&arrow) != CausalVisibility::Normal)
+                .is_some_and(|arrow| lens.message_visibility(&arrow) != CausalVisibility::Normal)
         };
         inputs.view.flights.iter().map(|flight| flight.id).filter(dim).collect()
     }
@@ -377,7 +377,7 @@ impl Canvas {
 
     fn update_layout(&mut self, inputs: &CanvasInputs<'_>, rect: Rect, painter: &Painter) {
         if !inputs.columns.is_empty() {
-            self.first_message_time_per_pair.update_from(inputs.story);
+            self.link_first_use_times.scan_new_messages(inputs.story);
         }
         let area = rect.size() - vec2(0.0, inputs.below);
         let places = sites::site_groups(inputs.view);
@@ -391,21 +391,21 @@ impl Canvas {
         if !same {
             let mut actors: Vec<ActorId> = inputs.view.actors.iter().map(|actor| actor.id).collect();
             self.layout_cache_key = (actors.clone(), inputs.columns.to_vec(), area, inputs.reserved);
-            self.first_message_time_per_pair = FirstMessageTimePerPair::default();
+            self.link_first_use_times = LinkFirstUseTimes::default();
             actors.sort_unstable();
             actors.dedup();
             self.actor_layout = if !places.is_empty() {
                 let mut arranged = sites::arrange_by_site(&actors, &places, area, inputs.reserved);
                 arranged.columns = !inputs.columns.is_empty();
-                arranged.or_default_layout_if_cramped(&actors, area, inputs.reserved)
+                arranged.or_default_if_cramped(&actors, area, inputs.reserved)
             } else if inputs.columns.is_empty() {
                 ActorLayout::new(&actors, area, inputs.reserved)
             } else {
                 let arranged = ActorLayout::in_columns(&actors, inputs.columns, area, inputs.reserved);
-                arranged.or_default_layout_if_cramped(&actors, area, inputs.reserved)
+                arranged.or_default_if_cramped(&actors, area, inputs.reserved)
             };
             self.sites = places;
-            if self.actor_descriptions != ActorRoster::default()
+            if self.actor_descriptions != Roster::default()
                 && actors.len() <= actor_layout::MAX_SINGLE_RING_NODES + 8
             {
                 self.lay_out_name_plates(
@@ -446,7 +446,7 @@ impl Canvas {
             _ => 13.5,
         };
         let mut measure = |style, text: &str| self.label_cache.cached_galley(painter, style, text).size();
-        let mut roster = ActorsWithTextSizes::new(&self.actor_descriptions, actors, font, &mut measure);
+        let mut roster = MeasuredActors::new(&self.actor_descriptions, actors, font, &mut measure);
         let area = area.shrink2(vec2(2.0, 0.0));
         let mut with_plates = match (self.actor_layout.regions.is_empty(), columns.is_empty()) {
             (true, true) => roster.arrange_on_ellipse(area),
@@ -457,14 +457,14 @@ impl Canvas {
             .as_ref()
             .map(|layout| tiers::roster_with_tier_groups(&self.actor_descriptions, columns, layout));
         if let Some(titled) = titled.as_ref().filter(|titled| **titled != self.actor_descriptions) {
-            let with_titles = ActorsWithTextSizes::new(titled, actors, font, &mut measure);
+            let with_titles = MeasuredActors::new(titled, actors, font, &mut measure);
             if let Some(layout) = tiers::arrange_in_tiers(&with_titles, columns, area) {
                 (roster, with_plates) = (with_titles, Some(layout));
             }
         }
         match with_plates {
             Some(layout) => self.actor_layout = layout,
-            None => _ = roster.add_plates_and_score_completeness(&mut self.actor_layout, area),
+            None => _ = roster.add_and_score_plates(&mut self.actor_layout, area),
         }
         roster.add_group_frames(&mut self.actor_layout, area);
         (self.actor_layout.name_plate_font_size, self.actor_layout.actor_descriptions) =

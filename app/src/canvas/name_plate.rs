@@ -13,7 +13,7 @@ pub(super) enum NamePlateSide {
 
 impl NamePlateSide {
     /// The direction from the actor to the plate.
-    pub fn direction_from_actor(self) -> Vec2 {
+    pub fn outward_direction(self) -> Vec2 {
         match self {
             Self::Below => Vec2::DOWN,
             Self::Right => Vec2::RIGHT,

@@ -1,11 +1,11 @@
-//! Layout for a lab that describes its [`ActorRoster`]: each disc holds an icon, and a name plate beside it says "broker n1".
+//! Layout for a lab that describes its [`Roster`]: each disc holds an icon, and a name plate beside it says "broker n1".
 //!
 //! Plates are placed together with the actors, so they stay still while the run plays. Where space is short, a plate first
 //! loses its caption line and then its part. An actor with no room for a plate shows its ID in its disc.
 
 use eframe::egui::{Rect, Vec2, vec2};
 use sim::ActorId;
-use sim::roster::ActorRoster;
+use sim::roster::Roster;
 
 use super::actor_layout::{ActorLayout, ActorPosition, FramedActorRegion, radius_with_status_rings};
 use super::decorations;
@@ -24,8 +24,8 @@ pub(super) const GROUP_TITLE_HEIGHT: f32 = 19.0;
 pub(super) const GROUP_FRAME_PADDING: Vec2 = vec2(6.0, 2.0);
 
 /// The actors to lay out, with the sizes of their texts.
-pub(super) struct ActorsWithTextSizes<'a> {
-    pub actor_descriptions: &'a ActorRoster,
+pub(super) struct MeasuredActors<'a> {
+    pub actor_descriptions: &'a Roster,
     /// Sorted by ID.
     pub actors: &'a [ActorId],
     /// For each actor, the size of its ID alone ("n1") and of its ID with its part ("broker n1").
@@ -34,10 +34,10 @@ pub(super) struct ActorsWithTextSizes<'a> {
     pub group_title_widths: Vec<f32>,
 }
 
-impl<'a> ActorsWithTextSizes<'a> {
+impl<'a> MeasuredActors<'a> {
     /// Measures the texts. `font_size` is the size of the names, in points.
     pub fn new(
-        actor_descriptions: &'a ActorRoster,
+        actor_descriptions: &'a Roster,
         actors: &'a [ActorId],
         font_size: f32,
         measure_text: &mut dyn FnMut(LabelStyle, &str) -> Vec2,
@@ -81,7 +81,7 @@ impl<'a> ActorsWithTextSizes<'a> {
         side: NamePlateSide,
         contents: NamePlateContents,
     ) -> NamePlate {
-        let at = position.at + side.direction_from_actor() * name_plate_offset(position, side);
+        let at = position.at + side.outward_direction() * name_plate_offset(position, side);
         let rect = side.plate_anchor().anchor_size(at, self.plate_size(position.actor, contents));
         NamePlate { actor: position.actor, side, contents, rect }
     }
@@ -113,7 +113,7 @@ impl<'a> ActorsWithTextSizes<'a> {
                 if !has_room_for_badges(&ring.spots) {
                     continue;
                 }
-                let quality = self.add_plates_and_score_completeness(&mut ring, area);
+                let quality = self.add_and_score_plates(&mut ring, area);
                 if quality >= 1.0 {
                     return Some(ring);
                 }
@@ -127,7 +127,7 @@ impl<'a> ActorsWithTextSizes<'a> {
 
     /// Adds a name plate for every actor that has space for one. Returns a score from 0 (no plates) to 1 (every plate has the
     /// part's name and a caption).
-    pub fn add_plates_and_score_completeness(&self, layout: &mut ActorLayout, area: Rect) -> f32 {
+    pub fn add_and_score_plates(&self, layout: &mut ActorLayout, area: Rect) -> f32 {
         const PLATE_CONTENTS_WITH_SCORES: [(NamePlateContents, f32); 3] = [
             (NamePlateContents { has_component_name: true, has_caption: true }, 1.0),
             (NamePlateContents { has_component_name: true, has_caption: false }, 0.75),
@@ -200,7 +200,7 @@ impl<'a> ActorsWithTextSizes<'a> {
             let crosses = |other: &&ActorPosition| {
                 (other.actor.is_node() || position.actor.is_node())
                     && self.actor_descriptions.are_connected(position.actor, other.actor)
-                    && (other.at - position.at).normalized().dot(side.direction_from_actor()) > 0.6
+                    && (other.at - position.at).normalized().dot(side.outward_direction()) > 0.6
             };
             let links = others().filter(crosses).count();
             if best.is_none_or(|(least, _)| links < least) {

@@ -23,15 +23,15 @@ use crate::within::Within;
 /// With more messages in flight than this, they are drawn as dots instead of labelled pills.
 pub const MAX_MESSAGE_PILLS: usize = 12;
 /// With more actors than this, links are not routed around obstacles, except in a column layout.
-const MAX_ACTORS_FOR_OBSTACLE_AVOIDANCE: usize = 30;
+const MAX_ACTORS_FOR_DETOURS: usize = 30;
 /// With at most this many actors, there is space for links to curve widely.
-const MAX_ACTORS_FOR_WIDE_BENDS: usize = 4;
+const MAX_ACTORS_FOR_WIDE_CURVES: usize = 4;
 /// With at most this many nodes, every link is drawn. Larger clusters show only the active links.
 const MAX_FULL_MESH_NODES: usize = 12;
 /// If more links than this are active, they are omitted and the messages alone show the traffic.
 const MAX_ACTIVE_LINKS_DRAWN: usize = 240;
 /// If a column layout has more links than this, each is drawn only while it is in use and for `IDLE_LINK_VISIBLE_DURATION` afterwards.
-const MAX_ALWAYS_DRAWN_COLUMN_LINKS: usize = 28;
+const MAX_ALWAYS_DRAWN_LINKS: usize = 28;
 const IDLE_LINK_VISIBLE_DURATION: Span = Span::millis(60);
 /// A lost message's cross fades within this much virtual time.
 pub const LOSS_MARKER_FADE_DURATION: Span = Span::millis(450);
@@ -235,15 +235,15 @@ pub struct NetworkGeometryInputs<'a> {
 
 /// Tracks which pairs of actors have exchanged messages, updated incrementally from a story.
 #[derive(Debug, Clone, Default)]
-pub struct FirstMessageTimePerPair {
+pub struct LinkFirstUseTimes {
     /// The time of each pair's first message.
     pub since: SortedMap<ActorPair, Time>,
     processed_message_count: usize,
 }
 
-impl FirstMessageTimePerPair {
+impl LinkFirstUseTimes {
     /// Processes the messages added since the last call. A story that has become shorter is treated as a new one.
-    pub fn update_from(&mut self, story: &TimelineData) {
+    pub fn scan_new_messages(&mut self, story: &TimelineData) {
         if story.arrows.len() < self.processed_message_count {
             *self = Self::default();
         }
@@ -257,7 +257,7 @@ impl FirstMessageTimePerPair {
 impl NetworkGeometry {
     /// Computes the geometry of the scene's links, messages and lost messages.
     pub fn new(scene: &NetworkGeometryInputs<'_>) -> Self {
-        let messages = scene.in_flight_message_positions();
+        let messages = scene.messages_to_draw();
         let moving =
             messages.iter().filter(|message| !matches!(message.place, DeliveryState::Waiting(_))).count();
         let dots = moving > MAX_MESSAGE_PILLS;
@@ -291,7 +291,7 @@ impl NetworkGeometryInputs<'_> {
             ports[0].unwrap_or(point_on_actor_rim(a, heading)),
             ports[1].unwrap_or(point_on_actor_rim(b, -heading)),
         ];
-        if self.arrangement.spots.len() > MAX_ACTORS_FOR_OBSTACLE_AVOIDANCE && !self.arrangement.columns {
+        if self.arrangement.spots.len() > MAX_ACTORS_FOR_DETOURS && !self.arrangement.columns {
             return Some(LinkPath::straight(ends));
         }
         let others = || {
@@ -299,7 +299,7 @@ impl NetworkGeometryInputs<'_> {
             all.filter(|position| position.actor != from && position.actor != to)
         };
         // An ellipse has few obstacles and many links, so its links curve as little as possible.
-        let wide = self.arrangement.columns || self.arrangement.spots.len() <= MAX_ACTORS_FOR_WIDE_BENDS;
+        let wide = self.arrangement.columns || self.arrangement.spots.len() <= MAX_ACTORS_FOR_WIDE_CURVES;
         let clear = if wide { 12.0 } else { 3.0 };
         if from <= to {
             return Some(LinkPath::around_obstacles(ends, clear, others()));
@@ -358,19 +358,19 @@ impl NetworkGeometryInputs<'_> {
             };
             // If there are very many links, show only those in use, or none could be followed by eye.
             let mut used: SortedSet<ActorPair> = SortedSet::new();
-            if talking.len() > MAX_ALWAYS_DRAWN_COLUMN_LINKS {
+            if talking.len() > MAX_ALWAYS_DRAWN_LINKS {
                 used.extend(
                     self.recent_messages(IDLE_LINK_VISIBLE_DURATION)
                         .map(|(_, arrow)| ordered_pair(arrow.from, arrow.to)),
                 );
             }
-            let many = talking.len() > MAX_ALWAYS_DRAWN_COLUMN_LINKS;
+            let many = talking.len() > MAX_ALWAYS_DRAWN_LINKS;
             // If the clients' links are what makes them many, the links between nodes still show the architecture.
             let between_nodes = talking.iter().filter(|pair| pair.1.is_node()).count();
             let is_roomy = self.arrangement.name_plates.len() == self.arrangement.spots.len();
             let has_backbone = is_roomy
                 && cast.has_connections()
-                && between_nodes <= MAX_ALWAYS_DRAWN_COLUMN_LINKS + MAX_FULL_MESH_NODES;
+                && between_nodes <= MAX_ALWAYS_DRAWN_LINKS + MAX_FULL_MESH_NODES;
             for pair in talking {
                 let is_shown = busy_links.contains_key(&pair)
                     || used.contains(&pair)
@@ -541,7 +541,7 @@ impl NetworkGeometryInputs<'_> {
         })
     }
 
-    fn in_flight_message_positions(&self) -> Vec<DrawnMessage> {
+    fn messages_to_draw(&self) -> Vec<DrawnMessage> {
         let now = self.now();
         let mut waiting: SortedMap<ActorId, u16> = SortedMap::new();
         let mut messages = Vec::with_capacity(self.view.flights.len());
@@ -617,14 +617,14 @@ impl NetworkGeometryInputs<'_> {
             // A cross on a healed link would suggest that it is still partitioned.
             let still_cut =
                 || self.frontiers.iter().any(|frontier| frontier.blocks_messages(arrow.from, arrow.to));
-            if arrow.end == MessageOutcome::Partitioned && !still_cut() {
+            if arrow.end == MessageOutcome::LostToPartition && !still_cut() {
                 continue;
             }
             let Some(route) = self.route_between(arrow.from, arrow.to) else { continue };
             let part = match arrow.end {
                 MessageOutcome::ReceiverDown | MessageOutcome::QueueFull => 1.0,
                 MessageOutcome::NeverSent => 0.0,
-                MessageOutcome::Partitioned => {
+                MessageOutcome::LostToPartition => {
                     self.partition_crossing_fraction(arrow.from, arrow.to, route).unwrap_or(0.5)
                 }
                 _ => 0.6,
@@ -666,11 +666,11 @@ fn ordered_pair(a: ActorId, b: ActorId) -> ActorPair {
 }
 
 /// Formats a [`NetworkGeometry`] as text for tests, with one line per link, message, fan and lost message.
-pub struct GeometryTextDump<'a>(pub &'a NetworkGeometryInputs<'a>, pub &'a NetworkGeometry);
+pub struct GeometryDebugDump<'a>(pub &'a NetworkGeometryInputs<'a>, pub &'a NetworkGeometry);
 
-impl fmt::Display for GeometryTextDump<'_> {
+impl fmt::Display for GeometryDebugDump<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let GeometryTextDump(scene, geometry) = self;
+        let GeometryDebugDump(scene, geometry) = self;
         for link in &geometry.links {
             let (a, b) = link.pair;
             write!(f, "link {a}-{b}")?;

@@ -10,20 +10,20 @@ use eframe::egui::{
     Color32, CornerRadius, Painter, Pos2, Rect, Shape, Stroke, StrokeKind, Vec2, emath::TSTransform, pos2,
     vec2,
 };
-use sim::kit::{count_with_noun, with_indefinite_article};
+use sim::kit::{pluralize, with_indefinite_article};
 use sim::names::{DisplayNames, NameKind};
 use sim::roster::ActorIcon;
-use sim::timeline_data::{ActorTimelineState, Role, RoleCategory};
+use sim::timeline_data::{Role, RoleCategory, TimelineState};
 use sim::view::{ActorStatus, ActorView};
 use sim::{ActorId, MessageId, Span, TimelineData};
 
 use super::actor_layout::{
-    ActorPosition, FramedActorRegion, MIN_RADIUS_CROWN_ABOVE_DISC, radius_with_status_rings,
+    ActorPosition, FramedActorRegion, MIN_RADIUS_FOR_RAISED_CROWN, radius_with_status_rings,
 };
 use super::decorations::{crown_rect, fault_badges, has_leader_crown};
 use super::labels::LabelCache;
 use super::primitives;
-use super::text_layout::{PlacedCanvasTexts, QUEUE_BAR_SIZE_PITCH_LIMIT, TextEmphasis};
+use super::text_layout::{PlacedCanvasTexts, QUEUE_BAR_GEOMETRY, TextEmphasis};
 use crate::icons::{self, Icon};
 use crate::theme::{Palette, blend_colours, spacing};
 use crate::within::Within;
@@ -179,7 +179,7 @@ impl<'a> CanvasPainter<'a> {
                 ));
             }
             RoleCategory::Follower | RoleCategory::Client if radius < 14.0 => {
-                primitives::push_rimmed_dot(&mut self.shapes, at, radius, colour, fill);
+                primitives::push_outlined_dot(&mut self.shapes, at, radius, colour, fill);
             }
             RoleCategory::Follower | RoleCategory::Client => {
                 self.shapes.push(Shape::circle_filled(at, radius, fill));
@@ -203,7 +203,7 @@ impl<'a> CanvasPainter<'a> {
     fn paint_crown(&mut self, position: &ActorPosition, is_stale: bool, has_selection_ring: bool) {
         let rect = crown_rect(position);
         // Move the crown down to the disc unless a selection ring is in between.
-        let down = if has_selection_ring || position.radius < MIN_RADIUS_CROWN_ABOVE_DISC {
+        let down = if has_selection_ring || position.radius < MIN_RADIUS_FOR_RAISED_CROWN {
             0.0
         } else {
             radius_with_status_rings(position.radius) - position.radius - 1.0
@@ -265,7 +265,7 @@ impl<'a> CanvasPainter<'a> {
             self.shapes.push(labels.galley_shape(text.rect.min, text.galley.clone(), colour));
         }
         for stack in &texts.stacks {
-            let (bar, apart, max_bars) = QUEUE_BAR_SIZE_PITCH_LIMIT;
+            let (bar, apart, max_bars) = QUEUE_BAR_GEOMETRY;
             for place in 0..stack.count.min(max_bars) {
                 let corner = stack.corner - vec2(0.0, apart * place as f32);
                 let rect = Rect::from_min_max(corner - bar, corner);
@@ -329,10 +329,8 @@ impl<'a> CanvasPainter<'a> {
         }
         let part = age.0 as f32 / STATE_CHANGE_PULSE_DURATION.0 as f32;
         let colour = match band.state {
-            ActorTimelineState::Role(role) => primitives::role_colour(self.palette, role.rank),
-            ActorTimelineState::Up | ActorTimelineState::Down | ActorTimelineState::Paused => {
-                self.palette.down
-            }
+            TimelineState::Role(role) => primitives::role_colour(self.palette, role.rank),
+            TimelineState::Up | TimelineState::Down | TimelineState::Paused => self.palette.down,
         };
         let radius = position.radius * self.to_screen.scaling + 5.0 + 16.0 * part;
         let stroke = Stroke::new(3.0 * (1.0 - part) + 0.5, colour.gamma_multiply(0.8 * (1.0 - part)));
@@ -447,7 +445,7 @@ pub(super) fn tooltip_details_for_lab(actor: &ActorView, names: DisplayNames) ->
         add(&format!("Disk: {}", actor.disk));
     }
     if actor.queue > 0 {
-        add(&format!("{} queued", count_with_noun(u64::from(actor.queue), "event")));
+        add(&format!("{} queued", pluralize(u64::from(actor.queue), "event")));
     }
     if actor.clock_offset != 0 {
         let off = Span(actor.clock_offset.unsigned_abs());

@@ -34,7 +34,7 @@ pub enum PaintedElementKind {
     /// A time label on an axis.
     AxisLabel,
     /// The flag that marks a command on the timeline.
-    TimelineCommandMarker,
+    CommandFlag,
     /// The label of a client operation and its result.
     OperationLabel,
     /// The label of a point event on the timeline.

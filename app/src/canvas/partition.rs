@@ -192,9 +192,9 @@ const BOUNDARY_TRACING_GRID_SIZE: [usize; 2] = [56, 32];
 /// How far a boundary extends beyond the last link that it crosses, in points.
 const BOUNDARY_LINE_OVERHANG: f32 = 24.0;
 /// Two pieces of a boundary are joined if the path between them is shorter than this many points or, on a large canvas, than
-/// `JOINABLE_GAP_DIAGONAL_FRACTION` of the diagonal.
+/// `MAX_JOIN_GAP_FRACTION` of the diagonal.
 const MAX_BOUNDARY_GAP_TO_JOIN: f32 = 170.0;
-const JOINABLE_GAP_DIAGONAL_FRACTION: f32 = 0.45;
+const MAX_JOIN_GAP_FRACTION: f32 = 0.45;
 /// The number of smoothing passes that remove the grid's corners from a line.
 const BOUNDARY_SMOOTHING_PASSES: usize = 40;
 
@@ -247,14 +247,14 @@ pub fn partition_boundary_curves(
     let near = |at: &Pos2| {
         crossing_links.iter().any(|&link| distance_to_segment(*at, link) < BOUNDARY_LINE_OVERHANG)
     };
-    let join = MAX_BOUNDARY_GAP_TO_JOIN.max(JOINABLE_GAP_DIAGONAL_FRACTION * area.size().length());
+    let join = MAX_BOUNDARY_GAP_TO_JOIN.max(MAX_JOIN_GAP_FRACTION * area.size().length());
     let near_runs =
-        join_segments(segments).into_iter().flat_map(|chain| polyline_runs_where(&chain, near, join));
+        join_segments(segments).into_iter().flat_map(|chain| matching_polyline_runs(&chain, near, join));
     near_runs.filter(|line| line.len() > 2).map(|line| smooth_polyline(&line)).collect()
 }
 
 /// Splits `line` into the runs of points that satisfy `is_near`, merging runs that are less than `max_gap` apart along the line.
-fn polyline_runs_where(line: &[Pos2], is_near: impl Fn(&Pos2) -> bool, max_gap: f32) -> Vec<Vec<Pos2>> {
+fn matching_polyline_runs(line: &[Pos2], is_near: impl Fn(&Pos2) -> bool, max_gap: f32) -> Vec<Vec<Pos2>> {
     let mut parts: Vec<Vec<Pos2>> = Vec::new();
     let mut aside: Vec<Pos2> = Vec::new();
     let mut gap_length = 0.0;

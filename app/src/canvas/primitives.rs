@@ -69,7 +69,7 @@ pub fn push_cross(shapes: &mut Vec<Shape>, centre: Pos2, half_size: f32, stroke:
 }
 
 /// Appends a filled disc with a rim. It is made of two plain discs, which is cheap enough to draw thousands.
-pub fn push_rimmed_dot(
+pub fn push_outlined_dot(
     shapes: &mut Vec<Shape>,
     centre: Pos2,
     radius: f32,

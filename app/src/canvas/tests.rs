@@ -3,11 +3,11 @@
 use eframe::egui::{ColorImage, Key, Modifiers, Pos2, Theme, Ui, accesskit, pos2, vec2};
 use egui_kittest::{Harness, kittest::Queryable};
 use sim::command::{ActorSelector, Command};
-use sim::roster::{ActorIcon, ActorRoster, node_ids};
+use sim::roster::{ActorIcon, Roster, node_ids};
 use sim::{ClusterView, Time, TimelineData};
 
 use super::network_geometry::{
-    FirstMessageTimePerPair, GeometryTextDump, NetworkGeometry, NetworkGeometryInputs, PartitionBoundary,
+    GeometryDebugDump, LinkFirstUseTimes, NetworkGeometry, NetworkGeometryInputs, PartitionBoundary,
 };
 use super::overlap::{ElementOutline, PaintedElementKind};
 use super::sample::{self, c, n};
@@ -23,7 +23,7 @@ fn describe(view: &ClusterView, story: &TimelineData, selection: &Selection) -> 
     let frontiers: Vec<PartitionBoundary> = cuts
         .map(|broken| PartitionBoundary::new(&arrangement, view, &broken.sides, broken.one_way))
         .collect();
-    let talked = FirstMessageTimePerPair::default();
+    let talked = LinkFirstUseTimes::default();
     let scene = NetworkGeometryInputs {
         under: &[],
         arrangement: &arrangement,
@@ -33,7 +33,7 @@ fn describe(view: &ClusterView, story: &TimelineData, selection: &Selection) -> 
         frontiers: &frontiers,
         talked: &talked.since,
     };
-    GeometryTextDump(&scene, &NetworkGeometry::new(&scene)).to_string()
+    GeometryDebugDump(&scene, &NetworkGeometry::new(&scene)).to_string()
 }
 
 #[test]
@@ -41,9 +41,9 @@ fn columns_link_only_actors_that_communicate() {
     let (mut view, story) = sample::services();
     let actors: Vec<_> = view.actors.iter().map(|actor| actor.id).collect();
     let arrangement = ActorLayout::in_columns(&actors, &sample::service_columns(), vec2(703.0, 348.0), 40.0);
-    let mut talked = FirstMessageTimePerPair::default();
-    talked.update_from(&story);
-    let describe = |view: &ClusterView, talked: &FirstMessageTimePerPair| {
+    let mut talked = LinkFirstUseTimes::default();
+    talked.scan_new_messages(&story);
+    let describe = |view: &ClusterView, talked: &LinkFirstUseTimes| {
         let scene = NetworkGeometryInputs {
             under: &[],
             arrangement: &arrangement,
@@ -53,7 +53,7 @@ fn columns_link_only_actors_that_communicate() {
             frontiers: &[],
             talked: &talked.since,
         };
-        GeometryTextDump(&scene, &NetworkGeometry::new(&scene)).to_string()
+        GeometryDebugDump(&scene, &NetworkGeometry::new(&scene)).to_string()
     };
     let text = describe(&view, &talked);
     assert!(text.contains("link n1-c1\n") && text.contains("link n1-n2\n"), "{text}");
@@ -160,7 +160,7 @@ impl Window {
             ui.ctx().request_repaint();
             return;
         }
-        let extras = super::LabSpecificMenuEntries { lies: &["equivocate"], timers: &["election"] };
+        let extras = super::LabMenuEntries { lies: &["equivocate"], timers: &["election"] };
         let shown = CanvasInputs {
             extras,
             reserved: 40.0,
@@ -263,7 +263,7 @@ fn a_line_across_links_cuts() {
 
 /// Five nodes, of which only neighbours on the ring are connected.
 fn ring_of_workers() -> Harness<'static, Window> {
-    let cast = ActorRoster::default().with_actor_kind("worker", ActorIcon::Accelerator, &node_ids(1, 5));
+    let cast = Roster::default().with_kind("worker", ActorIcon::Accelerator, &node_ids(1, 5));
     let cast = (1..=5).fold(cast, |cast, number| cast.with_connections(&[n(number)], &[n(number % 5 + 1)]));
     let mut h = window(sample::crowd(5, 0));
     h.state_mut().canvas.set_actor_descriptions(&cast);

@@ -41,13 +41,13 @@ const MESSAGE_PILL_PADDING: Vec2 = vec2(9.0, 3.0);
 /// The minimum gap between text and its neighbours.
 const MIN_TEXT_GAP: f32 = 2.0;
 /// Text that does not fit is truncated to this many characters.
-const CHARS_KEPT_WHEN_TRUNCATING: usize = 9;
+const TRUNCATED_TEXT_CHARS: usize = 9;
 /// With more lost messages than this, text no longer avoids their crosses.
 const MAX_LOSS_MARKERS_TO_AVOID: usize = 16;
 /// The maximum number of fan labels. More would only hide each other.
 const MAX_BROADCAST_LABELS: usize = 8;
 /// The geometry of the queue indicator: (size of one bar, distance between bars, maximum number of bars).
-pub const QUEUE_BAR_SIZE_PITCH_LIMIT: (Vec2, f32, u32) = (vec2(13.0, 3.5), 5.0, 4);
+pub const QUEUE_BAR_GEOMETRY: (Vec2, f32, u32) = (vec2(13.0, 3.5), 5.0, 4);
 
 /// The emphasis with which text is painted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -125,8 +125,13 @@ pub struct TextLayoutInputs<'a> {
 impl PlacedCanvasTexts {
     /// Lays out and places all text.
     pub fn new(inputs: TextLayoutInputs<'_>, label_cache: &mut LabelCache, painter: &Painter) -> Self {
-        let mut writer =
-            TextPlacer { inputs, label_cache, painter, layout: Self::default(), text_buffer: String::new() };
+        let mut writer = TextPlacer {
+            inputs,
+            label_cache,
+            painter,
+            placed_texts: Self::default(),
+            text_buffer: String::new(),
+        };
         writer.reserve_actor_outlines();
         writer.place_region_titles();
         writer.place_actor_names();
@@ -146,8 +151,8 @@ impl PlacedCanvasTexts {
             writer.place_message_pills(|message| !chosen(message), false);
         }
         writer.place_broadcast_labels();
-        writer.layout.pills.sort_by_key(|pill| pill.courier);
-        writer.layout
+        writer.placed_texts.pills.sort_by_key(|pill| pill.courier);
+        writer.placed_texts
     }
 }
 
@@ -160,7 +165,7 @@ struct TextPlacer<'a> {
     inputs: TextLayoutInputs<'a>,
     label_cache: &'a mut LabelCache,
     painter: &'a Painter,
-    layout: PlacedCanvasTexts,
+    placed_texts: PlacedCanvasTexts,
     text_buffer: String,
 }
 
@@ -194,12 +199,12 @@ impl TextPlacer<'_> {
         let lost = |at: Pos2| wide.expand(4.5).contains(self.inputs.to_screen * at);
         self.inputs.room.contains_rect(rect)
             && (losses.len() > MAX_LOSS_MARKERS_TO_AVOID || !losses.iter().any(|loss| lost(loss.at)))
-            && !self.layout.things.iter().any(|thing| thing.outline.overlap_depth_with_rect(wide) > 0.0)
+            && !self.placed_texts.things.iter().any(|thing| thing.outline.overlap_depth_with_rect(wide) > 0.0)
     }
 
     fn add_text(&mut self, kind: PaintedElementKind, text: PlacedText) {
-        self.layout.things.push(PaintedElement::from_rect(kind, text.rect));
-        self.layout.texts.push(text);
+        self.placed_texts.things.push(PaintedElement::from_rect(kind, text.rect));
+        self.placed_texts.texts.push(text);
     }
 
     /// Records the outlines of the fixed elements: discs, squares, crowns and badges.
@@ -229,7 +234,7 @@ impl TextPlacer<'_> {
                 things.push(PaintedElement::from_disc(PaintedElementKind::Badge(position.actor), at, radius));
             }
         }
-        self.layout.things = things;
+        self.placed_texts.things = things;
     }
 
     /// Places each region's title in its top left corner, with its latency to other sites if that fits.
@@ -283,7 +288,7 @@ impl TextPlacer<'_> {
                 self.place_client_name(&position);
                 continue;
             }
-            let _ = self.write_actor_name_to_buffer(position.actor);
+            let _ = self.buffer_actor_name(position.actor);
             let outside = self.text_buffer.len() > MAX_NAME_CHARS_IN_DISC
                 || position.radius < MIN_DISC_RADIUS_FOR_NAME - 0.5;
             if outside && many && !is_prominent {
@@ -344,9 +349,9 @@ impl TextPlacer<'_> {
 
     /// Returns the rectangle and alignment for a text of this size under the last line of an actor's name plate, or `None` if
     /// that space is taken.
-    fn free_rect_on_plate(&self, plate: &NamePlate, size: Vec2) -> Option<(Rect, Align)> {
+    fn free_rect_below_plate(&self, plate: &NamePlate, size: Vec2) -> Option<(Rect, Align)> {
         let align = plate.side.plate_anchor().x();
-        let above = self.layout.texts.iter().rfind(|text| text.of == Some(plate.actor))?.rect;
+        let above = self.placed_texts.texts.iter().rfind(|text| text.of == Some(plate.actor))?.rect;
         let room = self.inputs.room;
         let left = align.align_size_within_range(size.x, above.x_range()).min;
         let rect =
@@ -357,13 +362,17 @@ impl TextPlacer<'_> {
             frame.intersects(rect) && !frame.contains(above.center())
         };
         let is_free = room.expand(2.0).contains_rect(rect)
-            && !self.layout.things.iter().any(|thing| thing.outline.overlap_depth_with_rect(rect) > 0.5)
+            && !self
+                .placed_texts
+                .things
+                .iter()
+                .any(|thing| thing.outline.overlap_depth_with_rect(rect) > 0.5)
             && !self.inputs.placed.regions.iter().any(crosses);
         is_free.then_some((rect, align))
     }
 
     /// Puts an actor's display name in the text buffer. Returns true if that name is "you" instead of its ID.
-    fn write_actor_name_to_buffer(&mut self, actor: ActorId) -> bool {
+    fn buffer_actor_name(&mut self, actor: ActorId) -> bool {
         self.text_buffer.clear();
         let you = self.inputs.you == Some(actor);
         let _ = if you { write!(self.text_buffer, "you") } else { write!(self.text_buffer, "{actor}") };
@@ -378,7 +387,7 @@ impl TextPlacer<'_> {
         let half = position.radius;
         let points = TextSize::Body.points() * (half / 16.0).within(0.75, 1.25);
         // The "you" client also shows its ID, which is how the rest of the UI refers to it.
-        let also = self.write_actor_name_to_buffer(position.actor) && !self.inputs.plain && half >= 18.0;
+        let also = self.buffer_actor_name(position.actor) && !self.inputs.plain && half >= 18.0;
         let galley = self.lay_out_text_buffer(LabelStyle::proportional_sized(points, FontWeight::Semibold));
         let at = position.at - vec2(0.0, if also { half * 0.34 } else { 0.0 });
         let rect = Rect::from_center_size(at, galley.size());
@@ -402,7 +411,7 @@ impl TextPlacer<'_> {
     /// Finds a free rectangle of this size beside an actor, and the text alignment to use there.
     fn free_rect_beside(&self, position: &ActorPosition, size: Vec2) -> Option<(Rect, Align)> {
         if let Some(plate) = self.name_plate_of(position.actor) {
-            return self.free_rect_on_plate(&plate, size);
+            return self.free_rect_below_plate(&plate, size);
         }
         let far = radius_with_status_rings(position.radius) + MIN_TEXT_GAP + 0.5;
         let room = self.inputs.room;
@@ -472,7 +481,7 @@ impl TextPlacer<'_> {
         let of = Some(position.actor);
         let both = if recipient.is_empty() { None } else { self.free_rect_beside(position, size) };
         if let Some((rect, align)) = both {
-            self.layout
+            self.placed_texts
                 .things
                 .push(PaintedElement::from_rect(PaintedElementKind::Caption(position.actor), rect));
             for (galley, top, emphasis) in [
@@ -481,17 +490,17 @@ impl TextPlacer<'_> {
             ] {
                 let x = align.align_size_within_range(galley.size().x, rect.x_range()).min;
                 let rect = Rect::from_min_size(pos2(x, top), galley.size());
-                self.layout.texts.push(PlacedText { of, rect, galley, ink: emphasis, ground: true });
+                self.placed_texts.texts.push(PlacedText { of, rect, galley, ink: emphasis, ground: true });
             }
             return;
         }
         let mut one = first;
         if self.free_rect_beside(position, one.size()).is_none()
-            && operation.chars().count() > CHARS_KEPT_WHEN_TRUNCATING
+            && operation.chars().count() > TRUNCATED_TEXT_CHARS
         {
             one = self.lay_out_text(
                 LabelStyle::monospace(TextSize::Small),
-                &truncate_with_ellipsis(operation, CHARS_KEPT_WHEN_TRUNCATING),
+                &truncate_with_ellipsis(operation, TRUNCATED_TEXT_CHARS),
             );
         }
         if let Some((rect, _)) = self.free_rect_beside(position, one.size()) {
@@ -530,10 +539,10 @@ impl TextPlacer<'_> {
             LabelStyle::monospace_sized(10.5 * (position.radius / NOMINAL_DISC_RADIUS).within(1.0, 2.0));
         let mut galley = self.lay_out_text(style, &text);
         if self.name_plate_of(position.actor).is_some() {
-            if text.chars().count() > CHARS_KEPT_WHEN_TRUNCATING
+            if text.chars().count() > TRUNCATED_TEXT_CHARS
                 && self.free_rect_beside(position, galley.size()).is_none()
             {
-                galley = self.lay_out_text(style, &truncate_with_ellipsis(&text, CHARS_KEPT_WHEN_TRUNCATING));
+                galley = self.lay_out_text(style, &truncate_with_ellipsis(&text, TRUNCATED_TEXT_CHARS));
             }
             return self.place_caption(position, galley);
         }
@@ -550,7 +559,8 @@ impl TextPlacer<'_> {
     fn try_place_caption_inside(&mut self, position: &ActorPosition, galley: &Arc<Galley>) -> bool {
         let (up, down) = (position.radius * 0.17, position.radius * 0.38);
         let corner = vec2(galley.size().x / 2.0, down + galley.size().y * 0.36);
-        let name = self.layout.texts.iter().position(|text| text.of == Some(position.actor) && !text.ground);
+        let name =
+            self.placed_texts.texts.iter().position(|text| text.of == Some(position.actor) && !text.ground);
         let (Some(name), true) =
             (name, position.radius >= MIN_TWO_LINE_DISC_RADIUS && corner.length() <= position.radius + 1.0)
         else {
@@ -561,7 +571,7 @@ impl TextPlacer<'_> {
         let letters = rect.shrink2(vec2(0.0, rect.height() * 0.18));
         let badge = |thing: &&PaintedElement| thing.what == PaintedElementKind::Badge(position.actor);
         if self
-            .layout
+            .placed_texts
             .things
             .iter()
             .filter(badge)
@@ -569,19 +579,22 @@ impl TextPlacer<'_> {
         {
             return false;
         }
-        let text = &mut self.layout.texts[name];
+        let text = &mut self.placed_texts.texts[name];
         text.rect = text.rect.translate(vec2(0.0, -up));
         let moved = text.rect;
-        if let Some(thing) =
-            self.layout.things.iter_mut().find(|thing| thing.what == PaintedElementKind::Name(position.actor))
+        if let Some(thing) = self
+            .placed_texts
+            .things
+            .iter_mut()
+            .find(|thing| thing.what == PaintedElementKind::Name(position.actor))
         {
             *thing = PaintedElement::from_rect(thing.what, moved.shrink2(vec2(0.0, moved.height() * 0.18)));
         }
-        self.layout
+        self.placed_texts
             .things
             .push(PaintedElement::from_rect(PaintedElementKind::Caption(position.actor), letters));
         let of = Some(position.actor);
-        self.layout.texts.push(PlacedText {
+        self.placed_texts.texts.push(PlacedText {
             of,
             rect,
             galley: Arc::clone(galley),
@@ -596,7 +609,7 @@ impl TextPlacer<'_> {
         self.text_buffer.clear();
         let _ = write!(self.text_buffer, "{queue_length}");
         let galley = self.lay_out_text_buffer(LabelStyle::monospace(TextSize::Small));
-        let (bar, apart, max_bars) = QUEUE_BAR_SIZE_PITCH_LIMIT;
+        let (bar, apart, max_bars) = QUEUE_BAR_GEOMETRY;
         let tall = (bar.y + apart * (queue_length.min(max_bars) - 1) as f32).max(galley.size().y);
         let size = vec2(bar.x + 4.0 + galley.size().x, tall);
         let far = radius_with_status_rings(position.radius) * 0.74 + MIN_TEXT_GAP;
@@ -605,17 +618,19 @@ impl TextPlacer<'_> {
             Rect::from_center_size(middle, size)
         });
         let Some(rect) = sides.into_iter().find(|rect| self.is_area_free(*rect)) else { return };
-        self.layout.things.push(PaintedElement::from_rect(PaintedElementKind::Queue(position.actor), rect));
+        self.placed_texts
+            .things
+            .push(PaintedElement::from_rect(PaintedElementKind::Queue(position.actor), rect));
         let figures = Align2::LEFT_BOTTOM.anchor_size(rect.left_bottom(), galley.size());
         let of = Some(position.actor);
-        self.layout.texts.push(PlacedText {
+        self.placed_texts.texts.push(PlacedText {
             of,
             rect: figures,
             galley,
             ink: TextEmphasis::Normal,
             ground: true,
         });
-        self.layout.stacks.push(QueueIndicator { count: queue_length, corner: rect.right_bottom() });
+        self.placed_texts.stacks.push(QueueIndicator { count: queue_length, corner: rect.right_bottom() });
     }
 
     /// Whether a message concerns a client's request rather than the protocol's internal coordination.
@@ -644,8 +659,11 @@ impl TextPlacer<'_> {
             let size = galley.size() + 2.0 * MESSAGE_PILL_PADDING;
             let size = vec2(size.x.max(size.y), size.y);
             let ends = [flight.from, flight.to].map(|end| {
-                let body =
-                    self.layout.things.iter().find(|thing| thing.what == PaintedElementKind::Actor(end));
+                let body = self
+                    .placed_texts
+                    .things
+                    .iter()
+                    .find(|thing| thing.what == PaintedElementKind::Actor(end));
                 body.map(|thing| thing.outline)
             });
             let route = message.route.in_screen_space(inputs.to_screen);
@@ -660,8 +678,10 @@ impl TextPlacer<'_> {
             let found = at.and_then(|at| self.nudge_to_free_space(Rect::from_center_size(at, size)));
             let anywhere = || Rect::from_center_size(inputs.to_screen * message.at, size);
             let Some(rect) = found.or_else(|| is_required.then(anywhere)) else { continue };
-            self.layout.things.push(PaintedElement::from_rect(PaintedElementKind::Pill(flight.id), rect));
-            self.layout.pills.push(MessageLabelPill { courier: place, rect, galley });
+            self.placed_texts
+                .things
+                .push(PaintedElement::from_rect(PaintedElementKind::Pill(flight.id), rect));
+            self.placed_texts.pills.push(MessageLabelPill { courier: place, rect, galley });
         }
     }
 
@@ -672,7 +692,7 @@ impl TextPlacer<'_> {
         }
         let max_shift = rect.height() + 4.0;
         let mut best: Option<f32> = None;
-        for thing in &self.layout.things {
+        for thing in &self.placed_texts.things {
             let (top, bottom) = thing.outline.y_extent_within(rect.x_range().expand(MIN_TEXT_GAP));
             for by in [top - rect.bottom() - MIN_TEXT_GAP - 0.1, bottom - rect.top() + MIN_TEXT_GAP + 0.1] {
                 let nearer = best.is_none_or(|best| by.abs() < best.abs());

@@ -6,12 +6,12 @@
 use eframe::egui::{Pos2, Rect, pos2};
 use sim::ActorId;
 use sim::kit::plural;
-use sim::roster::ActorRoster;
+use sim::roster::Roster;
 
-use super::actor_layout::{ActorLayout, ActorPosition, half_side_of_icon_client};
+use super::actor_layout::{ActorLayout, ActorPosition, client_icon_half_side};
 use super::name_plate::{NamePlateContents, NamePlateSide};
 use super::name_plates::{
-    self, ActorsWithTextSizes, CANDIDATE_DISC_RADII, GROUP_FRAME_PADDING, GROUP_TITLE_HEIGHT,
+    self, CANDIDATE_DISC_RADII, GROUP_FRAME_PADDING, GROUP_TITLE_HEIGHT, MeasuredActors,
 };
 use crate::within::Within;
 
@@ -21,7 +21,7 @@ const HORIZONTAL_STACK_GAP_RANGE: [f32; 2] = [5.0, 170.0];
 const ROW_GAP_RANGE: [f32; 2] = [1.0, 44.0];
 
 /// An actor and the index of its group.
-type ActorWithGroup = (ActorId, Option<usize>);
+type ActorWithGroupIndex = (ActorId, Option<usize>);
 
 /// The parameters of one candidate layout.
 #[derive(Clone, Copy)]
@@ -31,7 +31,7 @@ struct TierLayoutOptions {
     max_stack_rows: usize,
     /// A tier with at least this many actors shows only their IDs, without the name of their part. With any limit below
     /// `usize::MAX`, so does every tier of clients.
-    min_tier_size_hiding_names: usize,
+    ids_only_min_tier_size: usize,
     /// Whether the IDs of a crowded tier go inside the discs instead of on name plates.
     ids_inside_discs: bool,
     /// Whether plates go below their actors even if that leaves no room for captions.
@@ -49,11 +49,11 @@ struct VerticalActorStack {
 /// Lays out the actors with one tier per entry of `columns`, or returns `None` if they do not fit. Actors that are in no
 /// column form a last tier.
 pub(super) fn arrange_in_tiers(
-    measured: &ActorsWithTextSizes<'_>,
+    measured: &MeasuredActors<'_>,
     columns: &[Vec<ActorId>],
     area: Rect,
 ) -> Option<ActorLayout> {
-    let mut tiers: Vec<Vec<ActorWithGroup>> = Vec::new();
+    let mut tiers: Vec<Vec<ActorWithGroupIndex>> = Vec::new();
     for column in columns.iter().map(Vec::as_slice).chain([measured.actors]) {
         let mut tier = Vec::new();
         for actor in column.iter().filter(|actor| measured.actors.contains(actor)) {
@@ -72,7 +72,7 @@ pub(super) fn arrange_in_tiers(
     }
     let tallest = tiers.iter().map(Vec::len).max()?;
     let mut best: Option<(f32, Vec<VerticalActorStack>)> = None;
-    for (min_tier_size_hiding_names, ids_inside_discs) in
+    for (ids_only_min_tier_size, ids_inside_discs) in
         [(usize::MAX, false), (99, false), (5, false), (5, true), (3, true), (2, true), (1, false), (1, true)]
     {
         for disc_radius in CANDIDATE_DISC_RADII
@@ -89,7 +89,7 @@ pub(super) fn arrange_in_tiers(
                     TierLayoutOptions {
                         disc_radius,
                         max_stack_rows,
-                        min_tier_size_hiding_names,
+                        ids_only_min_tier_size,
                         ids_inside_discs,
                         prefers_plates_below,
                     },
@@ -114,10 +114,10 @@ pub(super) fn arrange_in_tiers(
 /// Returns a copy of the cast with a titled group, such as "storage servers", for each tier whose nodes all play the same part
 /// and whose name plates are too small to name it.
 pub(super) fn roster_with_tier_groups(
-    cast: &ActorRoster,
+    cast: &Roster,
     columns: &[Vec<ActorId>],
     layout: &ActorLayout,
-) -> ActorRoster {
+) -> Roster {
     let mut titled = cast.clone();
     for column in columns.iter().filter(|column| column.len() > 1 && column[0].is_node()) {
         let part = cast.kind_of(column[0]);
@@ -135,14 +135,14 @@ pub(super) fn roster_with_tier_groups(
 
 /// Splits the tiers into stacks. A stack holds either whole groups or a slice of one group.
 fn split_into_stacks(
-    measured: &ActorsWithTextSizes<'_>,
-    tiers: &[Vec<ActorWithGroup>],
+    measured: &MeasuredActors<'_>,
+    tiers: &[Vec<ActorWithGroupIndex>],
     area: Rect,
     options: TierLayoutOptions,
 ) -> Option<Vec<VerticalActorStack>> {
     let mut stacks = Vec::new();
     for (index, tier) in tiers.iter().enumerate() {
-        let mut slices: Vec<Vec<ActorWithGroup>> = Vec::new();
+        let mut slices: Vec<Vec<ActorWithGroupIndex>> = Vec::new();
         let mut is_open = false;
         for block in tier.chunk_by(|a, b| a.1 == b.1) {
             match slices.last_mut() {
@@ -151,15 +151,17 @@ fn split_into_stacks(
                 }
                 _ => {
                     let count = block.len().div_ceil(options.max_stack_rows);
-                    slices.extend(block.chunks(block.len().div_ceil(count)).map(<[ActorWithGroup]>::to_vec));
+                    slices.extend(
+                        block.chunks(block.len().div_ceil(count)).map(<[ActorWithGroupIndex]>::to_vec),
+                    );
                     is_open = count == 1;
                 }
             }
         }
-        let crowded = if tier[0].0.is_client() && options.min_tier_size_hiding_names != usize::MAX {
+        let crowded = if tier[0].0.is_client() && options.ids_only_min_tier_size != usize::MAX {
             1
         } else {
-            options.min_tier_size_hiding_names
+            options.ids_only_min_tier_size
         };
         let has_component_name = tier.len() < crowded;
         let beside =
@@ -174,7 +176,7 @@ fn split_into_stacks(
             [(NamePlateSide::Below, true), second, third].into_iter().find_map(|(side, has_caption)| {
                 let plate = (has_component_name || !options.ids_inside_discs)
                     .then_some((side, NamePlateContents { has_component_name, has_caption }));
-                let stack = |slice: &Vec<ActorWithGroup>| {
+                let stack = |slice: &Vec<ActorWithGroupIndex>| {
                     try_build_stack(measured, index, slice, plate, options.disc_radius, area)
                 };
                 slices.iter().map(stack).collect::<Option<Vec<VerticalActorStack>>>()
@@ -186,16 +188,16 @@ fn split_into_stacks(
 
 /// Stacks the actors vertically and spreads them over the available height. Returns `None` if they do not fit.
 fn try_build_stack(
-    measured: &ActorsWithTextSizes<'_>,
+    measured: &MeasuredActors<'_>,
     tier_index: usize,
-    members: &[ActorWithGroup],
+    members: &[ActorWithGroupIndex],
     plate_side_and_contents: Option<(NamePlateSide, NamePlateContents)>,
     radius: f32,
     area: Rect,
 ) -> Option<VerticalActorStack> {
     let (mut positions, mut bounds) = (Vec::new(), Rect::ZERO);
     for (row, (actor, group)) in members.iter().enumerate() {
-        let radius = if actor.is_client() { half_side_of_icon_client(radius) } else { radius };
+        let radius = if actor.is_client() { client_icon_half_side(radius) } else { radius };
         let mut position = ActorPosition { actor: *actor, at: Pos2::ZERO, radius };
         let name = plate_side_and_contents
             .map_or(Rect::NOTHING, |(side, form)| measured.name_plate_beside(&position, side, form).rect);
@@ -253,7 +255,7 @@ fn legibility_score(stacks: &[VerticalActorStack], radius: f32, area: Rect) -> f
 }
 
 fn layout_from_stacks(
-    measured: &ActorsWithTextSizes<'_>,
+    measured: &MeasuredActors<'_>,
     stacks: &[VerticalActorStack],
     area: Rect,
 ) -> ActorLayout {

@@ -149,7 +149,7 @@ pub(super) enum CliCommand {
         #[command(flatten)]
         what: RunSpecArgs,
         #[command(flatten)]
-        to: OutputOptions,
+        to: RunOutputOptions,
     },
     /// Run a lab with many seeds and report any violations.
     ///
@@ -160,14 +160,14 @@ pub(super) enum CliCommand {
     ///
     /// Ctrl-C stops the search and prints the smallest failing run so far. If none has been found, the exit code is 3.
     #[command(after_help = FAULT_COMMANDS_HELP)]
-    Break(BreakArgs),
+    Break(ViolationSearchArgs),
     /// Replay a run from a file or link and report which guarantees hold.
     Replay {
         /// The saved run or link to replay. If you pass a lesson or an assignment, its starting scenario is replayed.
         #[arg(value_name = "FILE|LINK")]
         from: String,
         #[command(flatten)]
-        to: OutputOptions,
+        to: RunOutputOptions,
     },
     /// Replay one node's inputs from a run of your own program, for a debugger.
     ///
@@ -195,7 +195,7 @@ pub(super) enum CliCommand {
     ///
     /// This needs no display, and the output is reproducible.
     #[command(after_help = FAULT_COMMANDS_HELP)]
-    Picture(PictureArgs),
+    Picture(ScreenshotArgs),
     /// Grade students' submissions for an assignment, and print one line per submission.
     ///
     /// The exit code is 1 if any submission does not pass, or 2 if any cannot be read.
@@ -393,7 +393,7 @@ pub(super) struct DebugArgs {
 
 /// Where what was found goes.
 #[derive(Debug, Clone, Default, Args)]
-pub(super) struct OutputOptions {
+pub(super) struct RunOutputOptions {
     /// Print the result as JSON. `potholes sweep` prints one JSON document per line.
     #[arg(long)]
     pub json: bool,
@@ -441,11 +441,11 @@ pub(super) struct SweepArgs {
     #[arg(long)]
     pub keep_going: bool,
     #[command(flatten)]
-    pub to: OutputOptions,
+    pub to: RunOutputOptions,
 }
 
 #[derive(Debug, Clone, Args)]
-pub(super) struct BreakArgs {
+pub(super) struct ViolationSearchArgs {
     #[command(flatten)]
     pub what: RunSpecArgs,
     /// The guarantee to violate, as listed by `potholes lab LAB`, or "any".
@@ -537,7 +537,7 @@ fn parse_byte_size(text: &str) -> Result<u64, String> {
 }
 
 #[derive(Debug, Clone, Args)]
-pub(super) struct PictureArgs {
+pub(super) struct ScreenshotArgs {
     /// The lab to show. If you give no lab and use neither --open nor --lesson, the start screen is shown.
     #[arg(value_name = "LAB")]
     pub lab: Option<String>,

@@ -16,7 +16,7 @@ pub(super) fn write_atomically_with(
     path: &Path,
     write_contents: impl FnOnce(&mut BufWriter<File>) -> io::Result<()>,
 ) -> Result<(), CliError> {
-    replace_file(path, write_contents).map_err(|error| CliError::for_file(path, error))
+    replace_file(path, write_contents).map_err(|error| CliError::from_file_io(path, error))
 }
 
 /// The error message for a read-only file.

@@ -10,7 +10,7 @@ use crate::state::State;
 /// Anybody can request a preview, so its run is limited to this many events.
 const MAX_PREVIEW_SIMULATED_EVENTS: u64 = 300_000;
 /// The image size that chat apps expect, in pixels.
-const IMAGE_SIZE_PIXELS: [f32; 2] = [1_200.0, 630.0];
+const PREVIEW_SIZE_PIXELS: [f32; 2] = [1_200.0, 630.0];
 
 /// The title and description that a chat app shows for a link.
 #[derive(Serialize, Deserialize)]
@@ -24,7 +24,7 @@ fn app_state_from_link(link: &str) -> Option<State> {
 }
 
 pub(super) fn render_preview_png(link: &str) -> Option<Vec<u8>> {
-    let [width, height] = IMAGE_SIZE_PIXELS;
+    let [width, height] = PREVIEW_SIZE_PIXELS;
     let shot = ScreenshotOptions {
         size: vec2(width, height),
         scale: 1.0,

@@ -16,7 +16,7 @@ use ::check::read::{
 };
 use ::check::{Outcome, Value};
 use serde::{Serialize, Serializer};
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 
 use super::args::CheckArgs;
 use super::terminal::Console;
@@ -24,7 +24,7 @@ use super::{CliError, EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIO
 
 /// The most checker steps between two reads of the clock. A slice shrinks if it takes too long.
 const MAX_CHECKER_STEPS_PER_SLICE: u64 = 4_000;
-const MAX_SLICE_DURATION: Duration = Duration::from_millis(50);
+const MAX_CHECK_SLICE_DURATION: Duration = Duration::from_millis(50);
 /// A rough rate for converting a time budget into steps, for checkers that divide their budget in advance.
 const CHECKER_STEPS_PER_MILLISECOND: u64 = 20_000;
 /// The time allowed for checking one file, by default.
@@ -35,7 +35,7 @@ pub(crate) fn run_check_command(args: &CheckArgs, out: &mut Console<'_, '_>) -> 
     let check_options = CheckOptions::new(args)?;
     let mut worst = EXIT_OK;
     for (index, path) in args.files.iter().enumerate() {
-        let code = match check_file(path, &check_options, out) {
+        let code = match check_history_file(path, &check_options, out) {
             Ok(report) => {
                 if args.json {
                     out.print_json(&report)?;
@@ -74,7 +74,7 @@ fn worse_exit_code(first: u8, second: u8) -> u8 {
 #[derive(Clone)]
 struct CheckOptions {
     import_options: HistoryReadOptions,
-    check_request: HistoryCheckOptions,
+    checker_options: HistoryCheckOptions,
     time_budget: Duration,
 }
 
@@ -101,8 +101,8 @@ impl CheckOptions {
         };
         let independent = match args.independent.as_deref() {
             None => IndependentKeysMode::AutoDetect,
-            Some("no") => IndependentKeysMode::No,
-            Some(_) => IndependentKeysMode::Yes,
+            Some("no") => IndependentKeysMode::NeverSplitKeys,
+            Some(_) => IndependentKeysMode::AlwaysSplitKeys,
         };
         let nil_reads = match args.nil.as_deref() {
             None => None,
@@ -119,7 +119,7 @@ impl CheckOptions {
             .saturating_mul(CHECKER_STEPS_PER_MILLISECOND);
         Ok(Self {
             import_options,
-            check_request: HistoryCheckOptions {
+            checker_options: HistoryCheckOptions {
                 guarantees,
                 steps: Some(steps),
                 memory: args.memory,
@@ -152,7 +152,7 @@ fn parse_value(text: &str) -> Value {
 }
 
 /// Reads and checks one file.
-fn check_file(
+fn check_history_file(
     path: &Path,
     check_options: &CheckOptions,
     out: &mut Console<'_, '_>,
@@ -167,7 +167,7 @@ fn check_file(
         let history = ::run::history::export_history(execution.trace(), run.lab().model(&run.parameters));
         let promised = ::run::live_checker::checker_time_bounds(run.lab(), &run.parameters);
         let mut check_options = check_options.clone();
-        (check_options.check_request.bound, check_options.check_request.settle) =
+        (check_options.checker_options.bound, check_options.checker_options.settle) =
             (promised.bound, promised.settle);
         return check_history(
             "the linked run",
@@ -206,14 +206,14 @@ fn check_history(
     out: &mut Console<'_, '_>,
 ) -> Result<HistoryReport, CliError> {
     let started = Instant::now();
-    let mut checking = HistoryCheck::new(imported, &check_options.check_request)
+    let mut checking = HistoryCheck::new(imported, &check_options.checker_options)
         .map_err(|error| CliError::Other(format!("{name}: {error}")))?;
     let interrupted = out.interrupt_flag();
     let (mut last, mut steps) = (started.elapsed(), MAX_CHECKER_STEPS_PER_SLICE / 16);
     while !checking.advance(steps) {
         // Steps vary in cost, because some inspect a value with thousands of elements.
         let now = started.elapsed();
-        steps = if now - last > MAX_SLICE_DURATION {
+        steps = if now - last > MAX_CHECK_SLICE_DURATION {
             (steps / 8).max(1)
         } else {
             (steps * 2).min(MAX_CHECKER_STEPS_PER_SLICE)
@@ -225,7 +225,7 @@ fn check_history(
         out.show_progress(&format!("Checking {name}: {:.0} %", checking.progress_fraction() * 100.0));
     }
     let mut report = HistoryReport::new(path.display().to_string(), &checking);
-    if !check_options.check_request.guarantees.is_empty() {
+    if !check_options.checker_options.guarantees.is_empty() {
         // Guarantees named on the command line override those that the file lists.
         report.required_guarantees.clear();
     }
@@ -233,7 +233,7 @@ fn check_history(
 }
 
 fn open_history_file(path: &Path) -> Result<Box<dyn Read>, CliError> {
-    let bad = |error| CliError::for_file(path, error);
+    let bad = |error| CliError::from_file_io(path, error);
     let file = File::open(path).map_err(bad)?;
     if file.metadata().map_err(bad)?.is_dir() {
         return Err(CliError::Other(format!(
@@ -250,8 +250,10 @@ struct HistoryReport {
     #[serde(rename = "schema")]
     schema_version: u32,
     file: String,
-    format: Format,
-    model: DataModelName,
+    #[serde(rename = "format")]
+    history_format: Format,
+    #[serde(rename = "model")]
+    data_model: DataModelName,
     /// Whether the model was guessed from the operations.
     #[serde(rename = "guessed")]
     is_model_inferred: bool,
@@ -327,7 +329,7 @@ impl ConsistencyModelSummary {
         let line = |label: &str, chief: &[&str], all: usize, implied: &str| {
             let more = match all - chief.len() {
                 0 => String::new(),
-                more => format!(" (and therefore {})", count_with_noun(more as u64, implied)),
+                more => format!(" (and therefore {})", pluralize(more as u64, implied)),
             };
             (!chief.is_empty()).then(|| format!("{label}: {}{more}", chief.join(", ")))
         };
@@ -349,21 +351,24 @@ impl ConsistencyModelSummary {
 
 #[derive(Debug, Default, Serialize)]
 struct OperationOutcomeCounts {
-    ok: u64,
-    failed: u64,
-    unknown: u64,
+    #[serde(rename = "ok")]
+    ok_count: u64,
+    #[serde(rename = "failed")]
+    failed_count: u64,
+    #[serde(rename = "unknown")]
+    unknown_count: u64,
     #[serde(rename = "open")]
-    in_progress: u64,
+    in_progress_count: u64,
 }
 
 impl OperationOutcomeCounts {
     fn from_history(imported: &ImportedHistory) -> Self {
         let mut outcomes = Self::default();
         let mut count = |outcome: Outcome| match outcome {
-            Outcome::Ok => outcomes.ok += 1,
-            Outcome::Failed => outcomes.failed += 1,
-            Outcome::Unknown => outcomes.unknown += 1,
-            Outcome::Pending => outcomes.in_progress += 1,
+            Outcome::Ok => outcomes.ok_count += 1,
+            Outcome::Failed => outcomes.failed_count += 1,
+            Outcome::Unknown => outcomes.unknown_count += 1,
+            Outcome::Pending => outcomes.in_progress_count += 1,
         };
         match &imported.subject {
             HistoryContents::Objects(history) => {
@@ -386,8 +391,8 @@ impl HistoryReport {
         Self {
             schema_version: ::run::report::JSON_SCHEMA_VERSION,
             file,
-            format: imported.format,
-            model: imported.model,
+            history_format: imported.format,
+            data_model: imported.model,
             is_model_inferred: imported.guessed,
             operation_count: imported.subject.len() - u64::from(imported.made_up),
             operation_outcome_counts: OperationOutcomeCounts::from_history(imported),
@@ -404,12 +409,12 @@ impl HistoryReport {
         }
     }
 
-    fn is_required(&self, claim: &GuaranteeResult) -> bool {
+    fn is_guarantee_required(&self, claim: &GuaranteeResult) -> bool {
         self.required_guarantees.is_empty() || self.required_guarantees.contains(&claim.guarantee)
     }
 
     fn exit_code(&self) -> u8 {
-        let required = self.guarantee_results.iter().filter(|claim| self.is_required(claim));
+        let required = self.guarantee_results.iter().filter(|claim| self.is_guarantee_required(claim));
         let any = |holds: Option<bool>| required.clone().any(|claim| claim.holds == holds);
         match (any(Some(false)), any(None)) {
             (true, _) => EXIT_VIOLATION,
@@ -420,16 +425,17 @@ impl HistoryReport {
 
     /// Formats the report for the terminal.
     fn format_text(&self) -> String {
-        let OperationOutcomeCounts { ok, failed, unknown, in_progress } = self.operation_outcome_counts;
+        let OperationOutcomeCounts { ok_count, failed_count, unknown_count, in_progress_count } =
+            self.operation_outcome_counts;
         let (required, others) = self
             .guarantee_results
-            .split_at(self.guarantee_results.partition_point(|claim| self.is_required(claim)));
-        let noun = if self.model.is_transactional() { "transaction" } else { "operation" };
+            .split_at(self.guarantee_results.partition_point(|claim| self.is_guarantee_required(claim)));
+        let noun = if self.data_model.is_transactional() { "transaction" } else { "operation" };
         let inferred = if self.is_model_inferred { ", inferred from the operations" } else { "" };
         let mut lines = vec![
             verdicts::format_verdict(required),
-            format!("{} (format {}, model {}{inferred})", self.file, self.format, self.model),
-            wording::format_outcome_counts(noun, [ok, failed, unknown, in_progress]),
+            format!("{} (format {}, model {}{inferred})", self.file, self.history_format, self.data_model),
+            wording::format_outcome_counts(noun, [ok_count, failed_count, unknown_count, in_progress_count]),
         ];
         if self.non_operation_event_count > 0 {
             lines.push(format!("Faults and other events: {}", self.non_operation_event_count));

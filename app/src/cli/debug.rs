@@ -4,16 +4,16 @@ use std::io::Write;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::{ActorId, Time};
-use yours::external::{self, Incarnation};
+use yours::external::{self, ProcessIncarnation};
 
 use super::args::DebugArgs;
 use super::terminal::Console;
 use super::{CliError, EXIT_OK, EXIT_VIOLATION, truncate_for_error_message};
 
 /// How long a process may keep working after its last input, before its standard input is closed.
-const TIME_AFTER_LAST_INPUT: Duration = Duration::from_millis(500);
+const STDIN_CLOSE_DELAY: Duration = Duration::from_millis(500);
 
 /// Runs `potholes debug` and returns its exit code.
 pub(super) fn run_debug_command(args: &DebugArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
@@ -23,25 +23,25 @@ pub(super) fn run_debug_command(args: &DebugArgs, out: &mut Console<'_, '_>) -> 
             "this run has no external program. Pass a run that was saved with --bin".to_owned(),
         ));
     }
-    let incarnations = external::incarnations(&run.kernel_setup()).map_err(CliError::Other)?;
-    let inputs = select_incarnation(&incarnations, args, out)?.input_lines();
+    let incarnations = external::replay_incarnations(&run.kernel_setup()).map_err(CliError::Other)?;
+    let inputs = select_node_incarnation(&incarnations, args, out)?.input_lines();
     match args.exec.split_first() {
-        Some((program, arguments)) => feed_process(Command::new(program).args(arguments), &inputs),
+        Some((program, arguments)) => feed_inputs_to_process(Command::new(program).args(arguments), &inputs),
         None => inputs.iter().try_for_each(|(_, line)| out.print_line(line)).map(|()| EXIT_OK),
     }
 }
 
-fn select_incarnation<'a>(
-    incarnations: &'a [Incarnation],
+fn select_node_incarnation<'a>(
+    incarnations: &'a [ProcessIncarnation],
     args: &DebugArgs,
     out: &mut Console<'_, '_>,
-) -> Result<&'a Incarnation, CliError> {
+) -> Result<&'a ProcessIncarnation, CliError> {
     let (name, node) = (truncate_for_error_message(&args.node), args.node.parse::<ActorId>().ok());
     let starts: Vec<_> = incarnations.iter().filter(|incarnation| Some(incarnation.node()) == node).collect();
     if starts.is_empty() {
         return Err(CliError::Other(format!("--node: this run has no node “{name}”. Use an ID such as n1")));
     }
-    let count = count_with_noun(starts.len() as u64, "time");
+    let count = pluralize(starts.len() as u64, "time");
     if args.start.is_none() && starts.len() > 1 {
         out.print_error(&format!("potholes: {name} starts {count}. These are the inputs after its last start; --start selects another"));
     }
@@ -52,7 +52,7 @@ fn select_incarnation<'a>(
 }
 
 /// Writes each line to the command's standard input at its original time, and waits for the command to end.
-fn feed_process(command: &mut Command, inputs: &[(Time, &str)]) -> Result<u8, CliError> {
+fn feed_inputs_to_process(command: &mut Command, inputs: &[(Time, &str)]) -> Result<u8, CliError> {
     let program = command.get_program().to_string_lossy().into_owned();
     let to_error = |error| CliError::Other(format!("--exec: cannot run {program}: {error}"));
     let mut child = command.env("POTHOLES_DISK", "1").stdin(Stdio::piped()).spawn().map_err(to_error)?;
@@ -64,7 +64,7 @@ fn feed_process(command: &mut Command, inputs: &[(Time, &str)]) -> Result<u8, Cl
             stdin.write_all(format!("{line}\n").as_bytes()).is_ok()
         });
         if is_reading {
-            std::thread::sleep(TIME_AFTER_LAST_INPUT);
+            std::thread::sleep(STDIN_CLOSE_DELAY);
         }
     }
     Ok(if child.wait().map_err(to_error)?.success() { EXIT_OK } else { EXIT_VIOLATION })

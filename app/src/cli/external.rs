@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use ::run::Run;
 use sim::{ProgramSource, RunPosition, Time};
-use yours::external::{self, Description};
+use yours::external::{self, ProgramDescription};
 
 use super::args::ProgramOptions;
 use super::terminal::{Console, escape_control_chars};
@@ -17,12 +17,12 @@ use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, atomic_write};
 use launcher::SupervisedLauncher;
 
 /// How long a program is watched to see whether it uses its disk.
-const DISK_PROBE_LENGTH: Time = Time::millis(2_000);
+const DISK_USE_PROBE_DURATION: Time = Time::millis(2_000);
 
 impl ProgramOptions {
     /// Makes the run's nodes run the program, if `--bin` names one. A run that had an external program keeps its node IDs and
     /// topology.
-    pub(super) fn attach_to(&self, run: &mut Run) -> Result<(), CliError> {
+    pub(super) fn attach_program_to(&self, run: &mut Run) -> Result<(), CliError> {
         let Some(program) = &self.bin else { return Ok(()) };
         if run.lab_id() != "yours" {
             return Err(CliError::Other(format!(
@@ -33,7 +33,8 @@ impl ProgramOptions {
         let launcher = SupervisedLauncher::new(resolve_program(program), &self.arguments)
             .map_err(|error| CliError::Other(error.to_string().trim_end_matches('.').to_owned()))?;
         let program = program.to_string_lossy().into_owned();
-        let mut description = run.parameters.code().and_then(Description::of).unwrap_or_default();
+        let mut description =
+            run.parameters.code().and_then(ProgramDescription::from_source).unwrap_or_default();
         description.topology = self.topology.unwrap_or(description.topology);
         description.name = [std::slice::from_ref(&program), &self.arguments].concat().join(" ");
         description.has_zero_based_ids |= self.zero_based_ids;
@@ -43,7 +44,7 @@ impl ProgramOptions {
         if description.topology != workload::Topology::default() {
             options.extend(["--topology".to_owned(), description.topology_name()]);
         }
-        run.parameters.set_code(Some(external::register(&description, options, Box::new(launcher))));
+        run.parameters.set_code(Some(external::register_program(&description, options, Box::new(launcher))));
         Ok(())
     }
 }
@@ -55,23 +56,23 @@ fn resolve_program(program: &Path) -> PathBuf {
 
 /// Selects the faults that the run's program can be expected to tolerate. Maelstrom never duplicates messages, and only a program
 /// that uses its disk can survive a crash.
-pub(super) fn choose_fault_model(run: &mut Run) -> Result<(), CliError> {
+pub(super) fn select_tolerated_faults(run: &mut Run) -> Result<(), CliError> {
     let mut probe = Run::new(run.lab());
-    (probe.parameters, probe.end) = (run.parameters.clone(), DISK_PROBE_LENGTH);
+    (probe.parameters, probe.end) = (run.parameters.clone(), DISK_USE_PROBE_DURATION);
     probe.parameters.assign("nodes=1").map_err(CliError::from_display)?;
-    let incarnations = external::incarnations(&probe.kernel_setup()).map_err(CliError::Other)?;
-    let uses_disk = incarnations.iter().any(external::Incarnation::uses_disk);
+    let incarnations = external::replay_incarnations(&probe.kernel_setup()).map_err(CliError::Other)?;
+    let uses_disk = incarnations.iter().any(external::ProcessIncarnation::uses_disk);
     let model = if uses_disk { "no-duplicates" } else { "no-crashes-or-duplicates" };
     run.parameters.set("fault_model", model).map_err(CliError::from_display)
 }
 
 /// The run's program, if `--bin` selected it.
-fn live_program(run: &Run) -> Option<&ProgramSource> {
+fn external_program_source(run: &Run) -> Option<&ProgramSource> {
     run.parameters.code().filter(|source| !source.command_line_options().is_empty())
 }
 
 /// Fails if the run has only its program's recorded output, which is of no use for trying other runs.
-pub(super) fn require_program(run: &Run) -> Result<(), CliError> {
+pub(super) fn ensure_program_available(run: &Run) -> Result<(), CliError> {
     if run.parameters.code().is_some_and(external::is_program_missing) {
         return Err(CliError::Other(
             "this command tries new runs, so it needs the program. Add --bin PROGRAM".to_owned(),
@@ -81,23 +82,23 @@ pub(super) fn require_program(run: &Run) -> Result<(), CliError> {
 }
 
 /// How many runs to execute at once, given that `wanted` threads are available.
-pub(super) fn limit_parallel_runs(run: &Run, wanted: usize) -> usize {
+pub(super) fn parallel_run_count(run: &Run, wanted: usize) -> usize {
     if run.has_external_program() { wanted.min(external::MAX_PARALLEL_RUNS) } else { wanted }
 }
 
 /// Replays the first `max_processes` processes of a run, and describes the first output that differs.
-pub(super) fn find_nondeterminism(run: &Run, max_processes: usize) -> Option<String> {
-    let program = live_program(run)?;
-    let mut incarnations = external::incarnations(&run.kernel_setup()).ok()?;
+pub(super) fn describe_nondeterminism(run: &Run, max_processes: usize) -> Option<String> {
+    let program = external_program_source(run)?;
+    let mut incarnations = external::replay_incarnations(&run.kernel_setup()).ok()?;
     incarnations.truncate(max_processes);
     external::find_nondeterminism(program, &incarnations).map(|sentence| escape_control_chars(&sentence))
 }
 
 /// Warns if the run's program is not deterministic, and returns the command's exit code, which is then not a success. Every process
 /// of a failing run is checked. One process is enough for a spot check of a passing run.
-pub(super) fn check_determinism(run: &Run, exit_code: u8, out: &mut Console<'_, '_>) -> u8 {
+pub(super) fn warn_if_nondeterministic(run: &Run, exit_code: u8, out: &mut Console<'_, '_>) -> u8 {
     let max_processes = if exit_code == EXIT_OK { 1 } else { usize::MAX };
-    let Some(sentence) = find_nondeterminism(run, max_processes) else { return exit_code };
+    let Some(sentence) = describe_nondeterminism(run, max_processes) else { return exit_code };
     out.print_error(&format!("potholes: this run will not repeat. {sentence}"));
     if exit_code == EXIT_OK { EXIT_INCONCLUSIVE } else { exit_code }
 }
@@ -111,8 +112,8 @@ pub(super) fn save_run(
     out: &mut Console<'_, '_>,
 ) -> Result<(), CliError> {
     let mut saved = run.clone();
-    if let Some(program) = live_program(run) {
-        let incarnations = external::incarnations(&run.kernel_setup()).ok();
+    if let Some(program) = external_program_source(run) {
+        let incarnations = external::replay_incarnations(&run.kernel_setup()).ok();
         let recorded = incarnations.and_then(|incarnations| external::with_recording(program, &incarnations));
         let is_recorded = recorded.is_some();
         saved.parameters.set_code(recorded);
@@ -130,5 +131,5 @@ pub(super) fn save_run(
 }
 
 /// What a report prints instead of a link, which would be too long with the program's output and useless without it.
-pub(super) const SAVE_HINT: &str =
+pub(super) const SAVE_AND_OPEN_HINT: &str =
     "Open:    Add --save FILE, then run `potholes FILE`. Add --bin there to try other faults.";

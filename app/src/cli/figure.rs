@@ -24,7 +24,7 @@ use crate::raster::{self, ScreenshotOptions};
 use crate::theme::{self, Palette};
 
 /// The picture's size, in points.
-const PICTURE_SIZE: Vec2 = Vec2::new(760.0, 380.0);
+const FIGURE_IMAGE_SIZE: Vec2 = Vec2::new(760.0, 380.0);
 /// The height of the legend below the axes.
 const LEGEND_HEIGHT: f32 = 60.0;
 /// The margin around the whole figure.
@@ -50,17 +50,20 @@ pub(crate) fn run_figure_command(args: &FigureArgs, out: &mut Console<'_, '_>) -
             (CurveTitles::new(lab, figure, &curves), reference_curve_provenance(lab, figure));
         let (chart, sources) = titles.apply_to_chart(figure_chart(figure, &curves), &sources);
         let file = match ending {
-            ImageFormat::Svg => svg_with_provenance(&chart, PICTURE_SIZE, palette, &sources).into_bytes(),
+            ImageFormat::Svg => {
+                svg_with_provenance(&chart, FIGURE_IMAGE_SIZE, palette, &sources).into_bytes()
+            }
             ImageFormat::Png => {
                 let theme = if palette.dark { Theme::Dark } else { Theme::Light };
-                let size = PICTURE_SIZE + Vec2::new(2.0 * FIGURE_MARGIN, LEGEND_HEIGHT + 2.0 * FIGURE_MARGIN);
+                let size =
+                    FIGURE_IMAGE_SIZE + Vec2::new(2.0 * FIGURE_MARGIN, LEGEND_HEIGHT + 2.0 * FIGURE_MARGIN);
                 let mut labels = LabelCache::default();
                 let shot = ScreenshotOptions { size, scale: 2.0, theme, ..ScreenshotOptions::default() };
                 let image = raster::take_screenshot(shot, |ui| {
                     labels.begin_frame(ui.ctx());
                     theme::canvas_frame(ui).inner_margin(FIGURE_MARGIN).show(ui, |ui| {
                         ui.set_min_size(ui.available_size());
-                        chart.show_with_provenance(ui, &mut labels, PICTURE_SIZE.y, &sources);
+                        chart.show_with_provenance(ui, &mut labels, FIGURE_IMAGE_SIZE.y, &sources);
                     });
                 });
                 raster::encode_png(&image)
@@ -200,7 +203,7 @@ fn format_reference_comparison(
     for pair in pairs {
         let value = |value: Option<f64>| value.map_or_else(|| "–".to_owned(), format_number);
         table.add_row([
-            &*lab.names().modernize_legacy_wording(&pair.curve),
+            &*lab.names().current_wording(&pair.curve),
             &*pair.what,
             &value(pair.ours),
             &value(pair.published),

@@ -16,7 +16,7 @@ use ::lessons::assignment::Grade;
 use ::lessons::assignment::similarity::{SubmissionFingerprint, SubmissionSimilarity};
 use rayon::prelude::*;
 use serde_json::json;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 
 use super::args::GradeArgs;
 use super::marking::{AssignmentFile, GradingResult};
@@ -35,7 +35,7 @@ struct GradedSubmission {
     task_title: String,
     grade: Result<Grade, String>,
     /// The parts of the run that are compared with other submissions to detect copies.
-    fingerprint: SubmissionFingerprint,
+    similarity_fingerprint: SubmissionFingerprint,
 }
 
 /// An earlier submission that this one resembles.
@@ -94,7 +94,7 @@ pub(crate) fn run_grade_command(args: &GradeArgs, out: &mut Console<'_, '_>) -> 
     let mut earlier_submissions: Vec<(String, SubmissionFingerprint)> = Vec::new();
     let mut codes = Vec::new();
     let limits = ResourceLimits { cpu_seconds: args.time_limit, memory_bytes: args.memory_limit };
-    let resubmitted = receipt::resubmission_remark_by_file(&sources);
+    let resubmitted = receipt::resubmission_notes(&sources);
     // Grade in batches, so that results stay in order but appear early. A class can take minutes.
     for batch in named.chunks(8 * rayon::current_num_threads()) {
         let graded = batch
@@ -110,7 +110,7 @@ pub(crate) fn run_grade_command(args: &GradeArgs, out: &mut Console<'_, '_>) -> 
                 most_similar_submission(&graded, &earlier_submissions, sources.len()).filter(|_| is_read);
             print_grade(&graded, source, similar.as_ref(), args, name_width, out)?;
             if is_read {
-                earlier_submissions.push((graded.name, graded.fingerprint));
+                earlier_submissions.push((graded.name, graded.similarity_fingerprint));
             }
         }
     }
@@ -154,7 +154,7 @@ fn list_submissions(submissions: &[String], excluded_file: Option<&Path>) -> Res
 
 /// Collects a folder's files recursively, sorted by name. Skips hidden files, which operating systems create.
 fn collect_files_recursively(folder: &Path, max_depth: u8, files: &mut Vec<PathBuf>) -> Result<(), CliError> {
-    let found = fs::read_dir(folder).map_err(|error| CliError::for_file(folder, error))?;
+    let found = fs::read_dir(folder).map_err(|error| CliError::from_file_io(folder, error))?;
     let mut entries: Vec<PathBuf> = found.flatten().map(|entry| entry.path()).collect();
     entries.sort();
     for entry in entries {
@@ -178,7 +178,7 @@ fn most_similar_submission<'a>(
     submission_count: usize,
 ) -> Option<SimilarSubmission<'a>> {
     let found = earlier_submissions.iter().rev().filter_map(|(name, earlier)| {
-        let similarity = graded.fingerprint.similarity_to(earlier, submission_count)?;
+        let similarity = graded.similarity_fingerprint.similarity_to(earlier, submission_count)?;
         Some(SimilarSubmission { name, similarity })
     });
     found.max_by(|one, other| one.similarity.cmp(&other.similarity))
@@ -216,7 +216,7 @@ fn grade_submission(
     limits: ResourceLimits,
 ) -> GradedSubmission {
     let marked = read_submission(source).and_then(|submission| {
-        let output = worker::run_job(
+        let output = worker::run_job_with_limits(
             WorkerJob::GradeSubmission { submission, assignment: assignment.cloned() },
             limits,
         );
@@ -227,14 +227,14 @@ fn grade_submission(
     });
     let name = name.to_owned();
     match marked {
-        Ok((task_title, mark, fingerprint)) => {
-            GradedSubmission { name, task_title, grade: Ok(mark), fingerprint }
+        Ok((task_title, mark, similarity_fingerprint)) => {
+            GradedSubmission { name, task_title, grade: Ok(mark), similarity_fingerprint }
         }
         Err(wrong) => GradedSubmission {
             name,
             task_title: String::new(),
             grade: Err(wrong),
-            fingerprint: SubmissionFingerprint::default(),
+            similarity_fingerprint: SubmissionFingerprint::default(),
         },
     }
 }
@@ -275,7 +275,7 @@ fn read_submission(source: &str) -> Result<String, String> {
     run_spec::read_text_file(path).map_err(|wrong| match wrong {
         // The line begins with the file's name.
         CliError::Other(said) => said.replace(&format!("{}: ", path.display()), ""),
-        CliError::File { error, .. } => error.to_string(),
+        CliError::FileIo { error, .. } => error.to_string(),
         other => other.to_string(),
     })
 }
@@ -360,10 +360,10 @@ fn format_grade_details(
     similar: Option<&SimilarSubmission<'_>>,
     has_assignment_file: bool,
 ) -> String {
-    let faults = count_with_noun(u64::from(mark.faults), "fault");
+    let faults = pluralize(u64::from(mark.faults), "fault");
     let mut parts = Vec::new();
     if has_assignment_file {
-        parts.push(format!("{faults}, {}", count_with_noun(mark.commands as u64, "command")));
+        parts.push(format!("{faults}, {}", pluralize(mark.commands as u64, "command")));
         parts.extend(mark.why.iter().cloned());
     } else {
         parts.push(faults);

@@ -109,7 +109,7 @@ fn rule_json(rule: &Rule) -> Value {
         json!({ "text": line.text, "changes": changes.collect::<Value>() })
     };
     let lines: Value = rule.pseudocode_lines.iter().map(line).collect();
-    json!({ "id": rule.id, "title": rule.title, "section": rule.source_section, "lines": lines })
+    json!({ "id": rule.id, "title": rule.title, "section": rule.citation_section, "lines": lines })
 }
 
 /// The sorted IDs of one kind: those that the lab declares or names, and those seen in its sample runs.

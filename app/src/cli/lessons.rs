@@ -8,7 +8,7 @@ use ::lessons::{
     guessability, link_encoding, warnings,
 };
 use serde_json::json;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 
 use super::args::LessonCommand;
 use super::terminal::Console;
@@ -92,7 +92,7 @@ fn check_and_report_lessons(names: &[String], json: bool, out: &mut Console<'_, 
                 (lesson.id.clone(), format!("{}.md", lesson.id), check_lesson((*lesson).into()))
             }
             LessonToCheck::FilePathAndText(path, text) => {
-                (path.clone(), path.clone(), check_file(path, text))
+                (path.clone(), path.clone(), check_lesson_file(path, text))
             }
         };
         if !errors.is_empty() {
@@ -118,7 +118,7 @@ fn check_and_report_lessons(names: &[String], json: bool, out: &mut Console<'_, 
             out.print_json(&document)?;
         } else if errors.is_empty() {
             let step_count = if step_count > 0 {
-                format!(", {}", count_with_noun(step_count as u64, "step"))
+                format!(", {}", pluralize(step_count as u64, "step"))
             } else {
                 String::new()
             };
@@ -166,7 +166,7 @@ fn check_assignment(assignment: &Assignment) -> LessonCheckResult {
 }
 
 /// Checks a file according to its kind: a lesson, an assignment or a course's list of lessons.
-fn check_file(path: &str, text: &str) -> LessonCheckResult {
+fn check_lesson_file(path: &str, text: &str) -> LessonCheckResult {
     let name = Path::new(path).file_name().unwrap_or_default().to_string_lossy().into_owned();
     match TeachingFileKind::detect(&name, text) {
         Some(TeachingFileKind::Assignment) => match Assignment::parse(&name, text) {

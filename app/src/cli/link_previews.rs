@@ -38,12 +38,12 @@ impl PreviewCache {
 
     /// Returns the cached result for the link, or else runs the job. If another job is running, this either waits for it or
     /// returns `None`, as the caller chooses.
-    fn cached_or_run_worker_job(&self, link: &str, job: WorkerJob, should_wait: bool) -> Option<Vec<u8>> {
+    fn get_or_run_job(&self, link: &str, job: WorkerJob, should_wait: bool) -> Option<Vec<u8>> {
         let result = self.cached_result(link).or_else(|| {
             let _running =
                 if should_wait { self.job_lock.lock().ok()? } else { self.job_lock.try_lock().ok()? };
             self.cached_result(link).or_else(|| {
-                let bytes = worker::run_job(job, PREVIEW_WORKER_LIMITS).unwrap_or_default();
+                let bytes = worker::run_job_with_limits(job, PREVIEW_WORKER_LIMITS).unwrap_or_default();
                 let mut results = self.results_by_link.lock().unwrap_or_else(PoisonError::into_inner);
                 let excess = (results.len() + 1).saturating_sub(MAX_CACHED_PREVIEWS);
                 results.drain(..excess);
@@ -64,18 +64,15 @@ pub(super) fn preview_handler(files: StaticFiles) -> Box<ResponseGenerator> {
             "/" | "/index.html" => {
                 let page = String::from_utf8(files.read("index.html")?).ok()?;
                 // A person may be waiting for this page, and needs no card.
-                let card = cards.cached_or_run_worker_job(
-                    link,
-                    WorkerJob::DescribeLink { link: link.to_owned() },
-                    false,
-                )?;
+                let card =
+                    cards.get_or_run_job(link, WorkerJob::DescribeLink { link: link.to_owned() }, false)?;
                 let bytes =
                     insert_preview_tags(&page, &serde_json::from_slice(&card).ok()?, link, request.host)?
                         .into_bytes();
                 Some(GeneratedResponse { name: "index.html".to_owned(), bytes })
             }
             "/card.png" => {
-                let bytes = pictures.cached_or_run_worker_job(
+                let bytes = pictures.get_or_run_job(
                     link,
                     WorkerJob::RenderPreview { link: link.to_owned() },
                     true,

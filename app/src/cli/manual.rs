@@ -11,7 +11,7 @@ use super::{CliError, EXIT_OK};
 
 /// Writes `potholes.1`, `potholes-run.1` and so on.
 pub(crate) fn write_man_pages(folder: &Path) -> Result<u8, CliError> {
-    std::fs::create_dir_all(folder).map_err(|error| CliError::for_file(folder, error))?;
+    std::fs::create_dir_all(folder).map_err(|error| CliError::from_file_io(folder, error))?;
     let mut all = Cli::command().disable_help_subcommand(true);
     all.build();
     write_man_pages_recursively(&all, folder)?;
@@ -26,7 +26,7 @@ fn write_man_pages_recursively(command: &Command, folder: &Path) -> Result<(), C
         Man::new(command.clone()).source(concat!("potholes ", env!("CARGO_PKG_VERSION"))).manual("Potholes");
     let file = folder.join(man.get_filename());
     let text = render_man_page(&man, command)?;
-    std::fs::write(&file, text).map_err(|error| CliError::for_file(&file, error))
+    std::fs::write(&file, text).map_err(|error| CliError::from_file_io(&file, error))
 }
 
 fn render_man_page(man: &Man, command: &Command) -> Result<Vec<u8>, CliError> {

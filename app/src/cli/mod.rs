@@ -96,10 +96,10 @@ pub struct CliEnvironment<'a> {
 pub(crate) enum CliError {
     /// The requested run is invalid.
     #[error(transparent)]
-    InvalidRequest(#[from] ::run::api::RequestError),
+    InvalidRequest(#[from] ::run::api::ApiRequestError),
     /// A file cannot be read or written.
     #[error("{path}: {error}")]
-    File { path: String, error: io::Error },
+    FileIo { path: String, error: io::Error },
     /// Any other error, as a message for the user.
     #[error("{0}")]
     Other(String),
@@ -112,8 +112,8 @@ pub(crate) enum CliError {
 }
 
 impl CliError {
-    fn for_file(path: &Path, error: io::Error) -> CliError {
-        CliError::File { path: path.display().to_string(), error }
+    fn from_file_io(path: &Path, error: io::Error) -> CliError {
+        CliError::FileIo { path: path.display().to_string(), error }
     }
 
     fn from_display(error: impl std::fmt::Display) -> CliError {
@@ -128,7 +128,7 @@ fn truncate_for_error_message(text: &str) -> String {
 
 /// Runs the command given by the process's arguments.
 pub fn main() -> ExitCode {
-    if std::env::args_os().skip(1).eq([worker::WORKER_MODE_CLI_FLAG]) {
+    if std::env::args_os().skip(1).eq([worker::WORKER_MODE_FLAG]) {
         return worker::worker_main();
     }
     worker::enable_worker_subprocesses();
@@ -187,7 +187,7 @@ fn dispatch_command(command: CliCommand, out: &mut Console<'_, '_>) -> Result<u8
         CliCommand::Lab { id, json } => labs::describe_lab(&id, json, out),
         CliCommand::Run { what, to } => run::run_lab_command(&what, &to, out),
         CliCommand::Sweep(args) => sweep::run_sweep_command(&args, out),
-        CliCommand::Break(args) => violation_search::run_break_command(&args, out),
+        CliCommand::Break(args) => violation_search::run_violation_search(&args, out),
         CliCommand::Replay { from, to } => run::run_replay_command(&from, &to, out),
         CliCommand::Debug(args) => debug::run_debug_command(&args, out),
         CliCommand::Figure(args) => figure::run_figure_command(&args, out),
@@ -196,7 +196,7 @@ fn dispatch_command(command: CliCommand, out: &mut Console<'_, '_>) -> Result<u8
         CliCommand::Lesson { order: command } => lessons::run_lesson_command(&command, out),
         CliCommand::Grade(args) => grade::run_grade_command(&args, out),
         CliCommand::Serve(args) => serve::run_serve_command(&args, out),
-        CliCommand::Picture(picture) => screenshot::run_picture_command(&picture, out),
+        CliCommand::Picture(picture) => screenshot::run_screenshot_command(&picture, out),
         CliCommand::Completions { shell } => {
             let mut script = Vec::new();
             clap_complete::generate(shell, &mut Cli::command(), "potholes", &mut script);

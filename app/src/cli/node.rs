@@ -14,7 +14,7 @@ use ::node::{
 use ::run::export::{ExportFormat, TimeRange};
 use check::check::CitedOperation;
 use check::names::Guarantee;
-use sim::kit::{capitalized, count_with_noun};
+use sim::kit::{capitalized, pluralize};
 
 use super::args::NodeArgs;
 use super::check::verdicts;
@@ -30,7 +30,7 @@ const MAX_PRINTED_FAULTS: usize = 30;
 /// Runs a cluster of the user's program, and reports which guarantees held.
 pub(crate) fn run_node_command(args: &NodeArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
     let mut plan = build_run_config(args)?;
-    check_output_folders(args)?;
+    validate_output_folders(args)?;
     if args.virtual_time {
         return virtual_time::run_in_virtual_time(args, &plan, out);
     }
@@ -44,7 +44,7 @@ pub(crate) fn run_node_command(args: &NodeArgs, out: &mut Console<'_, '_>) -> Re
     let first_seed = plan.seed;
     for test_number in 1..=args.test_count {
         plan.seed = first_seed + u64::from(test_number - 1);
-        let finished_run = run_test(args, &plan, out)?;
+        let finished_run = run_real_time_test(args, &plan, out)?;
         let verdict = finished_run.report.overall_verdict();
         // Print the report first, so that it is not lost if a file cannot be written.
         if !args.json {
@@ -82,7 +82,11 @@ pub(crate) fn run_node_command(args: &NodeArgs, out: &mut Console<'_, '_>) -> Re
 }
 
 /// Runs the cluster once, in real time, and checks its history.
-fn run_test(args: &NodeArgs, plan: &RunConfig, out: &mut Console<'_, '_>) -> Result<FinishedRun, CliError> {
+fn run_real_time_test(
+    args: &NodeArgs,
+    plan: &RunConfig,
+    out: &mut Console<'_, '_>,
+) -> Result<FinishedRun, CliError> {
     let interrupted = out.interrupt_flag();
     let mut on_event = |event: RunProgressEvent<'_>| match event {
         RunProgressEvent::Said { node, at, line } if args.log_stderr => {
@@ -132,7 +136,7 @@ fn write_output_files(
 }
 
 /// Fails early if an output's folder does not exist, because a run of real programs cannot be repeated.
-fn check_output_folders(args: &NodeArgs) -> Result<(), CliError> {
+fn validate_output_folders(args: &NodeArgs) -> Result<(), CliError> {
     for path in args.history.iter().chain(&args.save).chain(&args.export) {
         let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
         if let Some(folder) = folder.filter(|folder| !folder.is_dir()) {
@@ -221,16 +225,17 @@ fn format_report(finished_run: &FinishedRun, has_history_file: bool) -> String {
         format!(
             "Ran the {} workload on {} for {:.1} s, with seed {}.",
             report.workload,
-            count_with_noun(report.nodes, "node"),
+            pluralize(report.nodes, "node"),
             report.seconds,
             finished_run.seed
         ),
     ];
     lines.extend(report.open.iter().map(|why| format!("Note: {why}")));
-    append_findings(&report.findings, "Errors", &mut lines);
+    append_finding_lines(&report.findings, "Errors", &mut lines);
     let mut guarantees = verdicts::guarantee_results_table(&report.claims);
-    for result in &finished_run.models {
-        let status = result.holds.map_or("not decided", |holds| if holds { "holds" } else { "violated" });
+    for result in &finished_run.model_verdicts {
+        let status =
+            result.is_satisfied.map_or("not decided", |holds| if holds { "holds" } else { "violated" });
         guarantees.add_row([status, &result.model.title(), result.model.name(), &result.reason]);
     }
     guarantees.append_to(&mut lines, "Guarantees");
@@ -238,31 +243,31 @@ fn format_report(finished_run: &FinishedRun, has_history_file: bool) -> String {
     for operation in
         claims.iter_mut().flat_map(|claim| &mut claim.evidence).flat_map(|proof| &mut proof.operations)
     {
-        operation.client = describe_route(finished_run, operation);
+        operation.client = describe_operation_context(finished_run, operation);
         operation.line = operation.line.filter(|_| has_history_file);
     }
     verdicts::append_counterexample_lines(&claims, &mut lines);
-    append_faults(&finished_run.faults, &mut lines);
-    append_findings(&report.notes, "Warnings", &mut lines);
+    append_fault_lines(&finished_run.faults, &mut lines);
+    append_finding_lines(&report.notes, "Warnings", &mut lines);
     if !report.functions.is_empty() {
-        append_statistics(report, &mut lines);
+        append_statistics_lines(report, &mut lines);
     }
     lines.join("\n")
 }
 
 /// Names an operation's client, its node and the fault at the time, such as `c0 → n2, during the partition at 1.204 s`.
-fn describe_route(finished_run: &FinishedRun, operation: &CitedOperation) -> String {
+fn describe_operation_context(finished_run: &FinishedRun, operation: &CitedOperation) -> String {
     let node = finished_run.node_of(operation).map(|node| format!(" → {node}"));
     let fault = finished_run.fault_during(operation);
-    let fault = fault.map(|fault| format!(", during the {} at {:.3} s", fault.kind, fault.start));
+    let fault = fault.map(|fault| format!(", during the {} at {:.3} s", fault.kind, fault.started_at));
     format!("{}{}{}", operation.client, node.unwrap_or_default(), fault.unwrap_or_default())
 }
 
-fn append_faults(faults: &[InjectedFault], lines: &mut Vec<String>) {
+fn append_fault_lines(faults: &[InjectedFault], lines: &mut Vec<String>) {
     let mut table = Table::new().with_right_aligned_columns(0..2);
     for fault in faults.iter().take(MAX_PRINTED_FAULTS) {
-        let end = fault.end.map_or_else(|| "to the end".to_owned(), |end| format!("to {end:.3} s"));
-        table.add_row([format!("{:.3} s", fault.start), end, fault.description.clone()]);
+        let end = fault.healed_at.map_or_else(|| "to the end".to_owned(), |end| format!("to {end:.3} s"));
+        table.add_row([format!("{:.3} s", fault.started_at), end, fault.description.clone()]);
     }
     table.append_to(lines, "Faults");
     if faults.len() > MAX_PRINTED_FAULTS {
@@ -292,7 +297,7 @@ fn format_verdict(report: &ClusterRunReport) -> String {
     verdicts::format_verdict(&report.claims)
 }
 
-fn append_findings(findings: &[MisbehaviourFinding], heading: &str, lines: &mut Vec<String>) {
+fn append_finding_lines(findings: &[MisbehaviourFinding], heading: &str, lines: &mut Vec<String>) {
     let mut table = Table::new().with_right_aligned_columns(0..1);
     for MisbehaviourFinding { node, at, sentence: text, line, times, .. } in
         findings.iter().take(MAX_PRINTED_FINDINGS)
@@ -312,7 +317,7 @@ fn append_findings(findings: &[MisbehaviourFinding], heading: &str, lines: &mut 
 }
 
 /// Request counts, latencies and message counts.
-fn append_statistics(report: &ClusterRunReport, lines: &mut Vec<String>) {
+fn append_statistics_lines(report: &ClusterRunReport, lines: &mut Vec<String>) {
     let mut table = Table::new().with_right_aligned_columns(1..8);
     table.add_row(["", "ok", "failed", "unknown", "p50 ms", "p95 ms", "p99 ms", "max ms"]);
     for (name, function) in &report.functions {

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::CliError;
-use super::args::{CliCommand, LessonCommand, OutputOptions, RunOptions};
+use super::args::{CliCommand, LessonCommand, RunOptions, RunOutputOptions};
 
 /// Fails if an output of the command is the same file as one of its inputs, under any name.
 pub(super) fn ensure_inputs_not_overwritten(command: &CliCommand) -> Result<(), CliError> {
@@ -75,7 +75,7 @@ fn run_input_paths<'a>(source: Option<&'a str>, options: &'a RunOptions) -> Vec<
     file.into_iter().chain(program).chain(options.code.as_deref()).chain(options.script.as_deref()).collect()
 }
 
-fn run_output_paths(output_options: &OutputOptions) -> Vec<&Path> {
+fn run_output_paths(output_options: &RunOutputOptions) -> Vec<&Path> {
     output_options
         .save
         .iter()

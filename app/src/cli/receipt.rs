@@ -57,7 +57,7 @@ impl fmt::Display for SubmissionReceipt {
 }
 
 /// Returns a remark, by file, for each student who submitted more than once. It says which submission is the latest.
-pub(super) fn resubmission_remark_by_file(files: &[String]) -> BTreeMap<&str, String> {
+pub(super) fn resubmission_notes(files: &[String]) -> BTreeMap<&str, String> {
     let mut by_name: BTreeMap<String, Vec<(SubmissionReceipt, &str)>> = BTreeMap::new();
     for file in files {
         if let Some(receipt) = SubmissionReceipt::read_from_file(Path::new(file)) {

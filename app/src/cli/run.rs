@@ -10,7 +10,7 @@ use ::run::{Playback, Run};
 use eframe::egui::Theme;
 use sim::RunPosition;
 
-use super::args::{OutputOptions, RunSpecArgs};
+use super::args::{RunOutputOptions, RunSpecArgs};
 use super::terminal::Console;
 use super::{CliError, atomic_write, external, history, run_spec};
 use crate::export;
@@ -21,7 +21,7 @@ const SIMULATED_EVENTS_PER_SLICE: u64 = 200_000;
 /// Runs `potholes run`: simulates the run that the arguments describe, prints its report and returns the exit code.
 pub(crate) fn run_lab_command(
     run_spec: &RunSpecArgs,
-    output_options: &OutputOptions,
+    output_options: &RunOutputOptions,
     out: &mut Console<'_, '_>,
 ) -> Result<u8, CliError> {
     let run = run_spec.build_run()?;
@@ -33,7 +33,7 @@ pub(crate) fn run_lab_command(
 /// Replays the run in a file or a link.
 pub(crate) fn run_replay_command(
     file_or_link: &str,
-    output_options: &OutputOptions,
+    output_options: &RunOutputOptions,
     out: &mut Console<'_, '_>,
 ) -> Result<u8, CliError> {
     let opened = run_spec::open_run(file_or_link)?;
@@ -96,7 +96,7 @@ pub(super) fn simulate_and_check(run: &Run, out: &mut Console<'_, '_>) -> RunExe
 ///
 /// # Errors
 /// Fails if an extension is unknown, the time window is invalid, or two outputs have the same name.
-pub(super) fn validate_output_options(output_options: &OutputOptions) -> Result<(), CliError> {
+pub(super) fn validate_output_options(output_options: &RunOutputOptions) -> Result<(), CliError> {
     for path in &output_options.export {
         ExportFormat::from_file_name(&path.to_string_lossy()).map_err(CliError::from_display)?;
     }
@@ -118,7 +118,7 @@ pub(super) fn validate_output_options(output_options: &OutputOptions) -> Result<
     }
 }
 
-fn parse_export_window(output_options: &OutputOptions) -> Result<Option<TimeRange>, CliError> {
+fn parse_export_window(output_options: &RunOutputOptions) -> Result<Option<TimeRange>, CliError> {
     let read = |text: &String| text.parse().map_err(|error| CliError::Other(format!("--window: {error}")));
     output_options.window.as_ref().map(read).transpose()
 }
@@ -127,7 +127,7 @@ fn parse_export_window(output_options: &OutputOptions) -> Result<Option<TimeRang
 pub(super) fn write_output_files(
     run: &Run,
     execution: &RunExecution,
-    output_options: &OutputOptions,
+    output_options: &RunOutputOptions,
     out: &mut Console<'_, '_>,
 ) -> Result<(), CliError> {
     if let Some(path) = &output_options.save {
@@ -143,7 +143,7 @@ pub(super) fn write_output_files(
 fn export_run(
     run: &Run,
     execution: &RunExecution,
-    output_options: &OutputOptions,
+    output_options: &RunOutputOptions,
     path: &Path,
 ) -> Result<(), CliError> {
     let format = ExportFormat::from_file_name(&path.to_string_lossy()).map_err(CliError::from_display)?;
@@ -174,7 +174,7 @@ pub(super) fn write_outputs_and_report(
     run: &Run,
     execution: &RunExecution,
     page_url: Option<&str>,
-    output_options: &OutputOptions,
+    output_options: &RunOutputOptions,
     out: &mut Console<'_, '_>,
 ) -> Result<u8, CliError> {
     write_output_files(run, execution, output_options, out)?;
@@ -184,5 +184,5 @@ pub(super) fn write_outputs_and_report(
     } else {
         out.print_line(&text::format_report(run, execution, &document, page_url, output_options.coverage))?;
     }
-    Ok(external::check_determinism(run, document.report.exit_code(), out))
+    Ok(external::warn_if_nondeterministic(run, document.report.exit_code(), out))
 }

@@ -17,7 +17,7 @@ use super::{CliError, truncate_for_error_message};
 use crate::state::link_params::ParsedLinkParams;
 
 /// The size limit for run files and scripts.
-const MAX_FILE_BYTES: u64 = ::run::text_format::MAX_TEXT_BYTES as u64;
+const MAX_INPUT_FILE_BYTES: u64 = ::run::text_format::MAX_TEXT_BYTES as u64;
 
 impl RunSpecArgs {
     /// Builds the run that these arguments describe.
@@ -64,9 +64,9 @@ impl RunOptions {
                 "--bin needs the program's workload. Add an option such as -w broadcast".to_owned(),
             ));
         }
-        self.program.attach_to(&mut run)?;
+        self.program.attach_program_to(&mut run)?;
         if is_new_program && !is_set("fault_model") {
-            super::external::choose_fault_model(&mut run)?;
+            super::external::select_tolerated_faults(&mut run)?;
         }
         let (locations, commands): (Vec<String>, Vec<TimedCommand>) = script.into_iter().unzip();
         let before = run.commands.len();
@@ -79,7 +79,7 @@ impl RunOptions {
             return Err(CliError::from_display(::run::text_format::ParseRunErrorKind::TooManyCommands));
         }
         if !run.fits_size_limit(0) {
-            return Err(CliError::from_display(::run::text_format::ParseRunErrorKind::TooLong));
+            return Err(CliError::from_display(::run::text_format::ParseRunErrorKind::TextTooLong));
         }
         run.resolve_aliases();
         run.sort_commands();
@@ -160,12 +160,12 @@ impl ScriptFileContents {
 
 /// Reads a text file, subject to the size limit.
 pub(super) fn read_text_file(path: &Path) -> Result<String, CliError> {
-    let to_error = |error| CliError::for_file(path, error);
+    let to_error = |error| CliError::from_file_io(path, error);
     let file = std::fs::File::open(path).map_err(to_error)?;
     let mut bytes = Vec::new();
-    file.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes).map_err(to_error)?;
-    if bytes.len() as u64 > MAX_FILE_BYTES {
-        let max_kilobytes = MAX_FILE_BYTES / 1024;
+    file.take(MAX_INPUT_FILE_BYTES + 1).read_to_end(&mut bytes).map_err(to_error)?;
+    if bytes.len() as u64 > MAX_INPUT_FILE_BYTES {
+        let max_kilobytes = MAX_INPUT_FILE_BYTES / 1024;
         return Err(CliError::Other(format!(
             "{}: the file is longer than {max_kilobytes} kB, the limit for a run or script",
             path.display()
@@ -261,7 +261,7 @@ fn open_link(link: &str) -> Result<ParsedRun, String> {
 }
 
 /// Opens a run file or a pasted link. Also returns the run's link, without the `#`.
-fn open_run_text(text: &str) -> Result<(ParsedRun, String), String> {
+fn parse_run_with_link(text: &str) -> Result<(ParsedRun, String), String> {
     match parse_run_or_link(text)? {
         RunOrLink::Run(opened) => {
             let link = opened.run.to_link(opened.shown, opened.digest);
@@ -318,7 +318,7 @@ pub(super) fn open_run_with_link(file_or_link: &str) -> Result<(ParsedRun, Strin
             let link = run.to_link(RunPosition::START, None);
             return Ok((ParsedRun { run, shown: RunPosition::START, digest: None, warning: None }, link));
         }
-        return open_run_text(&text).map_err(|error| {
+        return parse_run_with_link(&text).map_err(|error| {
             // In these cases the error already says what was expected.
             let is_explained = ::run::text_format::has_run_header(&text)
                 || pasted_link::extract_link(&text) == Err(ExtractLinkError::NoLinkFound)
@@ -328,7 +328,7 @@ pub(super) fn open_run_with_link(file_or_link: &str) -> Result<(ParsedRun, Strin
             CliError::Other(format!("{}: {what}{error}", path.display()))
         });
     }
-    open_run_text(file_or_link).map_err(|error| {
+    parse_run_with_link(file_or_link).map_err(|error| {
         let shown = truncate_for_error_message(file_or_link);
         if path.is_dir() {
             return CliError::Other(format!("“{shown}” is a folder, not a file"));

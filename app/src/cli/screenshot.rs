@@ -7,7 +7,7 @@ use eframe::egui::{Theme, Vec2};
 use sim::names::NameKind;
 use sim::{ActorId, RunPosition};
 
-use super::args::{PictureArgs, RunOptions};
+use super::args::{RunOptions, ScreenshotArgs};
 use super::terminal::Console;
 use super::window::{self, LaunchTarget};
 use super::{CliError, EXIT_OK, atomic_write, lessons, truncate_for_error_message};
@@ -21,14 +21,17 @@ use crate::state::link_params;
 use crate::state::saved_state::SavedState;
 
 /// The smallest width or height that can show anything, in points.
-const MIN_SIDE_POINTS: u16 = 64;
+const MIN_IMAGE_SIDE_POINTS: u16 = 64;
 /// The largest width or height, in points. A larger one is probably a typo.
-const MAX_SIDE_POINTS: u16 = 8_192;
+const MAX_IMAGE_SIDE_POINTS: u16 = 8_192;
 /// The limit on pixels in the image. A larger image is probably a typo, and could exhaust memory.
-const MAX_PIXELS: f32 = 36e6;
+const MAX_IMAGE_PIXELS: f32 = 36e6;
 
 /// Runs `potholes picture`: renders the window and writes it to a PNG file.
-pub(crate) fn run_picture_command(args: &PictureArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+pub(crate) fn run_screenshot_command(
+    args: &ScreenshotArgs,
+    out: &mut Console<'_, '_>,
+) -> Result<u8, CliError> {
     let shot = parse_screenshot_options(args)?;
     check_png_extension(&args.output)?;
     let mut state = build_app_state(args, out)?;
@@ -102,16 +105,16 @@ fn check_png_extension(path: &Path) -> Result<(), CliError> {
     }
 }
 
-fn parse_screenshot_options(args: &PictureArgs) -> Result<ScreenshotOptions, CliError> {
+fn parse_screenshot_options(args: &ScreenshotArgs) -> Result<ScreenshotOptions, CliError> {
     let said = truncate_for_error_message(&args.size);
     let wrong = || CliError::Other(format!("--size {said}: expected WIDTHxHEIGHT, such as 1280x800"));
     let (width, height) = args.size.split_once('x').ok_or_else(wrong)?;
     let (width, height): (u16, u16) =
         (width.parse().map_err(|_| wrong())?, height.parse().map_err(|_| wrong())?);
-    let sides = MIN_SIDE_POINTS..=MAX_SIDE_POINTS;
+    let sides = MIN_IMAGE_SIDE_POINTS..=MAX_IMAGE_SIDE_POINTS;
     if !sides.contains(&width) || !sides.contains(&height) {
         return Err(CliError::Other(format!(
-            "--size {said}: the width and height must be between {MIN_SIDE_POINTS} and {MAX_SIDE_POINTS}"
+            "--size {said}: the width and height must be between {MIN_IMAGE_SIDE_POINTS} and {MAX_IMAGE_SIDE_POINTS}"
         )));
     }
     let scale: f32 =
@@ -122,8 +125,8 @@ fn parse_screenshot_options(args: &PictureArgs) -> Result<ScreenshotOptions, Cli
             ))
         })?;
     let size = Vec2::new(f32::from(width), f32::from(height));
-    if size.x * size.y * scale * scale > MAX_PIXELS {
-        let most = MAX_PIXELS / 1e6;
+    if size.x * size.y * scale * scale > MAX_IMAGE_PIXELS {
+        let most = MAX_IMAGE_PIXELS / 1e6;
         return Err(CliError::Other(format!(
             "the image would have more than {most} million pixels. Reduce --size or --scale"
         )));
@@ -142,7 +145,7 @@ fn parse_screenshot_options(args: &PictureArgs) -> Result<ScreenshotOptions, Cli
 }
 
 /// Builds the window's state at the requested moment.
-fn build_app_state(args: &PictureArgs, out: &mut Console<'_, '_>) -> Result<State, CliError> {
+fn build_app_state(args: &ScreenshotArgs, out: &mut Console<'_, '_>) -> Result<State, CliError> {
     let Some(lab) = &args.lab else { return build_lesson_or_link_state(args) };
     let run = args.how.build_run(lab)?;
     let end = run.end;
@@ -159,7 +162,7 @@ fn build_app_state(args: &PictureArgs, out: &mut Console<'_, '_>) -> Result<Stat
 }
 
 /// Builds the state for a lesson, a link or the start screen. Their runs are fixed, so only the moment can be chosen.
-fn build_lesson_or_link_state(args: &PictureArgs) -> Result<State, CliError> {
+fn build_lesson_or_link_state(args: &ScreenshotArgs) -> Result<State, CliError> {
     let of_a_run = RunOptions { length: None, ..args.how.clone() };
     if of_a_run != RunOptions::default() {
         let own = "--seed, --set, --at, --script, --code and --chaos require a lab. The start screen, lessons and \
@@ -186,7 +189,7 @@ fn build_lesson_or_link_state(args: &PictureArgs) -> Result<State, CliError> {
                         "--for cannot be used with a history, which is always shown at its end".to_owned(),
                     ));
                 }
-                history.finish_check();
+                history.run_check_to_completion();
                 let mut state = State::at_welcome_screen(SavedState::default());
                 state.show_history(*history);
                 state
@@ -212,7 +215,7 @@ fn build_lesson_or_link_state(args: &PictureArgs) -> Result<State, CliError> {
     Ok(state)
 }
 
-fn build_lesson_state(args: &PictureArgs, name: &str) -> Result<State, CliError> {
+fn build_lesson_state(args: &ScreenshotArgs, name: &str) -> Result<State, CliError> {
     let found = lessons::load_lesson(name)?;
     let steps = found.steps.len();
     if args.step == 0 || args.step > steps {

@@ -31,7 +31,7 @@ const WINDOWS_RESERVED_NAMES: &[&str] = &["con", "prn", "aux", "nul"];
 
 /// The request body that the page sends.
 #[derive(Deserialize)]
-struct SubmissionBody {
+struct SubmissionRequestBody {
     #[serde(rename = "name")]
     student_name: String,
     #[serde(rename = "link")]
@@ -53,7 +53,7 @@ impl SubmissionCollector {
         folder: &Path,
         outcome_sender: Sender<Result<String, String>>,
     ) -> Result<SubmissionCollector, CliError> {
-        let to_error = |error| CliError::for_file(folder, error);
+        let to_error = |error| CliError::from_file_io(folder, error);
         fs::create_dir_all(folder).map_err(to_error)?;
         let folder = folder.canonicalize().map_err(to_error)?;
         // The teacher must learn of a read-only folder before the class does.
@@ -71,7 +71,7 @@ impl SubmissionCollector {
         if request.path != SUBMISSION_URL_PATH {
             return Err("This address does not accept submissions".to_owned());
         }
-        let submission: SubmissionBody = serde_json::from_slice(request.body)
+        let submission: SubmissionRequestBody = serde_json::from_slice(request.body)
             .map_err(|_| "Your submission was damaged in transit. Please try again".to_owned())?;
         let damaged = |wrong| format!("Your submission is not a valid run: {wrong}");
         Run::from_link(&submission.run_link, catalog::labs()).map_err(damaged)?;

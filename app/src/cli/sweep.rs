@@ -14,7 +14,7 @@ use ::run::sweep::{self, SeedRange, SeedResult, SweepSummary, SweepViolationReco
 use ::run::{Run, guarantees, randomize};
 use sim::Lab;
 
-use super::args::{OutputOptions, SweepArgs};
+use super::args::{RunOutputOptions, SweepArgs};
 use super::terminal::Console;
 use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, external, run, truncate_for_error_message, wording};
 
@@ -84,14 +84,14 @@ pub(crate) fn run_sweep_command(args: &SweepArgs, out: &mut Console<'_, '_>) -> 
         return Err(CliError::Other("a sweep uses --seeds A..B instead of --seed".to_owned()));
     }
     let plan = SweepPlan { base_run: args.what.build_run()?, varies_settings_per_seed: args.vary };
-    external::require_program(&plan.base_run)?;
+    external::ensure_program_available(&plan.base_run)?;
     let seeds: SeedRange = args
         .seeds
         .parse()
         .map_err(|wrong: sweep::ParseSeedRangeError| CliError::Other(format!("--seeds: {wrong}")))?;
     let (shard, shard_count) = parse_shard_index_and_count(args.shard.as_deref())?;
     let seed_shard = SeedShard::new(seeds, shard, shard_count);
-    let jobs = external::limit_parallel_runs(&plan.base_run, resolve_job_count(args.jobs)?);
+    let jobs = external::parallel_run_count(&plan.base_run, resolve_job_count(args.jobs)?);
 
     let began = Instant::now();
     let interrupted = out.interrupt_flag();
@@ -143,7 +143,7 @@ pub(crate) fn run_sweep_command(args: &SweepArgs, out: &mut Console<'_, '_>) -> 
 fn save_failing_seed(
     plan: &SweepPlan,
     seed: u64,
-    output_options: &OutputOptions,
+    output_options: &RunOutputOptions,
     out: &mut Console<'_, '_>,
 ) -> Result<(), CliError> {
     if output_options.save.is_none() && output_options.history.is_none() && output_options.export.is_empty() {
@@ -192,21 +192,16 @@ fn run_seed(plan: &SweepPlan, index: u64, seed: u64) -> CompletedSeed {
     let was_rerun_to_check_determinism = index.is_multiple_of(SEEDS_PER_DETERMINISM_CHECK);
     let worked = catch_unwind(AssertUnwindSafe(|| {
         let run = plan.run_for_seed(seed);
-        let mut result = sweep::run_with_own_seed(&run);
+        let mut result = sweep::execute_with_own_seed(&run);
         if was_rerun_to_check_determinism && let Err(difference) = sweep::check_run_determinism(&run) {
             let sentence = difference.to_string();
-            result.violations.push(violation_for_simulator_bug(
-                plan,
-                seed,
-                DETERMINISM_INVARIANT_ID,
-                sentence,
-            ));
+            result.violations.push(internal_bug_violation(plan, seed, DETERMINISM_INVARIANT_ID, sentence));
         }
         if (was_rerun_to_check_determinism || !result.violations.is_empty())
-            && let Some(sentence) = external::find_nondeterminism(&run, usize::MAX)
+            && let Some(sentence) = external::describe_nondeterminism(&run, usize::MAX)
         {
             let blame = "The program depends on something that virtual time does not control.".to_owned();
-            let violation = violation_for_simulator_bug(plan, seed, DETERMINISM_INVARIANT_ID, sentence);
+            let violation = internal_bug_violation(plan, seed, DETERMINISM_INVARIANT_ID, sentence);
             result.violations.push(SweepViolationRecord { blame, ..violation });
         }
         result
@@ -219,12 +214,7 @@ fn run_seed(plan: &SweepPlan, index: u64, seed: u64) -> CompletedSeed {
             seed,
             events: 0,
             digest: 0,
-            violations: vec![violation_for_simulator_bug(
-                plan,
-                seed,
-                NO_PANIC_INVARIANT_ID,
-                message.to_owned(),
-            )],
+            violations: vec![internal_bug_violation(plan, seed, NO_PANIC_INVARIANT_ID, message.to_owned())],
             undecided: Vec::new(),
             reached: Vec::new(),
             measures: Vec::new(),
@@ -236,7 +226,7 @@ fn run_seed(plan: &SweepPlan, index: u64, seed: u64) -> CompletedSeed {
     CompletedSeed { seed_index: index, result, was_rerun_to_check_determinism }
 }
 
-fn violation_for_simulator_bug(
+fn internal_bug_violation(
     plan: &SweepPlan,
     seed: u64,
     invariant: &'static str,
@@ -264,7 +254,7 @@ fn violation_for_simulator_bug(
 struct SweepReporter<'t, 's, 'a> {
     lab: &'static dyn Lab,
     summary: SweepSummary,
-    buffered_results_by_seed_index: BTreeMap<u64, CompletedSeed>,
+    out_of_order_results: BTreeMap<u64, CompletedSeed>,
     next_seed_index: u64,
     total_seed_count: u64,
     args: &'t SweepArgs,
@@ -281,7 +271,7 @@ impl<'t, 's, 'a> SweepReporter<'t, 's, 'a> {
         Self {
             lab: base_run.lab(),
             summary: SweepSummary::new(base_run),
-            buffered_results_by_seed_index: BTreeMap::new(),
+            out_of_order_results: BTreeMap::new(),
             next_seed_index: 0,
             total_seed_count,
             args,
@@ -322,8 +312,8 @@ impl<'t, 's, 'a> SweepReporter<'t, 's, 'a> {
     }
 
     fn record_result(&mut self, completed: CompletedSeed) -> Result<(), CliError> {
-        self.buffered_results_by_seed_index.insert(completed.seed_index, completed);
-        while let Some(completed) = self.buffered_results_by_seed_index.remove(&self.next_seed_index) {
+        self.out_of_order_results.insert(completed.seed_index, completed);
+        while let Some(completed) = self.out_of_order_results.remove(&self.next_seed_index) {
             self.next_seed_index += 1;
             self.summary.add_result(&completed.result);
             self.summary.twice += u64::from(completed.was_rerun_to_check_determinism);

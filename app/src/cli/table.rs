@@ -6,10 +6,10 @@ use std::ops::Range;
 pub(super) struct Table {
     indent: &'static str,
     right_aligned_columns: Range<usize>,
-    rows: Vec<Row>,
+    rows: Vec<TableRow>,
 }
 
-struct Row {
+struct TableRow {
     cells: Vec<String>,
     detail_lines: Vec<String>,
 }
@@ -29,7 +29,8 @@ impl Table {
     }
 
     pub(super) fn add_row(&mut self, cells: impl IntoIterator<Item = impl Into<String>>) {
-        self.rows.push(Row { cells: cells.into_iter().map(Into::into).collect(), detail_lines: Vec::new() });
+        self.rows
+            .push(TableRow { cells: cells.into_iter().map(Into::into).collect(), detail_lines: Vec::new() });
     }
 
     /// Adds a line below the latest row. It does not affect the column widths.

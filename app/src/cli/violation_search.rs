@@ -7,11 +7,11 @@ use ::run::failure_search::{FoundViolation, SearchGoal, SearchProgress, ShrinkSt
 use ::run::report::JSON_SCHEMA_VERSION;
 use ::run::{Run, guarantees, sweep};
 use serde_json::json;
-use sim::kit::{capitalized, count_with_noun};
+use sim::kit::{capitalized, pluralize};
 use sim::names::NameKind;
 use sim::{RunPosition, Span};
 
-use super::args::BreakArgs;
+use super::args::ViolationSearchArgs;
 use super::run::trace_digest_at;
 use super::table::Table;
 use super::terminal::Console;
@@ -27,9 +27,12 @@ const EXTERNAL_PROGRAM_RUN_LENGTH: sim::Time = sim::Time::millis(15_000);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Runs `potholes break` and returns its exit code.
-pub(crate) fn run_break_command(args: &BreakArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+pub(crate) fn run_violation_search(
+    args: &ViolationSearchArgs,
+    out: &mut Console<'_, '_>,
+) -> Result<u8, CliError> {
     let mut base_run = args.what.build_run()?;
-    external::require_program(&base_run)?;
+    external::ensure_program_available(&base_run)?;
     if args.what.how.program.bin.is_some()
         && args.what.how.length.is_none()
         && args.what.lab == base_run.lab_id()
@@ -94,7 +97,7 @@ pub(crate) fn run_break_command(args: &BreakArgs, out: &mut Console<'_, '_>) -> 
         external::save_run(run, shown, trace_digest_at(run, shown), path, out)?;
     }
     Ok(match &status.best {
-        Some((run, ..)) => external::check_determinism(run, EXIT_VIOLATION, out),
+        Some((run, ..)) => external::warn_if_nondeterministic(run, EXIT_VIOLATION, out),
         None if stopped_early || status.tried.0 == 0 => EXIT_INCONCLUSIVE,
         None => EXIT_OK,
     })
@@ -175,8 +178,8 @@ fn format_report(
     let lab = base_run.lab();
     let effort = format!(
         "{} ({}) in {:.1} s",
-        count_with_noun(attempts, "run"),
-        count_with_noun(events, "event"),
+        pluralize(attempts, "run"),
+        pluralize(events, "event"),
         wall_ms as f64 / 1000.0
     );
     if let Some((run, violation, shrink_stats)) = &status.best {
@@ -250,13 +253,13 @@ fn format_failure(run: &Run, violation: &FoundViolation, shrink_stats: ShrinkSta
         &mut lines,
         &format!(
             "Steps to reproduce (shrunk from {} to {})",
-            count_with_noun(shrink_stats.before as u64, "command"),
+            pluralize(shrink_stats.before as u64, "command"),
             shrink_stats.after
         ),
     );
     lines.push(format!("\nReplay:  {}", sweep::replay_command_line(run)));
     lines.push(match run.has_external_program() {
-        true => external::SAVE_HINT.to_owned(),
+        true => external::SAVE_AND_OPEN_HINT.to_owned(),
         false => format!("Link:    #{}", link_to_failing_run(run, violation)),
     });
     lines

@@ -40,7 +40,8 @@ pub(crate) fn run_window_command(
     out: &mut Console<'_, '_>,
 ) -> Result<u8, CliError> {
     // The program stays registered for as long as this run exists, which is until the window closes.
-    let with_program = program.bin.as_ref().map(|_| open_with_program(file_or_link, program)).transpose()?;
+    let with_program =
+        program.bin.as_ref().map(|_| open_run_with_program(file_or_link, program)).transpose()?;
     let target = match &with_program {
         Some(opened) => Some(LaunchTarget::Run(opened.run.to_link(opened.shown, None))),
         None => file_or_link.map(resolve_launch_target).transpose()?,
@@ -53,7 +54,7 @@ pub(crate) fn run_window_command(
 }
 
 /// Opens a saved run, and replaces its program and any recorded output with the `--bin` program.
-fn open_with_program(
+fn open_run_with_program(
     file_or_link: Option<&str>,
     program: &ProgramOptions,
 ) -> Result<::run::ParsedRun, CliError> {
@@ -64,7 +65,7 @@ fn open_with_program(
         )
     })?;
     let mut opened = run_spec::open_run(file_or_link)?;
-    program.attach_to(&mut opened.run)?;
+    program.attach_program_to(&mut opened.run)?;
     Ok(opened)
 }
 
@@ -93,7 +94,7 @@ pub(super) fn resolve_launch_target(file_or_link: &str) -> Result<LaunchTarget, 
         };
         return Err(if is_word { CliError::Other(neither()) } else { not_a_run });
     }
-    let bytes = std::fs::read(path).map_err(|error| CliError::for_file(path, error))?;
+    let bytes = std::fs::read(path).map_err(|error| CliError::from_file_io(path, error))?;
     if bytes.starts_with(b"potholes") {
         return Err(not_a_run);
     }

@@ -4,7 +4,7 @@ use ::run::guarantees;
 use ::run::report::OperationCounts;
 use serde_json::Value;
 use sim::Lab;
-use sim::kit::{capitalized, count_with_noun, join_with_and, plural};
+use sim::kit::{capitalized, join_and, plural, pluralize};
 use sim::names::{Name, NameKind};
 
 use crate::number_format::format_number;
@@ -13,12 +13,9 @@ use crate::number_format::format_number;
 pub(super) const NO_VIOLATION_VERDICT: &str = "No guarantee is violated.";
 
 /// The verdict when the guarantees with these titles could not be decided.
-pub(super) fn inconclusive_verdict(titles: &[String]) -> String {
-    let subject = if titles.len() > 2 {
-        count_with_noun(titles.len() as u64, "guarantee")
-    } else {
-        join_with_and(titles)
-    };
+pub(super) fn format_inconclusive_verdict(titles: &[String]) -> String {
+    let subject =
+        if titles.len() > 2 { pluralize(titles.len() as u64, "guarantee") } else { join_and(titles) };
     format!("Inconclusive: the checker could not decide {subject}.")
 }
 
@@ -72,7 +69,7 @@ pub(super) fn latency_footnote(lab: &dyn Lab, operations: &OperationCounts) -> O
     lab.measures().iter().any(|measure| operations.latency_caveat(measure.id).is_some()).then(|| {
         format!(
             "  Latencies exclude {} that never received a response.",
-            count_with_noun(operations.unanswered, "operation")
+            pluralize(operations.unanswered, "operation")
         )
     })
 }

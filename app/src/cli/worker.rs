@@ -3,7 +3,7 @@
 //! The lab's own limits should stop every program. This is the second line of defence: whatever goes wrong in a child, `grade`
 //! still grades the other submissions and `serve` keeps serving.
 //!
-//! The child is this same program, started with [`WORKER_MODE_CLI_FLAG`]. It reads a [`WorkerRequest`] as JSON on standard input and writes its
+//! The child is this same program, started with [`WORKER_MODE_FLAG`]. It reads a [`WorkerRequest`] as JSON on standard input and writes its
 //! result to standard output.
 
 use std::io::{self, Read, Write};
@@ -17,14 +17,14 @@ use serde::{Deserialize, Serialize};
 use super::{card_content, marking};
 
 /// The only argument of a child process.
-pub(super) const WORKER_MODE_CLI_FLAG: &str = "--internal-worker";
+pub(super) const WORKER_MODE_FLAG: &str = "--internal-worker";
 /// A child that gets little CPU time, or is blocked, is killed after this multiple of its time limit.
-const WALL_CLOCK_TIMEOUT_MULTIPLIER: u32 = if cfg!(unix) { 5 } else { 1 };
+const WALL_TIME_LIMIT_FACTOR: u32 = if cfg!(unix) { 5 } else { 1 };
 /// The longest result that is read from a child.
-const MAX_RESULT_BYTES: u64 = 16 << 20;
+const MAX_JOB_OUTPUT_BYTES: u64 = 16 << 20;
 
 /// The program to start. It is unset when the command line is called as a library, because the caller's executable would
-/// not understand [`WORKER_MODE_CLI_FLAG`].
+/// not understand [`WORKER_MODE_FLAG`].
 static WORKER_EXECUTABLE: OnceLock<io::Result<PathBuf>> = OnceLock::new();
 
 #[derive(Serialize, Deserialize)]
@@ -69,7 +69,7 @@ pub(super) enum WorkerFailure {
     Other(String),
 }
 
-/// Makes [`run_job`] use child processes from now on.
+/// Makes [`run_job_with_limits`] use child processes from now on.
 pub(super) fn enable_worker_subprocesses() {
     // On Linux this path stays valid even if the program is replaced by an upgrade while it runs.
     let own = PathBuf::from("/proc/self/exe");
@@ -77,7 +77,7 @@ pub(super) fn enable_worker_subprocesses() {
 }
 
 /// Runs a job, in a child process if [`enable_worker_subprocesses`] has been called, and returns its output.
-pub(super) fn run_job(job: WorkerJob, limits: ResourceLimits) -> Result<Vec<u8>, WorkerFailure> {
+pub(super) fn run_job_with_limits(job: WorkerJob, limits: ResourceLimits) -> Result<Vec<u8>, WorkerFailure> {
     let other = |error: &dyn std::fmt::Display| {
         WorkerFailure::Other(format!("cannot start a child process: {error}"))
     };
@@ -85,8 +85,8 @@ pub(super) fn run_job(job: WorkerJob, limits: ResourceLimits) -> Result<Vec<u8>,
         Some(Ok(program)) => {
             let request =
                 serde_json::to_vec(&WorkerRequest { job, limits }).map_err(|error| other(&error))?;
-            let timeout = Duration::from_secs(limits.cpu_seconds.into()) * WALL_CLOCK_TIMEOUT_MULTIPLIER;
-            run_child_with_timeout(Command::new(program).arg(WORKER_MODE_CLI_FLAG), &request, timeout)
+            let timeout = Duration::from_secs(limits.cpu_seconds.into()) * WALL_TIME_LIMIT_FACTOR;
+            run_child_with_timeout(Command::new(program).arg(WORKER_MODE_FLAG), &request, timeout)
                 .map_err(|error| other(&error))?
         }
         Some(Err(error)) => Err(other(error)),
@@ -113,10 +113,10 @@ fn run_child_with_timeout(
             let _ = stdin.write_all(request);
             drop(stdin);
             let mut bytes = Vec::new();
-            let _ = stdout.take(MAX_RESULT_BYTES).read_to_end(&mut bytes);
+            let _ = stdout.take(MAX_JOB_OUTPUT_BYTES).read_to_end(&mut bytes);
             let _ = finished.send(bytes);
         });
-        let stderr_tail = scope.spawn(|| read_tail(stderr));
+        let stderr_tail = scope.spawn(|| read_stream_tail(stderr));
         let output = output.recv_timeout(timeout);
         if output.is_err() {
             child.kill()?;
@@ -131,7 +131,7 @@ fn run_child_with_timeout(
 }
 
 /// Reads to the end, and keeps only the last part. A learner's program may print megabytes before that.
-fn read_tail(mut stream: impl Read) -> String {
+fn read_stream_tail(mut stream: impl Read) -> String {
     const STDERR_TAIL_BYTES: usize = 400;
     let (mut tail, mut chunk) = (Vec::new(), [0; 8_192]);
     while let Ok(count @ 1..) = stream.read(&mut chunk) {

@@ -1,7 +1,7 @@
 //! The labs' Rust source code. The desktop program has it built in, and the web app downloads one lab at a time.
 //!
 //! [`source_files`] records that a lab's code is needed. `page.js` polls [`next_lab_to_download`], downloads that lab's file, which
-//! `web/tool/src/sources.rs` describes, and passes it to [`receive_download`].
+//! `web/tool/src/sources.rs` describes, and passes it to [`receive_source_download`].
 
 use std::cell::RefCell;
 
@@ -49,7 +49,7 @@ pub fn next_lab_to_download() -> Option<&'static str> {
 
 /// Parses and stores a lab's downloaded file. Invalid contents, such as an empty string or a proxy's error page, count as a
 /// failed download.
-pub fn receive_download(lab_id: &str, contents: String) {
+pub fn receive_source_download(lab_id: &str, contents: String) {
     let Some(texts) = split_download_into_named_texts(contents) else {
         return set_download_status(lab_id, LoadState::Failed);
     };

@@ -114,12 +114,12 @@ icons! {
 
 /// Paints an icon of `size` points around `centre`, on whole pixels.
 pub fn paint_icon(painter: &Painter, icon: Icon, centre: Pos2, size: f32, colour: Color32) {
-    paint_on_background(painter, icon, centre, size, colour, Color32::TRANSPARENT);
+    paint_icon_on_background(painter, icon, centre, size, colour, Color32::TRANSPARENT);
 }
 
 /// Like [`paint_icon`], but takes the background colour, in which [`Icon::GuaranteeHolds`] and [`Icon::GuaranteeViolated`] draw the mark on their
 /// disc.
-pub fn paint_on_background(
+pub fn paint_icon_on_background(
     painter: &Painter,
     icon: Icon,
     centre: Pos2,
@@ -147,14 +147,21 @@ fn pixel_aligned_pen(painter: &Painter, centre: Pos2, size: f32, colour: Color32
 /// Adds an icon to the layout as a non-interactive, unnamed decoration.
 pub fn show_icon(ui: &mut Ui, icon: Icon, size: f32, colour: Color32) -> Response {
     let (rect, response) = ui.allocate_exact_size(Vec2::splat(size), Sense::empty());
-    paint_on_background(ui.painter(), icon, rect.center(), size, colour, crate::theme::palette(ui).panel);
+    paint_icon_on_background(
+        ui.painter(),
+        icon,
+        rect.center(),
+        size,
+        colour,
+        crate::theme::palette(ui).panel,
+    );
     response
 }
 
 fn draw_icon(icon: Icon, pen: &IconPen<'_>, background: Color32) {
     match icon {
         Icon::Logo | Icon::LeaderCrown | Icon::StaleLeaderCrown | Icon::Theme | Icon::Link | Icon::Flag => {
-            draw_emblem_icon(icon, pen)
+            draw_logo_or_crown_icon(icon, pen)
         }
         Icon::Play
         | Icon::Pause
@@ -187,7 +194,7 @@ fn mirror_horizontally<const N: usize>(points: [[f32; 2]; N]) -> [[f32; 2]; N] {
     points.map(|[x, y]| [pen::ICON_GRID_SIZE - x, y])
 }
 
-fn draw_emblem_icon(icon: Icon, pen: &IconPen<'_>) {
+fn draw_logo_or_crown_icon(icon: Icon, pen: &IconPen<'_>) {
     match icon {
         Icon::Logo => {
             pen.with_scaled_stroke_width(1.3).stroke_circle([12.0, 12.0], 10.2);
@@ -228,16 +235,16 @@ fn draw_emblem_icon(icon: Icon, pen: &IconPen<'_>) {
 }
 
 fn draw_playback_icon(icon: Icon, pen: &IconPen<'_>) {
-    const FORWARD_TRIANGLE: [[f32; 2]; 3] = [[7.0, 4.5], [18.5, 12.0], [7.0, 19.5]];
-    const SHORT_FORWARD_TRIANGLE: [[f32; 2]; 3] = [[6.0, 5.0], [15.5, 12.0], [6.0, 19.0]];
+    const PLAY_TRIANGLE_POINTS: [[f32; 2]; 3] = [[7.0, 4.5], [18.5, 12.0], [7.0, 19.5]];
+    const SHORT_TRIANGLE_POINTS: [[f32; 2]; 3] = [[6.0, 5.0], [15.5, 12.0], [6.0, 19.0]];
     match icon {
         Icon::Play => pen.fill_rounded_polygon(&[[7.5, 4.0], [19.5, 12.0], [7.5, 20.0]]),
         Icon::Pause => {
             pen.fill_rounded_polygon(&[[6.5, 5.0], [8.5, 5.0], [8.5, 19.0], [6.5, 19.0]]);
             pen.fill_rounded_polygon(&[[15.5, 5.0], [17.5, 5.0], [17.5, 19.0], [15.5, 19.0]]);
         }
-        Icon::StepForward => pen.draw_closed_polyline(&FORWARD_TRIANGLE),
-        Icon::StepBack => pen.draw_closed_polyline(&mirror_horizontally(FORWARD_TRIANGLE)),
+        Icon::StepForward => pen.draw_closed_polyline(&PLAY_TRIANGLE_POINTS),
+        Icon::StepBack => pen.draw_closed_polyline(&mirror_horizontally(PLAY_TRIANGLE_POINTS)),
         Icon::ToStart => {
             pen.draw_polyline(&[[4.0, 4.5], [4.0, 19.5]]);
             pen.draw_closed_polyline(&[[19.5, 4.5], [8.5, 12.0], [19.5, 19.5]]);
@@ -247,11 +254,11 @@ fn draw_playback_icon(icon: Icon, pen: &IconPen<'_>) {
             pen.draw_closed_polyline(&[[4.5, 4.5], [15.5, 12.0], [4.5, 19.5]]);
         }
         Icon::NextEvent => {
-            pen.draw_closed_polyline(&SHORT_FORWARD_TRIANGLE);
+            pen.draw_closed_polyline(&SHORT_TRIANGLE_POINTS);
             pen.fill_circle([20.5, 12.0], 2.2);
         }
         _ => {
-            pen.draw_closed_polyline(&mirror_horizontally(SHORT_FORWARD_TRIANGLE));
+            pen.draw_closed_polyline(&mirror_horizontally(SHORT_TRIANGLE_POINTS));
             pen.fill_circle([3.5, 12.0], 2.2);
         }
     }
@@ -275,8 +282,8 @@ fn draw_verdict_icon(icon: Icon, pen: &IconPen<'_>, background: Color32) {
 }
 
 fn draw_arrow_icon(icon: Icon, pen: &IconPen<'_>) {
-    const RIGHT_ARROWHEAD: [[f32; 2]; 3] = [[13.0, 5.5], [19.5, 12.0], [13.0, 18.5]];
-    const ARROW_SHAFT: [[f32; 2]; 2] = [[4.5, 12.0], [19.5, 12.0]];
+    const RIGHT_ARROWHEAD_POINTS: [[f32; 2]; 3] = [[13.0, 5.5], [19.5, 12.0], [13.0, 18.5]];
+    const ARROW_SHAFT_POINTS: [[f32; 2]; 2] = [[4.5, 12.0], [19.5, 12.0]];
     let turned = |points: &[[f32; 2]]| -> Vec<[f32; 2]> {
         points
             .iter()
@@ -302,8 +309,8 @@ fn draw_arrow_icon(icon: Icon, pen: &IconPen<'_>) {
             pen.draw_polyline(&[[9.5, 20.0], [15.0, 20.0]]);
         }
         _ => {
-            pen.draw_polyline(&turned(&ARROW_SHAFT));
-            pen.draw_polyline(&turned(&RIGHT_ARROWHEAD));
+            pen.draw_polyline(&turned(&ARROW_SHAFT_POINTS));
+            pen.draw_polyline(&turned(&RIGHT_ARROWHEAD_POINTS));
         }
     }
 }

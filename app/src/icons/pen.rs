@@ -9,7 +9,7 @@ use eframe::egui::{Color32, Painter, Pos2, Rect, Shape, Stroke, Vec2, epaint::Pa
 pub(super) const ICON_GRID_SIZE: f32 = 24.0;
 
 /// Sines of 0 to 90 degrees in steps of five.
-const SINES_PER_FIVE_DEGREES: [f32; 19] = [
+const SINE_TABLE_5_DEGREE_STEPS: [f32; 19] = [
     0.0,
     0.087_155_74,
     0.173_648_18,
@@ -33,7 +33,7 @@ const SINES_PER_FIVE_DEGREES: [f32; 19] = [
 
 fn sine_from_lookup_table(five_degree_steps: i32) -> f32 {
     let five_degree_steps = five_degree_steps.rem_euclid(72);
-    let at = |five_degree_steps: i32| SINES_PER_FIVE_DEGREES[five_degree_steps as usize];
+    let at = |five_degree_steps: i32| SINE_TABLE_5_DEGREE_STEPS[five_degree_steps as usize];
     match five_degree_steps {
         0..=18 => at(five_degree_steps),
         19..=36 => at(36 - five_degree_steps),

@@ -12,7 +12,7 @@ use crate::widgets::{self, Button};
 
 /// The state of the request form.
 #[derive(Default)]
-pub struct RequestForm {
+pub struct ClientRequestForm {
     client_index: usize,
     operation_type_index: usize,
     arguments: String,
@@ -20,7 +20,7 @@ pub struct RequestForm {
     wants_focus: bool,
 }
 
-impl RequestForm {
+impl ClientRequestForm {
     /// Moves the keyboard focus to the request's arguments when the panel is next shown.
     pub fn request_focus(&mut self) {
         self.wants_focus = true;

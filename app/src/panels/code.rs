@@ -15,9 +15,9 @@ use crate::icons::Icon;
 use crate::state::State;
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 use crate::widgets::{self, Button, CodeEditor};
-use lines::ExecutedLines;
+use lines::ExecutedLineHighlights;
 use log::LogPane;
-use typeahead::TypeaheadBuffer;
+use typeahead::DeferredKeyBuffer;
 
 /// In a panel shorter than this many points, the title row is left out and its controls move into the menu.
 const MIN_HEIGHT_FOR_TITLE: f32 = 260.0;
@@ -27,7 +27,7 @@ const LOG_HEIGHT_FRACTION: f32 = 0.4;
 /// The text in the editor.
 struct EditorBuffer {
     /// The program that the nodes were running when this text was loaded.
-    program_running_when_loaded: String,
+    base_program_text: String,
     /// The lesson step or assignment that the text belongs to.
     draft_storage_key: Option<String>,
     text: String,
@@ -48,7 +48,7 @@ pub struct ProgramPanel {
     buffer: Option<EditorBuffer>,
     /// The editor's text, if it was edited in this frame.
     text_edited_this_frame: Option<String>,
-    executed_lines: ExecutedLines,
+    executed_lines: ExecutedLineHighlights,
     log_pane: LogPane,
     /// Whether the log is open inside this panel.
     is_log_open: bool,
@@ -56,7 +56,7 @@ pub struct ProgramPanel {
     line_to_scroll_to: Option<u32>,
     /// The line at which a node has stopped. The editor scrolls to it once.
     line_where_node_stopped: Option<u32>,
-    typeahead: TypeaheadBuffer,
+    deferred_keys: DeferredKeyBuffer,
 }
 
 fn editor_id() -> Id {
@@ -77,7 +77,7 @@ impl ProgramPanel {
     /// Defers key presses that follow a click in the editor to the next frame, so that they apply at the new cursor position.
     /// Call it before anything else reads the frame's input.
     pub(crate) fn defer_keys_after_click(&mut self, context: &Context) {
-        self.typeahead.defer_keys_after_click(context);
+        self.deferred_keys.defer_keys_after_click(context);
     }
 
     /// Shows the panel in a phone's sheet, with a button that opens the log below the editor.
@@ -96,7 +96,7 @@ impl ProgramPanel {
     pub(crate) fn show_log(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         if let Some(line) = self.log_pane.show(ui, state, actions) {
             self.line_to_scroll_to = Some(line);
-            self.executed_lines.skip_next_scroll();
+            self.executed_lines.skip_next_auto_scroll();
         }
     }
 
@@ -127,7 +127,7 @@ impl ProgramPanel {
             }
             return;
         }
-        let mut buffer = self.take_buffer(ui.ctx(), state, running);
+        let mut buffer = self.take_or_reload_buffer(ui.ctx(), state, running);
         let has_title = ui.available_height() >= MIN_HEIGHT_FOR_TITLE;
         if has_title {
             self.show_title_row(ui, is_in_sheet, actions);
@@ -154,7 +154,7 @@ impl ProgramPanel {
         {
             request = Some(EditorButtonAction::RunProgram);
         }
-        self.show_text_and_status(ui, state, &mut buffer, has_title);
+        self.show_editor_and_status(ui, state, &mut buffer, has_title);
         match request {
             Some(EditorButtonAction::RunProgram) if buffer.can_run() => {
                 actions.push(UiAction::Edit(RunEdit::Code(buffer.text.clone())))
@@ -172,11 +172,16 @@ impl ProgramPanel {
 
     /// Takes the editor's buffer out of `self`. If the running program or the exercise has changed, returns a new buffer with
     /// the saved draft, or else with the running program.
-    fn take_buffer(&mut self, context: &Context, state: &State, running_program: &str) -> EditorBuffer {
+    fn take_or_reload_buffer(
+        &mut self,
+        context: &Context,
+        state: &State,
+        running_program: &str,
+    ) -> EditorBuffer {
         let draft_storage_key = state.draft_key();
         match self.buffer.take() {
             Some(buffer)
-                if buffer.program_running_when_loaded == running_program
+                if buffer.base_program_text == running_program
                     && buffer.draft_storage_key == draft_storage_key =>
             {
                 return buffer;
@@ -190,12 +195,7 @@ impl ProgramPanel {
         }
         let text = state.draft_to_restore().unwrap_or(running_program).to_owned();
         let syntax_error = state.lab().read_code(&text).err();
-        EditorBuffer {
-            program_running_when_loaded: running_program.to_owned(),
-            draft_storage_key,
-            text,
-            syntax_error,
-        }
+        EditorBuffer { base_program_text: running_program.to_owned(), draft_storage_key, text, syntax_error }
     }
 
     fn show_title_row(&mut self, ui: &mut Ui, is_in_sheet: bool, actions: &mut Vec<UiAction>) {
@@ -225,7 +225,7 @@ impl ProgramPanel {
 
     /// Shows the program's text and, below it, the status line: an error, the event whose lines are highlighted, or a
     /// reminder.
-    fn show_text_and_status(
+    fn show_editor_and_status(
         &mut self,
         ui: &mut Ui,
         state: &State,
@@ -234,7 +234,7 @@ impl ProgramPanel {
     ) {
         let is_running = !buffer.is_modified();
         let stopped = state.program_error().filter(|_| is_running);
-        let first_line = self.executed_lines.update_for_selection(state, is_running);
+        let first_line = self.executed_lines.follow_selection(state, is_running);
         let stopped_at = stopped.as_ref().map(|error| error.line);
         let has_stopped = std::mem::replace(&mut self.line_where_node_stopped, stopped_at) != stopped_at;
         let reveal = self.line_to_scroll_to.take().or(stopped_at.filter(|_| has_stopped)).or(first_line);
@@ -264,7 +264,7 @@ impl ProgramPanel {
             .scroll_to_line(reveal);
         let response =
             editor.show(&mut ui.new_child(UiBuilder::new().id_salt("text").max_rect(text)), &mut buffer.text);
-        self.typeahead.set_editor_rect(response.rect);
+        self.deferred_keys.set_editor_rect(response.rect);
         if response.changed() {
             buffer.syntax_error = state.lab().read_code(&buffer.text).err();
             self.text_edited_this_frame = Some(buffer.text.clone());
@@ -291,7 +291,7 @@ impl ProgramPanel {
 
 impl EditorBuffer {
     fn is_modified(&self) -> bool {
-        self.text != self.program_running_when_loaded
+        self.text != self.base_program_text
     }
 
     fn can_run(&self) -> bool {
@@ -310,7 +310,7 @@ fn show_run_buttons(
     let runs = ui.add_enabled_ui(buffer.can_run(), |ui| run.tooltip(tip).show(ui)).inner.clicked();
     if !buffer.is_modified() && Button::primary("Try to break it").show(ui).clicked() {
         actions.push(UiAction::ShowTab(SidePanelTab::ViolationSearch));
-        actions.push(UiAction::Search(ViolationSearchAction::Start));
+        actions.push(UiAction::Search(ViolationSearchAction::StartSearch));
     }
     runs.then_some(EditorButtonAction::RunProgram)
 }
@@ -323,7 +323,7 @@ fn show_program_menu(
 ) -> Option<EditorButtonAction> {
     if let Some(default) = state
         .built_in_program()
-        .filter(|default| !buffer.is_modified() && *default != buffer.program_running_when_loaded)
+        .filter(|default| !buffer.is_modified() && *default != buffer.base_program_text)
     {
         let restore = ui.button("Restore the default program");
         if restore.on_hover_text("You can get your own program back with Undo").clicked() {

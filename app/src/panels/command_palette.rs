@@ -12,7 +12,7 @@ use crate::within::Within;
 
 /// A search field and its results.
 #[derive(Default)]
-pub struct SearchField {
+pub struct CommandSearch {
     query: String,
     /// The index of the highlighted result, which Enter activates.
     highlighted_index: usize,
@@ -32,9 +32,9 @@ pub struct SearchField {
 /// The maximum number of lines of description per result.
 const MAX_DESCRIPTION_LINES: usize = 2;
 
-impl SearchField {
+impl CommandSearch {
     /// Focuses the field and passes it the input that was already typed.
-    pub fn focus(&mut self, typed_events: &[Event]) {
+    pub fn focus_and_type(&mut self, typed_events: &[Event]) {
         self.wants_focus = true;
         self.apply_typed_events(typed_events);
     }
@@ -119,8 +119,7 @@ impl SearchField {
         }
         let entered = std::mem::take(&mut self.has_unhandled_enter_press);
         let mut chosen = self.results.get(self.highlighted_index).filter(|_| entered).cloned();
-        let complete =
-            super::loading::is_downloaded_else_show_notice(ui, "the lessons, failures and definitions");
+        let complete = super::loading::require_download(ui, "the lessons, failures and definitions");
         for (index, entry) in self.results.iter().enumerate() {
             let row = show_result_row(ui, entry, index == self.highlighted_index);
             if index == self.highlighted_index && std::mem::take(&mut self.should_scroll_to_highlight) {
@@ -175,14 +174,14 @@ fn show_result_row(ui: &mut Ui, entry: &SearchEntry, is_highlighted: bool) -> ef
 #[derive(Default)]
 pub struct CommandPalette {
     is_open: bool,
-    search_field: SearchField,
+    search_field: CommandSearch,
 }
 
 impl CommandPalette {
     /// Opens the palette and passes it the input that was already typed.
     pub fn open(&mut self, typed_events: &[Event]) {
         *self = Self { is_open: true, ..Self::default() };
-        self.search_field.focus(typed_events);
+        self.search_field.focus_and_type(typed_events);
     }
 
     /// Whether the palette is open.

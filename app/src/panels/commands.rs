@@ -16,7 +16,7 @@ use crate::widgets::{self, Button};
 #[derive(Default)]
 pub struct CommandListPanel {
     /// The line being edited: its index (the list's length for a new command), its text and any error.
-    edited_index_text_and_error: Option<(usize, String, Option<String>)>,
+    line_being_edited: Option<(usize, String, Option<String>)>,
 }
 
 impl CommandListPanel {
@@ -36,11 +36,11 @@ impl CommandListPanel {
             for (index, timed) in commands.iter().enumerate() {
                 self.show_command_row(ui, state, index, timed, actions);
             }
-            if matches!(&self.edited_index_text_and_error, Some((index, ..)) if *index == commands.len()) {
+            if matches!(&self.line_being_edited, Some((index, ..)) if *index == commands.len()) {
                 self.show_command_editor(ui, state, actions);
             } else if Button::secondary("Add a command").icon(Icon::Plus).show(ui).clicked() {
                 let text = format!("{} ", state.playback.shown_moment());
-                self.edited_index_text_and_error = Some((commands.len(), text, None));
+                self.line_being_edited = Some((commands.len(), text, None));
             }
         });
     }
@@ -53,7 +53,7 @@ impl CommandListPanel {
         timed: &TimedCommand,
         actions: &mut Vec<UiAction>,
     ) {
-        if matches!(&self.edited_index_text_and_error, Some((place, ..)) if *place == index) {
+        if matches!(&self.line_being_edited, Some((place, ..)) if *place == index) {
             return self.show_command_editor(ui, state, actions);
         }
         let commands = &state.playback.run().commands;
@@ -74,7 +74,7 @@ impl CommandListPanel {
                 if timed.disabled { words.color(theme::palette(ui).faint).strikethrough() } else { words };
             let label = ui.add(eframe::egui::Button::new(words).frame(false).truncate());
             if label.on_hover_text(format!("Edit “{text}”")).clicked() {
-                self.edited_index_text_and_error = Some((index, text.clone(), None));
+                self.line_being_edited = Some((index, text.clone(), None));
             }
         });
         widgets::indented_label(
@@ -129,7 +129,7 @@ impl CommandListPanel {
     }
 
     fn show_command_editor(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-        let Some((index, mut text, mut parse_error)) = self.edited_index_text_and_error.take() else {
+        let Some((index, mut text, mut parse_error)) = self.line_being_edited.take() else {
             return;
         };
         let field = widgets::text_field(ui, &mut text, "1.5s partition n1 | n2 n3", "Command");
@@ -158,7 +158,7 @@ impl CommandListPanel {
             }
         });
         if keep {
-            self.edited_index_text_and_error = Some((index, text, parse_error));
+            self.line_being_edited = Some((index, text, parse_error));
         }
     }
 }

@@ -5,7 +5,7 @@ use run::Playback;
 use sim::Lab;
 
 use super::guarantees;
-use crate::action::{self, ComparedRunVariation, SidePanelTab, UiAction};
+use crate::action::{self, RunVariation, SidePanelTab, UiAction};
 use crate::command::Command as Key;
 use crate::state::State;
 use crate::state::comparison::{RunDifference, SideBySideComparison};
@@ -18,7 +18,7 @@ use crate::widgets::{self, Button};
 #[derive(Default)]
 pub struct ComparisonPanel {
     setting_assignment_text: String,
-    lab_query: String,
+    lab_search_query: String,
     /// The labs that match the query, cached until the query changes.
     matching_labs: Option<Vec<&'static dyn Lab>>,
 }
@@ -47,7 +47,7 @@ impl ComparisonPanel {
         Popup::menu(&picker).show(|ui| {
             for pothole in state.lab().potholes() {
                 if ui.button(pothole.title).clicked() {
-                    compare(ComparedRunVariation::Setting(pothole_toggle_setting_text(state, pothole.set)));
+                    compare(RunVariation::Setting(pothole_toggle_assignment(state, pothole.set)));
                     ui.close();
                 }
             }
@@ -61,37 +61,38 @@ impl ComparisonPanel {
         );
         let entered = field.lost_focus() && ui.input(|input| input.key_pressed(egui::Key::Enter));
         if entered && self.setting_assignment_text.contains('=') {
-            compare(ComparedRunVariation::Setting(self.setting_assignment_text.trim().to_owned()));
+            compare(RunVariation::Setting(self.setting_assignment_text.trim().to_owned()));
         }
         ui.add_space(spacing::STANDARD_GAP);
         ui.label(theme::heading_text("Compare with another lab"));
-        let field = widgets::text_field(ui, &mut self.lab_query, "Find a lab", "Find a lab");
+        let field = widgets::text_field(ui, &mut self.lab_search_query, "Find a lab", "Find a lab");
         let entered = field.lost_focus() && ui.input(|input| input.key_pressed(egui::Key::Enter));
         if field.changed() {
             self.matching_labs = None;
         }
         let here = state.lab().about().id;
-        let labs = self.matching_labs.get_or_insert_with(|| palette_search::matching_labs(&self.lab_query));
+        let labs =
+            self.matching_labs.get_or_insert_with(|| palette_search::matching_labs(&self.lab_search_query));
         let labs: Vec<_> = labs.iter().filter(|lab| lab.about().id != here).collect();
         if labs.is_empty() {
             ui.label(theme::secondary_text(ui, "No other lab matches your search."));
         }
         if entered
-            && !self.lab_query.trim().is_empty()
+            && !self.lab_search_query.trim().is_empty()
             && let Some(first) = labs.first()
         {
-            compare(ComparedRunVariation::Lab(first.about().id));
+            compare(RunVariation::Lab(first.about().id));
         }
         for lab in labs {
             if Button::secondary(lab.about().title).full_width().show(ui).clicked() {
-                compare(ComparedRunVariation::Lab(lab.about().id));
+                compare(RunVariation::Lab(lab.about().id));
             }
         }
     }
 }
 
 /// Returns the `name=value` assignment that toggles a pothole.
-fn pothole_toggle_setting_text(state: &State, pothole_setting: &str) -> String {
+fn pothole_toggle_assignment(state: &State, pothole_setting: &str) -> String {
     let Some((id, value)) = pothole_setting.split_once('=') else { return pothole_setting.to_owned() };
     let parameters = &state.playback.run().parameters;
     let Some(parameter) = state.lab().parameters().iter().find(|parameter| parameter.id == id) else {
@@ -111,7 +112,7 @@ fn show_active_comparison(
     comparison: &SideBySideComparison,
     actions: &mut Vec<UiAction>,
 ) {
-    let same_lab = matches!(comparison.variation(), ComparedRunVariation::Setting(_));
+    let same_lab = matches!(comparison.variation(), RunVariation::Setting(_));
     if same_lab {
         show_first_difference(
             ui,
@@ -145,7 +146,7 @@ fn show_active_comparison(
         actions.push(UiAction::Beside(action::ComparisonAction::SavePicture));
     }
     if Button::secondary("Stop comparing").full_width().show(ui).clicked() {
-        actions.push(UiAction::Beside(action::ComparisonAction::Stop));
+        actions.push(UiAction::Beside(action::ComparisonAction::EndComparison));
     }
     let [left, right] = comparison.run_titles();
     show_run_guarantees(ui, &format!("{left} (left)"), &state.playback);
@@ -175,10 +176,10 @@ fn show_first_difference(
     };
     for (title, event) in comparison.run_titles().into_iter().zip([&difference.here, &difference.there]) {
         let event = match comparison.variation() {
-            ComparedRunVariation::Setting(_) => {
+            RunVariation::Setting(_) => {
                 comparison.variant_playback().actor_roles().prefix_ids_with_kinds(event)
             }
-            ComparedRunVariation::Lab(_) => event.clone(),
+            RunVariation::Lab(_) => event.clone(),
         };
         if widgets::timed_event_row(ui, &difference.at.to_string(), &format!("{title}: {event}")).clicked() {
             actions.push(UiAction::Beside(action::ComparisonAction::ToDifference(difference.at)));

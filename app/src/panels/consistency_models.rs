@@ -36,7 +36,7 @@ const MAX_MODEL_BOX_WIDTH: f32 = 140.0;
 /// The vertical distance between layers of the map.
 const MAP_LAYER_SPACING: f32 = 60.0;
 /// The height of the timeline that shows a proof.
-const TIMELINE_HEIGHT: f32 = 210.0;
+const PROOF_TIMELINE_HEIGHT: f32 = 210.0;
 
 /// The state of the page: the proof's timeline and the cached map layout.
 #[derive(Default)]
@@ -58,7 +58,7 @@ impl ConsistencyModelsPage {
         show_summary_and_legend(ui, state, map, actions);
         ui.add_space(spacing::STANDARD_GAP);
         let available_width = ui.available_width();
-        let scope = state.model_map_scope();
+        let scope = state.model_map_history_kind();
         let selected = state.selected_model_entry();
         if available_width < MIN_MAP_WIDTH {
             show_model_explanation(ui, state, selected);
@@ -144,7 +144,7 @@ impl ConsistencyModelsPage {
             ..timeline::TimelineInputs::new(story, moment, end, &none)
         };
         let asked = ui
-            .allocate_ui(vec2(ui.available_width(), TIMELINE_HEIGHT), |ui| {
+            .allocate_ui(vec2(ui.available_width(), PROOF_TIMELINE_HEIGHT), |ui| {
                 self.counterexample_timeline.show(ui, shown)
             })
             .inner;
@@ -211,7 +211,7 @@ fn show_summary_and_legend(ui: &mut Ui, state: &State, map: &ModelStatusMap, act
     ui.add_space(spacing::TIGHT_GAP);
     ui.horizontal_wrapped(|ui| {
         let scopes = [ModelHistoryKind::Operations, ModelHistoryKind::Transactions];
-        let at = scopes.iter().position(|scope| *scope == state.model_map_scope()).unwrap_or(0);
+        let at = scopes.iter().position(|scope| *scope == state.model_map_history_kind()).unwrap_or(0);
         if let Some(at) = widgets::segmented_control(ui, &["single-object", "transactional"], at) {
             actions.push(UiAction::Models(action::ConsistencyMapAction::Show(scopes[at])));
         }
@@ -326,7 +326,9 @@ fn paint_implication_lines(
 ) {
     let palette = theme::palette(ui);
     let of_chosen = |from: Model, to: Model| {
-        selected.is_some_and(|selected| selected.model.is_at_least(from) || to.is_at_least(selected.model))
+        selected.is_some_and(|selected| {
+            selected.model.is_at_least_as_strong_as(from) || to.is_at_least_as_strong_as(selected.model)
+        })
     };
     let (mut plain, mut bright) = (Vec::new(), Vec::new());
     for line in &layout.lines {
@@ -367,7 +369,7 @@ fn show_model_box(ui: &mut Ui, node: &ModelStatusEntry, rect: Rect, is_selected:
         StrokeKind::Inside,
     );
     let mark = rect.left_center() + vec2(12.0, -7.0);
-    icons::paint_on_background(
+    icons::paint_icon_on_background(
         ui.painter(),
         widgets::verdict_icon(verdict),
         mark,

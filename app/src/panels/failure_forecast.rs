@@ -7,7 +7,7 @@ use run::failure_forecast::{
 };
 use sim::Time;
 
-use crate::action::{ForecastOrBranchComparisonAction, UiAction};
+use crate::action::{AlternativeRunsAction, UiAction};
 use crate::state::State;
 use crate::theme::{self, TextSize, spacing};
 use crate::widgets::{self, Button};
@@ -19,7 +19,7 @@ const CHART_HEIGHT: f32 = 120.0;
 const LEFT_MARGIN: f32 = 34.0;
 const BOTTOM_MARGIN: f32 = 16.0;
 /// The horizontal distance within which the pointer selects a data point.
-const HOVER_DISTANCE: f32 = 14.0;
+const HOVER_HIT_DISTANCE: f32 = 14.0;
 
 /// Shows the results so far, or the button that starts the replays.
 pub fn show_point_of_no_return(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
@@ -27,18 +27,17 @@ pub fn show_point_of_no_return(ui: &mut Ui, state: &State, actions: &mut Vec<UiA
         let tip = "Finds when the failure became inevitable by replaying the run from many points, with the same faults \
              but different random choices. Pending timers and messages in flight keep their timing.";
         if Button::secondary("Find the point of no return").tooltip(tip).full_width().show(ui).clicked() {
-            actions
-                .push(UiAction::Futures(ForecastOrBranchComparisonAction::Begin(DEFAULT_FUTURES_PER_FORK)));
+            actions.push(UiAction::Futures(AlternativeRunsAction::Begin(DEFAULT_FUTURES_PER_FORK)));
         }
         return;
     };
-    let analysis = futures.forecast();
+    let analysis = futures.estimator();
     widgets::full_width_separator(ui);
     ui.label(theme::heading_text("Point of no return"));
     if !state.forecast_matches_current_run() {
         ui.label(theme::secondary_text(ui, "These results are for another branch."));
         if Button::secondary("Switch to that branch").full_width().show(ui).clicked() {
-            actions.push(UiAction::Futures(ForecastOrBranchComparisonAction::ReturnToOriginalRun));
+            actions.push(UiAction::Futures(AlternativeRunsAction::ReturnToOriginalRun));
         }
     }
     let steps = analysis.plan().fork_points().len();
@@ -54,13 +53,13 @@ pub fn show_point_of_no_return(ui: &mut Ui, state: &State, actions: &mut Vec<UiA
     show_forecast_conclusion(ui, analysis, decided, futures.is_running(), actions);
     ui.horizontal(|ui| {
         if Button::secondary("Close").show(ui).clicked() {
-            actions.push(UiAction::Futures(ForecastOrBranchComparisonAction::Close));
+            actions.push(UiAction::Futures(AlternativeRunsAction::Close));
         }
         // This button comes last, so that no other button moves under the pointer when it disappears.
         if futures.is_running()
             && Button::secondary("Stop").tooltip("Stop and keep the results so far").show(ui).clicked()
         {
-            actions.push(UiAction::Futures(ForecastOrBranchComparisonAction::Stop));
+            actions.push(UiAction::Futures(AlternativeRunsAction::StopForecast));
         }
     });
 }
@@ -101,7 +100,7 @@ fn show_forecast_conclusion(
                  point before the violation.",
                 counted(last)
             ),
-            (false, PointOfNoReturn::At(_) | PointOfNoReturn::Gradual) => {
+            (false, PointOfNoReturn::At(_) | PointOfNoReturn::GradualRise) => {
                 "The failure became more likely gradually. No single event was decisive.".to_owned()
             }
         };
@@ -133,7 +132,7 @@ fn show_forecast_conclusion(
     let open = |ui: &mut Ui, label: &str, step: usize, breaks: bool, actions: &mut Vec<UiAction>| {
         let tip = "Opens a branch with the same faults but different random choices from that point on";
         if Button::secondary(label).tooltip(tip).full_width().show(ui).clicked() {
-            actions.push(UiAction::Futures(ForecastOrBranchComparisonAction::Open { step, breaks }));
+            actions.push(UiAction::Futures(AlternativeRunsAction::Open { step, breaks }));
         }
     };
     if analysis.estimates().get(before).is_some_and(|point| point.escapes.is_some()) {
@@ -222,7 +221,7 @@ fn show_failure_rate_chart(
     response.widget_info(|| WidgetInfo::labeled(Role::Image, true, &spoken));
     let Some(pointer) = response.hover_pos().or(response.interact_pointer_pos()) else { return };
     let near = known.iter().min_by(|a, b| (a.1 - pointer.x).abs().total_cmp(&(b.1 - pointer.x).abs()));
-    let Some((at, _, point, _)) = near.filter(|(_, x, ..)| (x - pointer.x).abs() < HOVER_DISTANCE) else {
+    let Some((at, _, point, _)) = near.filter(|(_, x, ..)| (x - pointer.x).abs() < HOVER_HIT_DISTANCE) else {
         return;
     };
     let step = &analysis.plan().fork_points()[*at];

@@ -6,7 +6,7 @@ use run::figure::compare::{self, SimulatedVsReferenceValue};
 use run::figure::distribution::EmpiricalDistribution;
 use run::figure::provenance;
 use sim::Lab;
-use sim::figure::{Figure, FigureComputationMethod, Provenance};
+use sim::figure::{Figure, FigureMethod, Provenance};
 use sim::names;
 
 use crate::action::{CustomFigureForm, FigureChoice, FiguresAction, UiAction};
@@ -61,7 +61,7 @@ impl FiguresPage {
         ui.label(theme::secondary_text(ui, figure.source));
         ui.label(theme::secondary_text(ui, provenance::provenance_notes(lab, figure).join(" ")));
         ui.add_space(spacing::TIGHT_GAP);
-        show_compute_buttons(ui, &figures::offered_run_counts(figure), computed, "Reproduce", actions);
+        show_compute_buttons(ui, &figures::run_count_options(figure), computed, "Reproduce", actions);
         ui.add_space(spacing::STANDARD_GAP);
         let simulated_curves = computed.map(|computed| computed.curves.as_slice()).unwrap_or_default();
         let (titles, sources) =
@@ -164,7 +164,7 @@ impl FiguresPage {
         unit: &str,
     ) {
         let parameter = &*names.title(names::NameKind::Setting, setting);
-        let series = |(number, curve)| series_from_curve(number, curve, SeriesInterpolation::Line);
+        let series = |(number, curve)| series_from_curve(number, curve, SeriesInterpolation::Linear);
         let chart = Chart {
             title: "Results by setting value",
             x: ChartAxis { name: parameter, unit: computed.plan().x_unit(), log: needs_log_axis(computed) },
@@ -223,7 +223,7 @@ fn series_from_curve(
 fn chosen_figure(state: &State, choice: FigureChoice) -> Option<&'static Figure> {
     match choice {
         FigureChoice::Published(index) => state.lab().figures().get(index),
-        FigureChoice::LabDefault | FigureChoice::Custom => None,
+        FigureChoice::LabDefault | FigureChoice::CustomFigure => None,
     }
 }
 
@@ -241,8 +241,8 @@ pub fn figure_chart<'a>(
     figure: &'a Figure,
     simulated_curves: &'a [run::figure::SimulatedCurve],
 ) -> Chart<'a> {
-    let shares = matches!(figure.ours, FigureComputationMethod::Distribution { .. });
-    let kind = if shares { SeriesInterpolation::CumulativeSteps } else { SeriesInterpolation::Line };
+    let shares = matches!(figure.ours, FigureMethod::Distribution { .. });
+    let kind = if shares { SeriesInterpolation::CumulativeSteps } else { SeriesInterpolation::Linear };
     let names = compare::curve_names(figure, simulated_curves);
     let number = |name: &str| names.iter().position(|known| known == name).unwrap_or(0);
     let published = figure.published.iter().map(|curve| Series {
@@ -271,11 +271,14 @@ fn show_figure_selector(ui: &mut Ui, state: &State, choice: FigureChoice, action
     names.push("Custom sweep");
     let index = match choice {
         FigureChoice::Published(index) => index,
-        FigureChoice::LabDefault | FigureChoice::Custom => names.len() - 1,
+        FigureChoice::LabDefault | FigureChoice::CustomFigure => names.len() - 1,
     };
     let subject_at = |index: usize| {
-        let choice =
-            if index < lab.figures().len() { FigureChoice::Published(index) } else { FigureChoice::Custom };
+        let choice = if index < lab.figures().len() {
+            FigureChoice::Published(index)
+        } else {
+            FigureChoice::CustomFigure
+        };
         UiAction::Figures(FiguresAction::Show(choice))
     };
     let letters: usize = names.iter().map(|name| name.chars().count() + 3).sum();
@@ -308,7 +311,7 @@ fn show_compute_buttons(
             let share = computed.progress_fraction();
             ui.add(ProgressBar::new(share).desired_width(220.0).text(format!("{:.0} %", share * 100.0)));
             if widgets::secondary_button(ui, "Cancel").clicked() {
-                actions.push(UiAction::Figures(FiguresAction::Cancel));
+                actions.push(UiAction::Figures(FiguresAction::CancelComputation));
             }
         });
         return;
@@ -457,7 +460,7 @@ fn show_comparison_table(
             whats.push(&pair.what);
         }
     }
-    let by_curve = matches!(figure.ours, FigureComputationMethod::Distribution { .. });
+    let by_curve = matches!(figure.ours, FigureMethod::Distribution { .. });
     let (rows, columns) = if by_curve { (curves, whats) } else { (whats, curves) };
     let find = |row: &str, column: &str| {
         let (curve, what) = if by_curve { (row, column) } else { (column, row) };
@@ -469,7 +472,7 @@ fn show_comparison_table(
             let unit = if unit.is_empty() { String::new() } else { format!("in {unit}") };
             ui.label(theme::secondary_text(ui, unit));
             for column in &columns {
-                show_right_aligned(ui, theme::heading_text(&*names.modernize_legacy_wording(column)));
+                show_right_aligned(ui, theme::heading_text(&*names.current_wording(column)));
                 ui.label("");
                 ui.label("");
             }
@@ -483,7 +486,7 @@ fn show_comparison_table(
             }
             ui.end_row();
             for row in rows {
-                ui.label(theme::body_text(&*names.modernize_legacy_wording(row)));
+                ui.label(theme::body_text(&*names.current_wording(row)));
                 for column in &columns {
                     show_comparison_cells(ui, find(row, column));
                 }

@@ -4,7 +4,7 @@ use eframe::egui::{CollapsingHeader, Response, Ui};
 use run::guarantee_status::{GuaranteeOfferStatus, GuaranteeStatus, InvariantApplicability};
 use run::guarantees::{self, GuaranteeDescription};
 use run::{Playback, ViolationCause};
-use sim::kit::{capitalized, join_with_and};
+use sim::kit::{capitalized, join_and};
 use sim::lab::{Invariant, InvariantMode, InvariantStatus, Pothole};
 use sim::names::NameKind;
 use sim::{EventId, Lab, Time};
@@ -33,12 +33,12 @@ pub(super) struct GuaranteeRow {
     applicability: GuaranteeApplicability,
     /// `None` while the check is undecided.
     is_satisfied: Option<bool>,
-    violation: Option<Violation>,
+    violation: Option<GuaranteeViolation>,
     /// Why the guarantee does not apply. Empty if it does.
     why_not_guaranteed: String,
 }
 
-struct Violation {
+struct GuaranteeViolation {
     event: EventId,
     violated_at: Time,
     description: String,
@@ -55,7 +55,7 @@ impl GuaranteeRow {
                 (GuaranteeApplicability::NotGuaranteed, why.clone())
             }
         };
-        let violation = status.broken.as_ref().map(|breach| Violation {
+        let violation = status.broken.as_ref().map(|breach| GuaranteeViolation {
             event: breach.event,
             violated_at: breach.at,
             description: breach.sentence.clone(),
@@ -72,7 +72,7 @@ impl GuaranteeRow {
 
     fn from_invariant(playback: &Playback, invariant: &Invariant, standing: InvariantStatus) -> Self {
         let id = invariant.name;
-        let violation = standing.broken.map(|(event, violated_at, text)| Violation {
+        let violation = standing.broken.map(|(event, violated_at, text)| GuaranteeViolation {
             event,
             violated_at,
             description: text.to_string(),
@@ -121,7 +121,7 @@ impl GuaranteeRow {
     }
 
     fn violation_text(&self) -> Option<String> {
-        let Violation { violated_at, description: text, .. } = self.violation.as_ref()?;
+        let GuaranteeViolation { violated_at, description: text, .. } = self.violation.as_ref()?;
         Some(format!("{} at {violated_at}. {}", self.description.violation_name, clause_to_sentence(text)))
     }
 
@@ -140,7 +140,7 @@ pub(super) fn guarantee_rows(playback: &Playback) -> Vec<GuaranteeRow> {
         let mut name = guarantees::describe_guarantee(playback.lab(), status.guarantee);
         let proof = status.broken.as_ref().map_or(&[][..], |breach| &breach.operations);
         if let Some(anomaly) =
-            stale_read::more_accurate_anomaly_name(status.guarantee, &playback.timeline().operations, proof)
+            stale_read::anomaly_name_override(status.guarantee, &playback.timeline().operations, proof)
         {
             name.violation_name = anomaly.into();
         }
@@ -279,7 +279,7 @@ fn show_coverage_goals(ui: &mut Ui, playback: &Playback) {
 }
 
 /// Names the guarantees that a pothole can violate, in a sentence.
-pub(super) fn describe_guarantees_bug_breaks(lab: &dyn Lab, pothole: &Pothole) -> String {
+pub(super) fn describe_broken_guarantees(lab: &dyn Lab, pothole: &Pothole) -> String {
     let mut titles = Vec::new();
     for title in pothole.breaks.iter().map(|id| guarantees::describe_guarantee(lab, id).title) {
         if !titles.contains(&title) {
@@ -289,7 +289,7 @@ pub(super) fn describe_guarantees_bug_breaks(lab: &dyn Lab, pothole: &Pothole) -
     if titles.is_empty() {
         "Does not violate any guarantee.".to_owned()
     } else {
-        format!("Can violate {}.", join_with_and(titles))
+        format!("Can violate {}.", join_and(titles))
     }
 }
 

@@ -241,7 +241,7 @@ fn show_selected_operation(ui: &mut Ui, history: &ImportedHistorySession) {
     let operations = &history.timeline_data().operations;
     let Some(operation) = usize::try_from(id.0).ok().and_then(|at| operations.get(at)) else { return };
     let lane = history.timeline_data().lane(operation.client).map_or("", |lane| &*lane.name);
-    ui.label(theme::title_text(operation.label_with_result()));
+    ui.label(theme::title_text(operation.result_label()));
     let told = match operation.completed {
         Some(at) => format!("{lane} sent the request at {} and got a response at {at}.", operation.invoked),
         None => format!("{lane} sent the request at {}. The file contains no response.", operation.invoked),

@@ -4,7 +4,7 @@ use eframe::egui::{Align, Label, Layout, Popup, Rect, Response, Sense, Stroke, U
 use sim::kit::capitalized;
 use sim::names::NameKind;
 use sim::rules::RuleFiring;
-use sim::timeline_data::{ActorTimelineState, MessageArrow, RoleCategory, TimelineLane};
+use sim::timeline_data::{MessageArrow, RoleCategory, TimelineLane, TimelineState};
 use sim::view::{ActorStatus, ActorView};
 use sim::{ActorId, Command, EventId, MessageId, RunPosition, TimelineData};
 
@@ -21,7 +21,7 @@ use crate::widgets::{self, Button};
 /// The state of the inspector. It caches the displayed chain of causes, which takes a pass over the trace to compute.
 #[derive(Default)]
 pub struct Inspector {
-    cached_explanation_steps: Option<(CausesCacheKey, Vec<run::ExplanationStep>)>,
+    cached_explanation_steps: Option<(ExplanationCacheKey, Vec<run::ExplanationStep>)>,
     /// For each of those causes, the rules that led to it.
     rule_firings_per_cause: Vec<Vec<RuleFiring>>,
     fired_rules: rules::RuleFiringsCache,
@@ -29,7 +29,7 @@ pub struct Inspector {
 
 /// The cache key for a chain of causes: the event, how far the run was simulated (or shown, if the answer depends on that), and
 /// the number of violations analysed so far.
-type CausesCacheKey = (EventId, RunPosition, usize);
+type ExplanationCacheKey = (EventId, RunPosition, usize);
 
 impl Inspector {
     /// Shows the selection, or the verdict if nothing is selected.
@@ -66,7 +66,7 @@ impl Inspector {
 
     /// Shows the chain of causes of the queried event, or else of the selected actor's current role.
     fn show_causal_chain(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-        let Some((question, event)) = why_heading_and_event(state) else { return };
+        let Some((question, event)) = event_to_explain(state) else { return };
         // For an actor rather than an event, the answer refers to the current time.
         let actor = match &state.selection {
             Selection::Actor(actor) if state.why.is_none() => state.playback.view().actor(*actor),
@@ -156,7 +156,7 @@ fn show_causal_cone_sizes(ui: &mut Ui, state: &State) {
 }
 
 /// Returns the "Why …?" heading for the selection, and the event that it asks about.
-fn why_heading_and_event(state: &State) -> Option<(String, EventId)> {
+fn event_to_explain(state: &State) -> Option<(String, EventId)> {
     if let Some(event) = state.why {
         return Some(("Why did this happen?".to_owned(), event));
     }
@@ -170,7 +170,7 @@ fn why_heading_and_event(state: &State) -> Option<(String, EventId)> {
                 (ActorStatus::Paused, _) => "paused".to_owned(),
                 (_, Some(role))
                     if role.rank != RoleCategory::Client
-                        && (view.stale || is_role_gained_or_lost(story, role.label)) =>
+                        && (view.stale || role_ever_changes(story, role.label)) =>
                 {
                     let noun = role_with_article(state.lab().names(), role);
                     if view.stale { format!("still {noun}") } else { noun }
@@ -194,11 +194,11 @@ fn why_heading_and_event(state: &State) -> Option<(String, EventId)> {
 }
 
 /// Whether any node takes on or gives up this role during the run.
-fn is_role_gained_or_lost(story: &TimelineData, role_label: &str) -> bool {
+fn role_ever_changes(story: &TimelineData, role_label: &str) -> bool {
     let changes = |lane: &TimelineLane| {
         let mut has_role = lane.bands.iter().filter_map(|band| match band.state {
-            ActorTimelineState::Role(role) => Some(role.label == role_label),
-            ActorTimelineState::Up | ActorTimelineState::Down | ActorTimelineState::Paused => None,
+            TimelineState::Role(role) => Some(role.label == role_label),
+            TimelineState::Up | TimelineState::Down | TimelineState::Paused => None,
         });
         has_role.next().is_some_and(|first| has_role.any(|later| later != first))
     };
@@ -345,7 +345,7 @@ fn show_fault_buttons(ui: &mut Ui, state: &State, actor: &ActorView, actions: &m
         ui.add_space(gap - ui.spacing().item_spacing.y);
     }
     let more = Button::secondary("More …").tooltip("More faults and actions").full_width().show(ui);
-    attach_fault_menu(&more, faults::miscellaneous_fault_menu(actor.id, lab), state, actions);
+    attach_fault_menu(&more, faults::other_faults_menu(actor.id, lab), state, actions);
 }
 
 fn fault_command_for(key: Key, state: &State, actor: &ActorView) -> Option<Command> {
@@ -689,7 +689,7 @@ mod tests {
         let actors: Vec<ActorId> = state.playback.view().actors.iter().map(|actor| actor.id).collect();
         let ask = |actor| {
             state.selection = Selection::Actor(actor);
-            why_heading_and_event(&state).map(|(text, _)| text)
+            event_to_explain(&state).map(|(text, _)| text)
         };
         actors.into_iter().filter_map(ask).collect()
     }

@@ -58,7 +58,7 @@ pub fn show_in_phone_sheet(
 
 /// The height that a phone's sheet needs to show the whole step, as measured when it was last painted.
 pub fn needed_bottom_sheet_height(ui: &Ui, active_lesson: &ActiveLesson) -> Option<f32> {
-    let phases = 0..=step_phase_index(active_lesson.phase());
+    let phases = 0..=phase_ordinal(active_lesson.phase());
     ui.data(|data| {
         phases
             .filter_map(|phase| data.get_temp(bottom_sheet_height_id(active_lesson, phase)))
@@ -70,7 +70,7 @@ fn bottom_sheet_height_id(active_lesson: &ActiveLesson, phase: u8) -> Id {
     Id::unique(("lesson height", active_lesson.lesson_id(), active_lesson.step_index(), phase))
 }
 
-fn step_phase_index(phase: StepPhase) -> u8 {
+fn phase_ordinal(phase: StepPhase) -> u8 {
     match phase {
         StepPhase::AutoPlaying => 0,
         StepPhase::AwaitingPrediction => 1,
@@ -115,7 +115,7 @@ impl LessonStepRenderer<'_> {
     fn show(&self, ui: &mut Ui, height: f32, has_header: bool, actions: &mut Vec<UiAction>) {
         let active_lesson = self.active_lesson;
         let row = theme::control_height(ui) + spacing::STANDARD_GAP;
-        let id = bottom_sheet_height_id(active_lesson, step_phase_index(active_lesson.phase()));
+        let id = bottom_sheet_height_id(active_lesson, phase_ordinal(active_lesson.phase()));
         let mut area = ScrollArea::vertical().id_salt(id);
         // Scroll to the top whenever the step or phase changes, even when returning to an earlier one.
         let page = Id::unique("lesson page");
@@ -239,7 +239,7 @@ impl LessonStepRenderer<'_> {
 
     fn show_task_and_hints(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let active_lesson = self.active_lesson;
-        if let Some(told) = learner_prediction_reminder_text(active_lesson) {
+        if let Some(told) = prediction_reminder(active_lesson) {
             ui.label(theme::muted_text(ui, told));
         }
         let has_button = !active_lesson.current_step().button.is_empty();
@@ -249,7 +249,7 @@ impl LessonStepRenderer<'_> {
             match hint {
                 HintKind::Words(words) => match words.split_once('\n') {
                     Some(list) => lists.push(list),
-                    None => self.show_markup_paragraph(ui, words, TextProminence::Secondary),
+                    None => self.show_hint_paragraph(ui, words, TextProminence::Secondary),
                 },
                 HintKind::Point(name) => {
                     ui.label(theme::secondary_text(ui, format!("Look for “{name}”.")));
@@ -288,12 +288,12 @@ impl LessonStepRenderer<'_> {
         for (title, items) in lists {
             widgets::full_width_separator(ui);
             ui.label(theme::heading_text(title));
-            items.lines().for_each(|item| self.show_markup_paragraph(ui, item, TextProminence::Normal));
+            items.lines().for_each(|item| self.show_hint_paragraph(ui, item, TextProminence::Normal));
         }
     }
 
     /// Shows one paragraph of a hint, with its code and bold spans formatted.
-    fn show_markup_paragraph(&self, ui: &mut Ui, text: &str, prominence: TextProminence) {
+    fn show_hint_paragraph(&self, ui: &mut Ui, text: &str, prominence: TextProminence) {
         let spans = Paragraph::parse(text).map_or_else(
             |_| vec![RenderedProseSpan::Plain(text.to_owned())],
             |paragraph| paragraph.render(&self.state.playback, ConditionEventScope::default()),
@@ -310,7 +310,7 @@ impl LessonStepRenderer<'_> {
                 actions.push(UiAction::Edit(RunEdit::Code(program.to_owned())));
             }
         };
-        if active_lesson.current_step().step_whose_program_continues(active_lesson.lesson()).is_some() {
+        if active_lesson.current_step().program_source_step(active_lesson.lesson()).is_some() {
             let starter = active_lesson.session().run_at_step_start().and_then(|run| run.parameters.code());
             match (state.program_from_previous_step(), state.saved_draft()) {
                 (Some(own), None) if state.program_text() == Some(own) => {
@@ -436,14 +436,14 @@ impl LessonStepRenderer<'_> {
     }
 }
 
-fn pending_focus_flag_id() -> Id {
+fn focus_request_id() -> Id {
     Id::unique("lesson by key")
 }
 
 /// If `pressed` was activated with the keyboard, passes the focus on to the next primary control.
 fn transfer_keyboard_focus(ui: &Ui, pressed: &Response) {
     let by_key = pressed.has_focus();
-    ui.data_mut(|data| data.insert_temp(pending_focus_flag_id(), by_key));
+    ui.data_mut(|data| data.insert_temp(focus_request_id(), by_key));
 }
 
 /// Makes `response` the first tab stop when nothing has the focus. It also takes the focus if the previous primary control was
@@ -452,7 +452,7 @@ fn make_first_tab_stop(ui: &Ui, response: &Response) {
     let had_focus = Id::unique("lesson had focus");
     let tabbed = ui.input(|input| input.key_pressed(Key::Tab) && !input.modifiers.shift);
     let before: bool = ui.data(|data| data.get_temp(had_focus)).unwrap_or(false);
-    let goes_on = ui.data_mut(|data| data.remove_temp::<bool>(pending_focus_flag_id())).unwrap_or(false);
+    let goes_on = ui.data_mut(|data| data.remove_temp::<bool>(focus_request_id())).unwrap_or(false);
     if tabbed && !before || goes_on {
         response.request_focus();
     }
@@ -461,7 +461,7 @@ fn make_first_tab_stop(ui: &Ui, response: &Response) {
 }
 
 /// The reminder of the learner's answer, such as `Your prediction: ok`.
-fn learner_prediction_reminder_text(active_lesson: &ActiveLesson) -> Option<String> {
+fn prediction_reminder(active_lesson: &ActiveLesson) -> Option<String> {
     let prediction = active_lesson.current_step().predict.as_ref()?;
     match active_lesson.session().current_answer()? {
         LearnerAnswer::Choice(at) => Some(format!("Your prediction: {}", prediction.choices.get(at)?.text)),
@@ -482,7 +482,7 @@ fn show_lesson_end(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, act
         ui.label(theme::secondary_text(ui, lesson.source.as_str()));
     }
     ui.add_space(spacing::STANDARD_GAP);
-    super::loading::is_downloaded_else_show_notice(ui, "the other lessons");
+    super::loading::require_download(ui, "the other lessons");
     // Leave out the next lesson, which already has the primary button.
     let next = active_lesson.main(&state.saved).map(|main| UiAction::Lesson(main.ask));
     let links = lesson.next.iter().filter_map(|place| resolve_whats_next_entry(place));

@@ -7,7 +7,7 @@ use crate::theme;
 use crate::widgets::Button;
 
 /// Shows the notice unless the text is ready, and returns whether it is ready. `content_name` names the text: "the lessons".
-pub fn is_downloaded_else_show_notice(ui: &mut Ui, content_name: &str) -> bool {
+pub fn require_download(ui: &mut Ui, content_name: &str) -> bool {
     match downloads::download_status() {
         LoadState::Ready(()) => return true,
         LoadState::Loading => {
@@ -16,7 +16,7 @@ pub fn is_downloaded_else_show_notice(ui: &mut Ui, content_name: &str) -> bool {
         LoadState::Failed => {
             ui.label(theme::body_text(format!("Could not download {content_name}. Check your connection.")));
             if Button::secondary("Try again").show(ui).clicked() {
-                downloads::retry_download();
+                downloads::retry_text_download();
                 ui.ctx().request_repaint();
             }
         }

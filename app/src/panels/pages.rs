@@ -17,9 +17,9 @@ use crate::within::Within;
 
 /// The UI state of the modal pages, such as cached layouts and form input.
 #[derive(Default)]
-pub struct ModalPageStates {
+pub struct ModalPages {
     figures: figures::FiguresPage,
-    models: consistency_models::ConsistencyModelsPage,
+    consistency_models: consistency_models::ConsistencyModelsPage,
     assignment: assignment::AssignmentForm,
     submission: submission::SubmissionPage,
     glossary: terms::GlossaryPage,
@@ -29,7 +29,7 @@ pub struct ModalPageStates {
 pub fn show_open_page(
     ui: &mut Ui,
     state: &State,
-    pages: &mut ModalPageStates,
+    pages: &mut ModalPages,
     actions: &mut Vec<UiAction>,
 ) -> Option<Preferences> {
     let page = state.page?;
@@ -60,14 +60,14 @@ pub fn show_open_page(
             match page {
                 // These are sections of the home page, which is not a modal.
                 AppPage::Home | AppPage::Labs | AppPage::Lessons | AppPage::FailureGallery => {}
-                AppPage::CausedFailuresList => show_caused_failures(ui, state, actions),
+                AppPage::CausedFailures => show_user_caused_failures(ui, state, actions),
                 AppPage::Glossary => pages.glossary.show(ui, state.lab()),
                 AppPage::Settings => {
                     show_session_backup(ui, state, actions);
                     show_preferences(ui, &mut preferences);
                 }
                 AppPage::Figures => pages.figures.show(ui, state, actions),
-                AppPage::ConsistencyModels => pages.models.show(ui, state, actions),
+                AppPage::ConsistencyModels => pages.consistency_models.show(ui, state, actions),
                 AppPage::CreateAssignment => pages.assignment.show(ui, state, actions),
                 AppPage::AssignmentInstructions => submission::show_assignment_task(ui, state, actions),
                 AppPage::SubmitAssignment => pages.submission.show(ui, state, actions),
@@ -96,7 +96,7 @@ pub(super) fn scroll_by_keys(ui: &Ui, page_height: f32) {
 fn page_title(page: AppPage) -> &'static str {
     match page {
         AppPage::Home | AppPage::Labs | AppPage::Lessons | AppPage::FailureGallery => "Home",
-        AppPage::CausedFailuresList => Key::ShowCausedFailures.entry().label,
+        AppPage::CausedFailures => Key::ShowCausedFailures.entry().label,
         AppPage::Glossary => Key::ShowGlossary.entry().label,
         AppPage::Settings => Key::ShowPreferences.entry().label,
         AppPage::Figures => Key::ShowFigures.entry().label,
@@ -107,7 +107,7 @@ fn page_title(page: AppPage) -> &'static str {
     }
 }
 
-fn show_caused_failures(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_user_caused_failures(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     if state.saved.field_guide.is_empty() {
         ui.label(theme::muted_text(
             ui,
@@ -191,10 +191,11 @@ fn show_preferences(ui: &mut Ui, preferences: &mut Preferences) {
     }
     widgets::full_width_separator(ui);
     for topic in CommandCategory::ALL {
-        ui.label(theme::heading_text(topic.name()));
-        Grid::new(topic.name()).num_columns(2).spacing(vec2(spacing::WIDE_GAP, spacing::TIGHT_GAP)).show(
-            ui,
-            |ui| {
+        ui.label(theme::heading_text(topic.display_name()));
+        Grid::new(topic.display_name())
+            .num_columns(2)
+            .spacing(vec2(spacing::WIDE_GAP, spacing::TIGHT_GAP))
+            .show(ui, |ui| {
                 let keys =
                     Key::ALL.iter().filter(|key| key.entry().topic == *topic && !key.entry().keys.is_empty());
                 for key in keys {
@@ -202,8 +203,7 @@ fn show_preferences(ui: &mut Ui, preferences: &mut Preferences) {
                     ui.label(theme::body_text(key.entry().label)).on_hover_text(key.entry().tooltip);
                     ui.end_row();
                 }
-            },
-        );
+            });
         ui.add_space(spacing::STANDARD_GAP);
     }
     ui.label(theme::secondary_text(

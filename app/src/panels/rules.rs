@@ -20,7 +20,7 @@ use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets;
 
 /// The minimum width of a column of the card.
-const MIN_COLUMN_WIDTH: f32 = 400.0;
+const MIN_CARD_COLUMN_WIDTH: f32 = 400.0;
 /// The maximum number of rule firings shown for one event.
 const MAX_FIRINGS_SHOWN: usize = 6;
 
@@ -95,7 +95,7 @@ impl RulesTab {
             return;
         }
         let ui = &mut ui.new_child(UiBuilder::new().max_rect(body).id_salt(state.lab().about().id));
-        let Some(card) = rule_card_or_loading_notice(ui, state) else { return };
+        let Some(card) = rule_card_or_show_loading(ui, state) else { return };
         let latest = state
             .playback
             .shown_event_count()
@@ -152,7 +152,7 @@ fn is_pothole_enabled(playback: &Playback, pothole_id: &str) -> bool {
 
 /// Shows the rules that an enabled pothole changes, for the settings panel.
 pub fn show_rules_changed_by_bug(ui: &mut Ui, state: &State, pothole_id: &str) {
-    let Some(card) = rule_card_or_loading_notice(ui, state) else { return };
+    let Some(card) = rule_card_or_show_loading(ui, state) else { return };
     for rule in card.rules.iter().filter(|rule| rule.is_changed_by(pothole_id)) {
         show_boxed_section(ui, &rule_heading(rule), false, &mut |ui| {
             show_pseudocode(ui, &state.playback, rule)
@@ -161,14 +161,14 @@ pub fn show_rules_changed_by_bug(ui: &mut Ui, state: &State, pothole_id: &str) {
 }
 
 /// Returns the lab's rule card. If the card is still loading or failed to download, shows a notice and returns `None`.
-fn rule_card_or_loading_notice(ui: &mut Ui, state: &State) -> Option<&'static RuleCard> {
+fn rule_card_or_show_loading(ui: &mut Ui, state: &State) -> Option<&'static RuleCard> {
     match downloads::rule_card(state.lab()) {
         LoadState::Ready(card) => return Some(card),
         LoadState::Loading => drop(ui.label(theme::secondary_text(ui, "Loading the lab's rules …"))),
         LoadState::Failed => {
             ui.label(theme::secondary_text(ui, "The lab's rules could not be downloaded."));
             if widgets::text_link(ui, "Try again").clicked() {
-                downloads::retry_download();
+                downloads::retry_text_download();
             }
         }
     }
@@ -182,18 +182,18 @@ fn show_rule_card(
     firings: &[RuleFiring],
     scroll_to: Option<&str>,
 ) {
-    let count = ((ui.available_width() / MIN_COLUMN_WIDTH) as usize).max(1);
+    let count = ((ui.available_width() / MIN_CARD_COLUMN_WIDTH) as usize).max(1);
     ui.spacing_mut().item_spacing.y = 3.0;
     ui.columns(count, |columns| {
         show_boxed_section(&mut columns[0], "Roles", false, &mut |ui| {
             for (role, text) in &card.roles {
-                show_card_entry(ui, &format!("{role}: {text}"));
+                show_card_text(ui, &format!("{role}: {text}"));
             }
         });
         show_boxed_section(shortest_column(columns), "State", false, &mut |ui| {
             for variable in &card.state_variables {
                 let durable = if variable.is_durable { " (durable)" } else { "" };
-                show_card_entry(ui, &format!("{}{durable}: {}", variable.owner_role, variable.description));
+                show_card_text(ui, &format!("{}{durable}: {}", variable.owner_role, variable.description));
             }
         });
         for rule in &card.rules {
@@ -223,7 +223,7 @@ pub const REAL_SYSTEM_DIFFERENCES_HEADING: &str = "How this differs from the rea
 
 fn show_real_system_differences(ui: &mut Ui, card: &RuleCard) {
     for difference in &card.differences_from_real_system {
-        show_card_entry(ui, &format!("• {difference}"));
+        show_card_text(ui, &format!("• {difference}"));
     }
 }
 
@@ -237,7 +237,7 @@ pub fn show_rule_card_links(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
     let mut is_open = ui.data(|data| data.get_temp(id)).unwrap_or(false);
     is_open ^= widgets::wrapped_link(ui, REAL_SYSTEM_DIFFERENCES_HEADING).clicked();
     ui.data_mut(|data| data.insert_temp(id, is_open));
-    if is_open && let Some(card) = rule_card_or_loading_notice(ui, state) {
+    if is_open && let Some(card) = rule_card_or_show_loading(ui, state) {
         show_real_system_differences(ui, card);
     }
 }
@@ -255,7 +255,7 @@ pub fn show_fired_rules(
     }
     widgets::full_width_separator(ui);
     ui.label(theme::heading_text("Rules that fired"));
-    let Some(card) = rule_card_or_loading_notice(ui, state) else { return };
+    let Some(card) = rule_card_or_show_loading(ui, state) else { return };
     for rule in card.rules.iter().filter(|rule| fired.firings.iter().any(|firing| firing.rule_id == rule.id))
     {
         show_rule(ui, &state.playback, rule, &fired.firings);
@@ -287,7 +287,7 @@ fn show_boxed_section(ui: &mut Ui, heading: &str, is_highlighted: bool, contents
     ui.add_space(spacing::TIGHT_GAP);
 }
 
-fn show_card_entry(ui: &mut Ui, text: &str) {
+fn show_card_text(ui: &mut Ui, text: &str) {
     ui.add(Label::new(theme::secondary_text(ui, text.replace('`', ""))).wrap());
 }
 
@@ -306,10 +306,10 @@ fn show_rule(ui: &mut Ui, playback: &Playback, rule: &Rule, firings: &[RuleFirin
 }
 
 fn rule_heading(rule: &Rule) -> String {
-    if rule.source_section.is_empty() {
+    if rule.citation_section.is_empty() {
         rule.title.clone()
     } else {
-        format!("{} ({})", rule.title, rule.source_section)
+        format!("{} ({})", rule.title, rule.citation_section)
     }
 }
 

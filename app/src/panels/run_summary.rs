@@ -3,7 +3,7 @@
 
 use eframe::egui::{Align, Label, Layout, RichText, Ui};
 
-use crate::action::{self, ComparedRunVariation, RunSummaryAction, UiAction};
+use crate::action::{self, RunSummaryAction, RunVariation, UiAction};
 use crate::command::Command as Key;
 use crate::icons::Icon;
 use crate::state::State;
@@ -22,7 +22,7 @@ pub fn show_run_summary_panel(
     ui.horizontal(|ui| {
         let head = match story.writes {
             true => "Preview of your link",
-            false if !story.describes_run(state.playback.run()) => "Before your change",
+            false if !story.is_summary_of(state.playback.run()) => "Before your change",
             false if state.pace.is_playing() => "What is about to happen",
             false => "What happened",
         };
@@ -39,7 +39,7 @@ pub fn show_run_summary_panel(
         ui.label(theme::title_text(story.headline()));
     }
     ui.add_space(spacing::STANDARD_GAP);
-    if story.tries.is_some() || !story.describes_run(state.playback.run()) {
+    if story.tries.is_some() || !story.is_summary_of(state.playback.run()) {
         return show_what_if_prompt(ui, state, story, actions);
     }
     show_steps_to_failure(ui, state, story, actions);
@@ -57,7 +57,7 @@ pub fn show_run_summary_panel(
     if let Some(without) = story.generated_summary().without.as_ref().filter(|_| state.beside.is_none())
         && Button::secondary("Compare without the bug").full_width().show(ui).clicked()
     {
-        let change = ComparedRunVariation::Setting(without.clone());
+        let change = RunVariation::Setting(without.clone());
         actions.push(UiAction::Beside(action::ComparisonAction::Compare(change)));
     }
 }
@@ -85,7 +85,7 @@ fn show_steps_to_failure(ui: &mut Ui, state: &State, story: &RunSummaryState, ac
 
 /// Invites the reader to change the run, and reports whether the change prevented the failure.
 fn show_what_if_prompt(ui: &mut Ui, state: &State, story: &RunSummaryState, actions: &mut Vec<UiAction>) {
-    if story.describes_run(state.playback.run()) {
+    if story.is_summary_of(state.playback.run()) {
         show_steps_to_failure(ui, state, story, actions);
         ui.label(theme::heading_text("Your turn: what would have prevented this?"));
         for (index, other) in story.what_if_alternatives().into_iter().enumerate() {
@@ -132,7 +132,7 @@ fn show_summary_editor(ui: &mut Ui, story: &RunSummaryState, actions: &mut Vec<U
 }
 
 /// Shows only the summary, above an embedded or presented run.
-pub fn show_summary_line(ui: &mut Ui, story: &RunSummaryState) {
+pub fn show_summary_headline(ui: &mut Ui, story: &RunSummaryState) {
     ui.horizontal_centered(|ui| {
         let text =
             RichText::new(story.headline()).font(theme::text_font(TextSize::Title, FontWeight::Semibold));

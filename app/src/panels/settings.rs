@@ -7,7 +7,7 @@ use eframe::egui::{Key, RichText, Ui};
 use sim::chaos::ChaosLevel;
 use sim::parameter::{Parameter, ParameterKind, ParameterValue};
 
-use super::guarantees::describe_guarantees_bug_breaks;
+use super::guarantees::describe_broken_guarantees;
 use super::{rules, source};
 use crate::action::{RunEdit, UiAction, ViolationSearchAction};
 use crate::state::State;
@@ -179,8 +179,8 @@ fn show_branch_list(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
 
 fn show_pothole_toggles(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     for pothole in state.lab().potholes() {
-        let Some((assignment, on)) = pothole_toggle_text_and_enabled(state, pothole.set) else { continue };
-        let breaks = describe_guarantees_bug_breaks(state.lab(), pothole);
+        let Some((assignment, on)) = toggle_assignment_and_state(state, pothole.set) else { continue };
+        let breaks = describe_broken_guarantees(state.lab(), pothole);
         if widgets::checkbox_row(ui, on, pothole.title).on_hover_text(breaks.as_str()).clicked() {
             actions.push(UiAction::Edit(RunEdit::Parameter(assignment)));
         }
@@ -236,12 +236,11 @@ fn show_setting_syntax_help(ui: &mut Ui, state: &State, indent: f32, id: &str, u
 
 /// Returns the edit that toggles a pothole.
 pub fn pothole_toggle_edit(state: &State, pothole_setting: &str) -> Option<RunEdit> {
-    pothole_toggle_text_and_enabled(state, pothole_setting)
-        .map(|(assignment, _)| RunEdit::Parameter(assignment))
+    toggle_assignment_and_state(state, pothole_setting).map(|(assignment, _)| RunEdit::Parameter(assignment))
 }
 
 /// Returns the `name=value` assignment that toggles a pothole, and whether the pothole is currently on.
-fn pothole_toggle_text_and_enabled(state: &State, pothole_setting: &str) -> Option<(String, bool)> {
+fn toggle_assignment_and_state(state: &State, pothole_setting: &str) -> Option<(String, bool)> {
     let (id, value) = pothole_setting.split_once('=')?;
     let parameter = state.lab().parameters().iter().find(|parameter| parameter.id == id)?;
     let on = parameter.format_value(current_value(state, parameter)) == value;

@@ -23,7 +23,7 @@ pub fn show_toasts(
     if shown.is_empty() {
         return None;
     }
-    let (anchor, offset, max_width) = toast_anchor_offset_and_width(state, bottom_inset);
+    let (anchor, offset, max_width) = toast_placement(state, bottom_inset);
     let room = (ui.content_rect().width() - 4.0 * spacing::WIDE_GAP).within(120.0, max_width);
     let area = Area::new(Id::unique("toasts")).anchor(anchor, offset);
     area.show(ui.ctx(), |ui| {
@@ -62,7 +62,7 @@ pub fn show_toasts(
 
 /// The anchor, offset and maximum width of the toasts. On the desktop the timeline is at the bottom, so they go to the bottom of
 /// the inspector, or else below the top bar.
-fn toast_anchor_offset_and_width(state: &State, bottom_inset: f32) -> (Align2, Vec2, f32) {
+fn toast_placement(state: &State, bottom_inset: f32) -> (Align2, Vec2, f32) {
     let layout = &state.saved.layout;
     if bottom_inset > 0.0 || !layout.time || state.home.is_some() || state.is_welcome_screen() {
         (Align2::CENTER_BOTTOM, vec2(0.0, -bottom_inset - spacing::WIDE_GAP), 460.0)

@@ -20,11 +20,11 @@ const FULL_VERDICT_BADGES_WIDTH: f32 = 344.0;
 /// How much wider the two badges are with full labels than with short ones.
 const FULL_BADGE_LABELS_EXTRA_WIDTH: f32 = 130.0;
 /// The minimum width of the bar: logo, controls, clock, short badges and icons.
-pub const MIN_BAR_WIDTH: f32 = 690.0;
+pub const MIN_TOP_BAR_WIDTH: f32 = 690.0;
 /// The width of a short badge when nothing is violated.
 const SHORT_VERDICT_BADGE_WIDTH: f32 = 124.0;
 /// The minimum bar width at which the speed slider is shown, and the slider's width.
-const MIN_WIDTH_FOR_SLIDER: f32 = 820.0;
+const MIN_WIDTH_FOR_SPEED_SLIDER: f32 = 820.0;
 const SPEED_SLIDER_WIDTH: f32 = 165.0;
 /// The speed slider is hidden unless this much remains for the clock, short badges and icons.
 const WIDTH_RESERVED_RIGHT_OF_SLIDER: f32 = 470.0;
@@ -35,18 +35,18 @@ const SEARCH_LABEL_WIDTH: f32 = 80.0;
 /// The minimum bar width at which the app's name appears beside the logo.
 const MIN_WIDTH_FOR_APP_NAME: f32 = 900.0;
 /// The minimum bar width at which the theme and link buttons appear. Both are also in the lab's menu.
-const MIN_WIDTH_FOR_ICONS: f32 = 760.0;
+const MIN_WIDTH_FOR_ICON_BUTTONS: f32 = 760.0;
 /// The width that the lab's title leaves for the controls, the clock, one badge and the icons. The title is elided to fit.
 const WIDTH_RESERVED_RIGHT_OF_TITLE: f32 = 490.0;
 /// The lab's button is never narrower than this.
 const MIN_LAB_PICKER_WIDTH: f32 = 96.0;
 
 /// The width of the button that leads back to the latest moment, with its long label and with its short one.
-const LATEST_BUTTON_LONG_SHORT_WIDTHS: [f32; 2] = [108.0, 70.0];
+const GO_TO_LATEST_WIDTHS: [f32; 2] = [108.0, 70.0];
 
 /// The width of the "Go to latest" button, or zero if it is hidden.
 fn go_to_latest_button_width(state: &State) -> f32 {
-    if state.playback.is_showing_past() { LATEST_BUTTON_LONG_SHORT_WIDTHS[0] } else { 0.0 }
+    if state.playback.is_showing_past() { GO_TO_LATEST_WIDTHS[0] } else { 0.0 }
 }
 
 /// How much wider than [`SHORT_VERDICT_BADGE_WIDTH`] the verdict badge is. A violation can need a longer label.
@@ -71,7 +71,7 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
         if state.is_welcome_screen() {
             ui.label(theme::muted_text(ui, "Learn distributed systems by breaking them"));
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
-                show_corner_buttons(ui, state, bar_width, actions)
+                show_icon_buttons(ui, state, bar_width, actions)
             });
             return;
         }
@@ -80,7 +80,7 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
                 show_clock(ui, state, actions);
             }
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
-                show_corner_buttons(ui, state, bar_width, actions);
+                show_icon_buttons(ui, state, bar_width, actions);
                 if state.is_headline_shown() {
                     show_verdict_badge(ui, state, ui.available_width() > 240.0, actions);
                 }
@@ -94,13 +94,13 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
         let beside = WIDTH_RESERVED_RIGHT_OF_SLIDER
             + go_to_latest_button_width(state)
             + verdict_badge_excess_width(ui, state);
-        if bar_width > MIN_WIDTH_FOR_SLIDER && ui.available_width() > SPEED_SLIDER_WIDTH + beside {
+        if bar_width > MIN_WIDTH_FOR_SPEED_SLIDER && ui.available_width() > SPEED_SLIDER_WIDTH + beside {
             show_speed_slider(ui, state, actions);
         }
         ui.add_space(spacing::STANDARD_GAP);
         show_clock(ui, state, actions);
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
-            show_corner_buttons(ui, state, bar_width, actions);
+            show_icon_buttons(ui, state, bar_width, actions);
             if state.is_headline_shown() {
                 ui.add_space(spacing::TIGHT_GAP);
                 let is_wide =
@@ -234,7 +234,7 @@ const MENU_MARGIN: f32 = 28.0;
 /// The width of a menu column.
 const MENU_COLUMN_WIDTH: f32 = 216.0;
 /// The space between two columns.
-const MENU_GUTTER: f32 = 24.0;
+const MENU_COLUMN_GAP: f32 = 24.0;
 
 const MENU_COMMANDS: &[Key] = &[
     Key::GoHome,
@@ -294,19 +294,18 @@ pub fn show_logo(ui: &mut Ui, shows_app_name: bool, actions: &mut Vec<UiAction>)
 /// only on the lab and the window, so that the playback buttons after it stay in place while the verdict and the clock change.
 fn show_lab_picker(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec<UiAction>) {
     let about = state.lab().about();
-    let pace = if bar_width > MIN_WIDTH_FOR_SLIDER { SPEED_SLIDER_WIDTH } else { 0.0 };
+    let pace = if bar_width > MIN_WIDTH_FOR_SPEED_SLIDER { SPEED_SLIDER_WIDTH } else { 0.0 };
     let search = if bar_width > MIN_WIDTH_FOR_SEARCH_LABEL { SEARCH_LABEL_WIDTH } else { 0.0 };
     // The badges' full wording matters more than the subtitle.
     let left = bar_width
-        - MIN_BAR_WIDTH
+        - MIN_TOP_BAR_WIDTH
         - pace
         - search
-        - LATEST_BUTTON_LONG_SHORT_WIDTHS[0]
+        - GO_TO_LATEST_WIDTHS[0]
         - FULL_BADGE_LABELS_EXTRA_WIDTH;
     let whole = widgets::dropdown_width(ui, about.title, about.subtitle);
-    let max_width =
-        (ui.available_width() - WIDTH_RESERVED_RIGHT_OF_TITLE - search - LATEST_BUTTON_LONG_SHORT_WIDTHS[1])
-            .max(MIN_LAB_PICKER_WIDTH);
+    let max_width = (ui.available_width() - WIDTH_RESERVED_RIGHT_OF_TITLE - search - GO_TO_LATEST_WIDTHS[1])
+        .max(MIN_LAB_PICKER_WIDTH);
     let picker = ui
         .scope(|ui| {
             ui.set_max_width(max_width);
@@ -319,7 +318,7 @@ fn show_lab_picker(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec
             let rows = ((max_menu_height(ui, &picker) / row) as usize).max(1);
             let columns = MENU_COMMANDS.len().div_ceil(rows);
             // The labs go on the left and the commands on the right, or below the labs in a narrow window.
-            let left = bar_width - (MENU_COLUMN_WIDTH + MENU_GUTTER) * columns as f32 - MENU_MARGIN;
+            let left = bar_width - (MENU_COLUMN_WIDTH + MENU_COLUMN_GAP) * columns as f32 - MENU_MARGIN;
             let widest =
                 catalog::labs().iter().map(|lab| lab_entry_width(ui, lab.about())).fold(0.0, f32::max);
             if left < 1.5 * MENU_COLUMN_WIDTH {
@@ -337,11 +336,11 @@ fn show_lab_picker(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec
                     // tall as a menu may be, and the menu with it.
                     let stroke = ui.visuals().widgets.noninteractive.bg_stroke;
                     ui.painter().vline(
-                        ui.min_rect().right() + MENU_GUTTER / 2.0,
+                        ui.min_rect().right() + MENU_COLUMN_GAP / 2.0,
                         ui.min_rect().y_range(),
                         stroke,
                     );
-                    ui.add_space(MENU_GUTTER);
+                    ui.add_space(MENU_COLUMN_GAP);
                     show_menu_column(ui, MENU_COLUMN_WIDTH, |ui| {
                         part.iter().for_each(|key| show_menu_entry(ui, *key, actions))
                     });
@@ -513,8 +512,9 @@ fn show_guarantee_count_badge(ui: &mut Ui, state: &State, is_wide: bool, actions
     }
 }
 
-fn show_corner_buttons(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec<UiAction>) {
-    let has_icons = bar_width > MIN_WIDTH_FOR_ICONS || state.is_welcome_screen() || state.is_beginner_mode();
+fn show_icon_buttons(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec<UiAction>) {
+    let has_icons =
+        bar_width > MIN_WIDTH_FOR_ICON_BUTTONS || state.is_welcome_screen() || state.is_beginner_mode();
     for key in [Key::ToggleTheme, Key::CopyLink].into_iter().filter(|_| has_icons) {
         if command_icon_button(ui, key).clicked() {
             actions.push(UiAction::Window(key));

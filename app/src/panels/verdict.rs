@@ -6,7 +6,7 @@ use eframe::egui::{CornerRadius, Frame, Margin, Response, Sense, Stroke, StrokeK
 use run::guarantee_status::GuaranteeStatus;
 use run::live_checker::CounterexampleOperation;
 use run::{Counterexample, LiveVerdict, ViolationCause};
-use sim::kit::{capitalized, join_with_and};
+use sim::kit::{capitalized, join_and};
 use sim::timeline_data::OperationOutcome;
 use sim::view::ActorStatus;
 use sim::{EventId, OperationId, RunPosition};
@@ -33,7 +33,7 @@ pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, action
     match (state.playback.main_verdict(), breach) {
         // The proof from the clients' history is more informative than the name of a violated guarantee.
         (LiveVerdict::Broken { at, event, .. }, breach)
-            if breach.is_none() || lab_guarantees_checked_model(state) =>
+            if breach.is_none() || lab_claims_checked_model(state) =>
         {
             let moment = state.playback.moment_after_event(*event).unwrap_or(RunPosition::end_of(*at));
             show_history_violation(ui, state, &headline, moment, actions);
@@ -60,7 +60,7 @@ fn prefix_actor_ids_with_roles(state: &State, text: &str) -> String {
 }
 
 /// Whether the lab guarantees the consistency model that the history is checked against.
-fn lab_guarantees_checked_model(state: &State) -> bool {
+fn lab_claims_checked_model(state: &State) -> bool {
     state.playback.main_guarantee_and_is_claimed().1
 }
 
@@ -87,14 +87,14 @@ fn violation_details_for(state: &State, subject: HeadlineSubject) -> Option<Viol
             let (event, _, sentence) = standing.broken?;
             Some(ViolationDetails { guarantee_id, event, description: sentence.to_string() })
         }
-        HeadlineSubject::HistoryCheck | HeadlineSubject::Unavailability | HeadlineSubject::AllGuarantees => {
+        HeadlineSubject::HistoryCheck | HeadlineSubject::Unavailability | HeadlineSubject::NoViolation => {
             None
         }
     }
 }
 
 /// A primary button, or a secondary one during a lesson, which has its own primary button.
-fn primary_button_unless_in_lesson<'a>(state: &State, label: &'a str) -> Button<'a> {
+fn main_action_button<'a>(state: &State, label: &'a str) -> Button<'a> {
     if state.lesson.is_some() { Button::secondary(label) } else { Button::primary(label) }
 }
 
@@ -118,7 +118,7 @@ fn show_invariant_violation(
         ui.label(theme::muted_text(ui, blame.sentence_for_lab(state.lab())));
         ui.add_space(spacing::STANDARD_GAP);
     }
-    if primary_button_unless_in_lesson(state, "Go to the violation").full_width().show(ui).clicked() {
+    if main_action_button(state, "Go to the violation").full_width().show(ui).clicked() {
         actions.push(UiAction::ShowEvent(violation.event));
         actions.push(UiAction::OpenWhy(violation.event));
     }
@@ -134,7 +134,7 @@ pub fn show_verdict_summary(ui: &mut Ui, state: &State) {
     widgets::verdict_heading(ui, headline.verdict, &headline.words);
     let explanation = match (headline.about, state.playback.main_verdict()) {
         (HeadlineSubject::Unavailability, _) => describe_current_outage(state),
-        (HeadlineSubject::AllGuarantees, _) => {
+        (HeadlineSubject::NoViolation, _) => {
             "None of the guarantees that apply to this run has been violated so far.".to_owned()
         }
         (about @ (HeadlineSubject::Guarantee(_) | HeadlineSubject::Invariant(_)), _) => {
@@ -165,7 +165,7 @@ fn describe_current_outage(state: &State) -> String {
         unserved.clients.iter().map(|client| state.actor_display_name(*client)).collect();
     let clients_are = match &names[..] {
         [one] if one != "you" => format!("{one} is"),
-        names if names.len() < 5 => format!("{} are", join_with_and(names)),
+        names if names.len() < 5 => format!("{} are", join_and(names)),
         names => format!("{} clients are", names.len()),
     };
     let no_progress =
@@ -230,7 +230,7 @@ fn show_history_violation(
     ui.add_space(spacing::STANDARD_GAP);
     show_violation_cause(ui, state);
     ui.add_space(spacing::STANDARD_GAP);
-    if primary_button_unless_in_lesson(state, "Go to the violation").full_width().show(ui).clicked() {
+    if main_action_button(state, "Go to the violation").full_width().show(ui).clicked() {
         actions.push(UiAction::Seek(violated_at));
     }
     if Button::secondary("Copy link to this failure").full_width().show(ui).clicked() {
@@ -246,7 +246,7 @@ fn show_history_violation(
 }
 
 fn show_violation_cause(ui: &mut Ui, state: &State) {
-    if !lab_guarantees_checked_model(state) {
+    if !lab_claims_checked_model(state) {
         let explanation =
             "This is not guaranteed with the current settings. The guarantees that apply are listed below.";
         ui.label(theme::muted_text(ui, explanation));
@@ -393,7 +393,7 @@ pub fn show_operation_details(ui: &mut Ui, state: &State, id: OperationId, actio
         ui.label(theme::muted_text(ui, "This operation does not occur on this branch."));
         return;
     };
-    ui.label(theme::title_text(operation.label_with_result()));
+    ui.label(theme::title_text(operation.result_label()));
     let explanation = match (operation.completed, operation.answered_by) {
         (Some(at), Some(by)) => {
             format!(

@@ -8,7 +8,7 @@ use sim::kit::capitalized;
 use sim::lab::Pothole;
 use sim::{Lab, RunPosition};
 
-use super::guarantees::{clause_to_sentence, describe_guarantees_bug_breaks};
+use super::guarantees::{clause_to_sentence, describe_broken_guarantees};
 use super::settings;
 use crate::action::{self, RunEdit, SidePanelTab, UiAction};
 use crate::command::Command as Key;
@@ -59,7 +59,7 @@ fn run_with_current_settings(state: &State) -> Run {
 /// Shows a card for each ready-made bug, with a hint on how to trigger it.
 fn show_pothole_demo_cards(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let ready = pothole_demos::demos_for_lab(state.lab());
-    if !super::loading::is_downloaded_else_show_notice(ui, "the ready-made bugs") || ready.is_empty() {
+    if !super::loading::require_download(ui, "the ready-made bugs") || ready.is_empty() {
         return;
     }
     let text = "A pothole is a classic bug, planted on purpose. Plant one to see what goes wrong.";
@@ -70,7 +70,7 @@ fn show_pothole_demo_cards(ui: &mut Ui, state: &State, actions: &mut Vec<UiActio
         card.show(ui, |ui| {
             ui.set_min_width(ui.available_width());
             ui.label(theme::heading_text(bug.pothole.title))
-                .on_hover_text(describe_guarantees_bug_breaks(state.lab(), bug.pothole));
+                .on_hover_text(describe_broken_guarantees(state.lab(), bug.pothole));
             ui.label(theme::secondary_text(ui, bug.hint));
             ui.add_space(spacing::TIGHT_GAP);
             show_enable_pothole_button(ui, state, (index, bug), actions);
@@ -154,7 +154,7 @@ fn show_search_form(ui: &mut Ui, state: &State, is_searching: bool, actions: &mu
     ui.add_space(spacing::STANDARD_GAP);
     let button = if is_unlikely { Button::secondary("Search anyway") } else { Button::primary("Break it") };
     if !is_searching && button.full_width().show(ui).clicked() {
-        actions.push(UiAction::Search(action::ViolationSearchAction::Start));
+        actions.push(UiAction::Search(action::ViolationSearchAction::StartSearch));
     }
 }
 
@@ -178,7 +178,7 @@ fn show_pothole_suggestions(
     ui.label(theme::secondary_text(ui, "Turn on one of these planted bugs to find a violation quickly:"));
     for pothole in known {
         if widgets::checkbox_row(ui, false, pothole.title)
-            .on_hover_text(describe_guarantees_bug_breaks(state.lab(), pothole))
+            .on_hover_text(describe_broken_guarantees(state.lab(), pothole))
             .clicked()
         {
             actions.extend(settings::pothole_toggle_edit(state, pothole.set).map(UiAction::Edit));
@@ -219,7 +219,7 @@ fn show_search_progress(ui: &mut Ui, search: &ViolationSearch, actions: &mut Vec
     ));
     ui.add_space(spacing::STANDARD_GAP);
     if Button::secondary("Stop").full_width().show(ui).clicked() {
-        actions.push(UiAction::Search(action::ViolationSearchAction::Stop));
+        actions.push(UiAction::Search(action::ViolationSearchAction::StopSearch));
     }
 }
 
@@ -303,7 +303,7 @@ fn show_failing_run(
     if here && Button::secondary("Copy link to this failure").full_width().show(ui).clicked() {
         actions.push(UiAction::Window(Key::CopyLink));
     }
-    if let Some(back) = branch_index_before_failing_run(state).filter(|_| here)
+    if let Some(back) = previous_branch_index(state).filter(|_| here)
         && Button::secondary("Back to my previous run").full_width().show(ui).clicked()
     {
         actions.push(UiAction::Edit(RunEdit::Branch(back)));
@@ -313,7 +313,7 @@ fn show_failing_run(
 }
 
 /// The index of the branch that the learner was on before the failing run was shown.
-fn branch_index_before_failing_run(state: &State) -> Option<usize> {
+fn previous_branch_index(state: &State) -> Option<usize> {
     let (here, run) = (state.playback.current_branch_index(), state.playback.run());
     let mut others = state.playback.branches().iter().enumerate();
     others.rfind(|(index, branch)| *index != here && branch.run != *run).map(|(index, _)| index)

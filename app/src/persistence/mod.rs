@@ -54,7 +54,7 @@ pub trait Place {
 }
 
 /// A state counts as safe after this many frames. By then the layout has settled and every part has been drawn once.
-const FRAMES_TO_CONFIRM_SAFE_STARTUP: u32 = 4;
+const SAFE_STARTUP_FRAME_COUNT: u32 = 4;
 
 /// Saves one window's state and detects crashes during startup.
 pub struct StatePersister {
@@ -63,7 +63,7 @@ pub struct StatePersister {
     last_saved_text: String,
     /// The number of consecutive starts that crashed before this one.
     consecutive_crash_count: u32,
-    /// The number of frames painted so far, capped at [`FRAMES_TO_CONFIRM_SAFE_STARTUP`].
+    /// The number of frames painted so far, capped at [`SAFE_STARTUP_FRAME_COUNT`].
     painted_frame_count: u32,
     /// Whether the stored crash counter includes this start.
     is_crash_counter_incremented: bool,
@@ -154,7 +154,7 @@ impl StatePersister {
 
     /// Increments the crash counter before the state is first used or painted, so that the next start can detect a crash.
     pub fn increment_crash_counter(&mut self) {
-        if self.painted_frame_count < FRAMES_TO_CONFIRM_SAFE_STARTUP && !self.is_crash_counter_incremented {
+        if self.painted_frame_count < SAFE_STARTUP_FRAME_COUNT && !self.is_crash_counter_incremented {
             self.is_crash_counter_incremented = true;
             // If the store is not writable, it cannot save a state that would crash the next start either.
             let _ =
@@ -174,21 +174,20 @@ impl StatePersister {
 
     /// Records a painted frame. Returns whether more frames are needed before the state counts as safe.
     pub fn count_startup_frame(&mut self) -> bool {
-        if self.painted_frame_count >= FRAMES_TO_CONFIRM_SAFE_STARTUP {
+        if self.painted_frame_count >= SAFE_STARTUP_FRAME_COUNT {
             return false;
         }
         self.painted_frame_count += 1;
-        if self.painted_frame_count == FRAMES_TO_CONFIRM_SAFE_STARTUP {
+        if self.painted_frame_count == SAFE_STARTUP_FRAME_COUNT {
             self.consecutive_crash_count = 0;
             self.undo_crash_counter_increment();
         }
-        self.painted_frame_count < FRAMES_TO_CONFIRM_SAFE_STARTUP
+        self.painted_frame_count < SAFE_STARTUP_FRAME_COUNT
     }
 
     /// Records a panic and returns whether the window can recover. It cannot if it has only just recovered from another panic.
     pub fn try_recover_from_panic(&mut self) -> bool {
-        let again =
-            self.has_recovered_from_panic && self.painted_frame_count < FRAMES_TO_CONFIRM_SAFE_STARTUP;
+        let again = self.has_recovered_from_panic && self.painted_frame_count < SAFE_STARTUP_FRAME_COUNT;
         (self.has_recovered_from_panic, self.painted_frame_count) = (true, 0);
         !again
     }

@@ -42,7 +42,7 @@ impl From<figure::Axis> for ChartAxis<'_> {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SeriesInterpolation {
     /// Straight lines between the points.
-    Line,
+    Linear,
     /// A cumulative distribution over runs: a step function that starts at zero.
     CumulativeSteps,
 }
@@ -101,7 +101,7 @@ const BOTTOM_MARGIN: f32 = 40.0;
 /// The target distance between ticks: `[x-axis, y-axis]`.
 const X_AND_Y_TICK_SPACING: [f32; 2] = [64.0, 34.0];
 /// With more simulated curves than this, each one is numbered.
-const MAX_CURVES_WITHOUT_NUMBER_BADGES: usize = 2;
+const MAX_UNNUMBERED_CURVES: usize = 2;
 /// The radius of the badge that shows a curve's number.
 const NUMBER_BADGE_RADIUS: f32 = 7.5;
 /// The fraction of a category's slot that its bars fill. `BAR_GAP_FRACTION` of each series' share stays empty, and a series
@@ -113,7 +113,7 @@ const MAX_BAR_WIDTH: f32 = 44.0;
 const REFERENCE_BAR_FADE_AMOUNT: u16 = 225;
 const SIMULATED_BAR_FADE_AMOUNT: u16 = 30;
 /// If all values exceed this fraction of the maximum, the y-axis need not start at zero.
-const TRUNCATED_AXIS_MIN_VALUE_RATIO: f64 = 0.7;
+const NONZERO_BASELINE_THRESHOLD: f64 = 0.7;
 /// The height of a legend line.
 const LEGEND_LINE_HEIGHT: f32 = 20.0;
 
@@ -170,7 +170,7 @@ impl Chart<'_> {
         } else if self.categories.is_empty()
             && self.bins.is_empty()
             && !self.y.log
-            && low > high * TRUNCATED_AXIS_MIN_VALUE_RATIO
+            && low > high * NONZERO_BASELINE_THRESHOLD
             && low < high
         {
             AxisScale::linear_from_value_range(low, high, plot_area.y_range(), X_AND_Y_TICK_SPACING[1])
@@ -217,7 +217,7 @@ impl Chart<'_> {
 
     /// Whether the simulated curves carry number badges.
     pub fn curves_need_number_badges(&self) -> bool {
-        self.series.iter().filter(|series| !series.published).count() > MAX_CURVES_WITHOUT_NUMBER_BADGES
+        self.series.iter().filter(|series| !series.published).count() > MAX_UNNUMBERED_CURVES
     }
 
     /// Places the curves' number badges at different heights, so that they do not overlap.
@@ -240,7 +240,7 @@ impl Chart<'_> {
                         if part.is_finite() { pair[0].lerp(pair[1], part.within(0.0, 1.0)) } else { pair[0] }
                     })
                 }
-                SeriesInterpolation::Line => None,
+                SeriesInterpolation::Linear => None,
             };
             // A curve that never reaches that height carries its badge at its end.
             let mut at = at.or_else(|| curve.last().copied())?;
@@ -291,7 +291,7 @@ impl Chart<'_> {
             let curves = self.series.iter().zip(&layout.curves).filter(|_| self.categories.is_empty());
             for (series, curve) in curves.filter(|(series, _)| series.published == published) {
                 line_style::push_curve(&mut paint.shapes, curve, line_style(series, palette));
-                if series.kind == SeriesInterpolation::Line {
+                if series.kind == SeriesInterpolation::Linear {
                     for point in curve.iter().filter(|point| point.y.is_finite()) {
                         let colour = line_style(series, palette).colour;
                         paint.shapes.push(Shape::circle_filled(*point, 3.0, colour));
@@ -617,7 +617,7 @@ fn screen_points(series: &Series<'_>, x: &AxisScale, y: &AxisScale) -> Vec<Pos2>
         pos2(x.value_to_x(point.0), if point.1.is_finite() { y.value_to_y(point.1) } else { f32::NAN })
     };
     let points: Vec<Pos2> = series.points.iter().map(place).collect();
-    if series.kind == SeriesInterpolation::Line || series.published {
+    if series.kind == SeriesInterpolation::Linear || series.published {
         return points;
     }
     let last = points.last().map_or(y.value_to_y(0.0), |last| last.y);
@@ -761,7 +761,7 @@ mod tests {
     fn the_y_axis_omits_zero_if_all_values_are_high() {
         let high = [(20.0, 97.4), (400.0, 100.0)];
         let y = |points: &[(f64, f64)]| {
-            let line = Series { kind: SeriesInterpolation::Line, ..series(0, false, points) };
+            let line = Series { kind: SeriesInterpolation::Linear, ..series(0, false, points) };
             let placed = Chart { shares: false, ..chart(vec![line]) }.lay_out(RECT);
             (placed.y.from, placed.y.to)
         };
@@ -773,7 +773,7 @@ mod tests {
     #[test]
     fn a_categorical_axis_uses_bars() {
         let (paper, ours) = ([(0.0, 97.4), (1.0, 0.0)], [(0.0, 97.0), (1.0, 40.0)]);
-        let kind = SeriesInterpolation::Line;
+        let kind = SeriesInterpolation::Linear;
         let all =
             vec![Series { kind, ..series(0, true, &paper) }, Series { kind, ..series(0, false, &ours) }];
         let x = ChartAxis { log: false, ..X };

@@ -48,8 +48,8 @@ impl AxisScale {
         let low = if low > 0.0 { low } else { MIN_LOG_VALUE.max(high / 1e3) };
         let high = if high > low { high } else { low * 10.0 };
         Self {
-            from: floor_to_round_number(low),
-            to: ceil_to_round_number(high),
+            from: floor_to_nice_number(low),
+            to: ceil_to_nice_number(high),
             log: is_logarithmic,
             across: screen_range,
         }
@@ -133,7 +133,7 @@ impl AxisScale {
     }
 }
 
-fn floor_to_round_number(value: f64) -> f64 {
+fn floor_to_nice_number(value: f64) -> f64 {
     let power = 10f64.powi(value.log10().floor() as i32);
     [5.0, 2.0, 1.0]
         .into_iter()
@@ -142,7 +142,7 @@ fn floor_to_round_number(value: f64) -> f64 {
         .unwrap_or(power)
 }
 
-fn ceil_to_round_number(value: f64) -> f64 {
+fn ceil_to_nice_number(value: f64) -> f64 {
     round_up_to_nice_step(value)
 }
 

@@ -12,7 +12,7 @@ use eframe::egui::{
     pos2, vec2,
 };
 use run::Playback;
-use run::plot::{self, Plot, PlotData, PlotLine};
+use run::plot::{self, Plot, PlotDataCache, PlotLine};
 use sim::{RunPosition, Time};
 
 use super::line_style::{self, DashPattern, LineStyle};
@@ -46,7 +46,7 @@ pub struct TimeSeriesInputs<'a> {
 /// The charts panel. Holds the computed series and the scroll position.
 #[derive(Default)]
 pub struct TimeSeriesPanel {
-    computed_plot_data: PlotData,
+    computed_plot_data: PlotDataCache,
     /// The charts to draw, resolved from their IDs and cached.
     chosen_plots: Vec<Plot>,
     chosen_plots_cache_key: (&'static str, Vec<String>),
@@ -65,7 +65,7 @@ const TITLE_HEIGHT: f32 = 22.0;
 /// The height of the time labels under the charts, used when the timeline's are not visible.
 const TIME_LABEL_HEIGHT: f32 = 18.0;
 /// The target distance between ticks on the y-axis.
-const TICK_SPACING: f32 = 26.0;
+const Y_TICK_SPACING: f32 = 26.0;
 /// An arrow key seeks by this fraction of the visible range.
 const ARROW_KEY_SEEK_FRACTION: f64 = 0.01;
 
@@ -82,7 +82,7 @@ pub fn preferred_height(plot_count: usize) -> f32 {
 }
 
 /// A curve, ready to paint.
-struct PlacedCurve {
+struct LaidOutCurve {
     name: String,
     line_style: LineStyle,
     /// The screen points up to the current moment. `future` has the rest.
@@ -101,11 +101,11 @@ struct PlotLayout {
     /// The plot area.
     plot_area: Rect,
     y_scale: AxisScale,
-    curves: Vec<PlacedCurve>,
+    curves: Vec<LaidOutCurve>,
 }
 
 /// The time axis, current moment and palette that all charts share.
-struct ChartViewport<'a> {
+struct SharedPlotContext<'a> {
     time_axis: TimeAxis<'a>,
     current_time: Time,
     /// The time up to which data is drawn, in seconds.
@@ -127,7 +127,7 @@ fn value_at(line: &PlotLine<'_>, seconds: f64) -> Option<f64> {
     }
 }
 
-impl ChartViewport<'_> {
+impl SharedPlotContext<'_> {
     fn lay_out_plot(&self, rect: Rect, lines: &[PlotLine<'_>]) -> PlotLayout {
         let across = self.time_axis.across;
         let plot_area = Rect::from_min_max(
@@ -139,7 +139,7 @@ impl ChartViewport<'_> {
             ranges.iter().flatten().fold((f64::INFINITY, f64::NEG_INFINITY), |(low, high), value_range| {
                 (low.min(value_range.0), high.max(value_range.1))
             });
-        let y_scale = AxisScale::from_value_range(low, high, false, plot_area.y_range(), TICK_SPACING);
+        let y_scale = AxisScale::from_value_range(low, high, false, plot_area.y_range(), Y_TICK_SPACING);
         let several = lines.len() > 1;
         let draw = |number: usize, line: &PlotLine<'_>, value_range: Option<(f64, f64)>| {
             let number = line.actor.map_or(number, |actor| usize::from(actor.number()).saturating_sub(1));
@@ -149,7 +149,7 @@ impl ChartViewport<'_> {
                 dash: if several { DashPattern::for_curve_index(number) } else { DashPattern::Solid },
             };
             let (past_points, future_points) = self.past_and_future_points(line, &y_scale, plot_area);
-            PlacedCurve {
+            LaidOutCurve {
                 name: line.name.clone(),
                 line_style,
                 past_points,
@@ -214,7 +214,7 @@ impl ChartViewport<'_> {
 impl PlotLayout {
     /// A summary for screen readers: each curve's current value and its range so far.
     fn accessible_summary(&self, unit: &str) -> String {
-        let curve = |drawn: &PlacedCurve| {
+        let curve = |drawn: &LaidOutCurve| {
             let name = if drawn.name.is_empty() { String::new() } else { format!("{}: ", drawn.name) };
             let now =
                 drawn.current_value.map_or_else(|| "no value".to_owned(), |now| format_with_unit(now, unit));
@@ -302,7 +302,7 @@ impl TimeSeriesPanel {
         let story_end = inputs.time.story.end;
         let until = if inputs.time.future { story_end } else { story_end.min(inputs.time.moment.at) };
         let palette = theme::palette(ui);
-        let viewport = ChartViewport {
+        let viewport = SharedPlotContext {
             time_axis,
             current_time: inputs.time.moment.at,
             data_end_seconds: until.seconds(),
@@ -413,7 +413,7 @@ fn paint_plot(paint: &mut ChartPainter<'_>, plot: &Plot, layout: &PlotLayout) {
     let palette = paint.palette;
     let outer = paint.painter.clone();
     let small = LabelStyle::monospace(TextSize::Small);
-    for value in layout.y_scale.tick_values(TICK_SPACING) {
+    for value in layout.y_scale.tick_values(Y_TICK_SPACING) {
         let y = layout.y_scale.value_to_y(value);
         paint.shapes.push(Shape::hline(
             layout.plot_area.x_range(),
@@ -497,7 +497,7 @@ fn paint_title_and_legend(paint: &mut ChartPainter<'_>, plot: &Plot, layout: &Pl
 /// Paints the cursor at the current moment, in line with the timeline's playhead. It skips the titles.
 fn paint_time_cursor(
     paint: &mut ChartPainter<'_>,
-    viewport: &ChartViewport<'_>,
+    viewport: &SharedPlotContext<'_>,
     plot_areas: impl Iterator<Item = Rect>,
     body: Rect,
 ) {
@@ -546,11 +546,11 @@ fn handle_seek_input(
     }
     let arrows = EventFilter { horizontal_arrows: true, ..EventFilter::default() };
     ui.memory_mut(|memory| memory.set_focus_lock_filter(response.id, arrows));
-    let (now, step) = (axis.time_to_position(moment), axis.window.span * ARROW_KEY_SEEK_FRACTION);
+    let (now, step) = (axis.time_to_axis_position(moment), axis.window.span * ARROW_KEY_SEEK_FRACTION);
     let to =
         ui.input(|input| match (input.key_pressed(Key::ArrowLeft), input.key_pressed(Key::ArrowRight)) {
-            (true, false) => Some(axis.position_to_time(now - step)),
-            (false, true) => Some(axis.position_to_time(now + step)),
+            (true, false) => Some(axis.axis_position_to_time(now - step)),
+            (false, true) => Some(axis.axis_position_to_time(now + step)),
             _ => None,
         });
     actions.extend(to.map(seek));

@@ -17,7 +17,7 @@ impl CurveTitles {
     /// Looks up the titles of a figure's reference curves and of the simulated curves in `simulated_curves`.
     pub(crate) fn new(lab: &dyn Lab, figure: &Figure, simulated_curves: &[SimulatedCurve]) -> Self {
         let with_title = |name: String| {
-            let title = lab.names().modernize_legacy_wording(&name).into_owned();
+            let title = lab.names().current_wording(&name).into_owned();
             (name, title)
         };
         Self {

@@ -7,7 +7,7 @@ use crate::within::Within;
 /// The number of subpixel steps per pixel. Positions are rounded to these.
 const SUBPIXELS_PER_PIXEL: i64 = 256;
 /// Positions are clamped to this many pixels from the origin, so that their products do not overflow.
-const MAX_COORDINATE: f32 = 1_048_576.0;
+const MAX_VERTEX_COORDINATE: f32 = 1_048_576.0;
 
 /// The scissor rectangle in pixels. `left` and `top` are inclusive, and `right` and `bottom` are exclusive.
 #[derive(Clone, Copy)]
@@ -100,7 +100,8 @@ pub(super) struct Vertex {
 impl Vertex {
     pub fn new(vertex: &epaint::Vertex, pixels_per_point: f32, texture: &Texture) -> Self {
         let fixed = |points: f32| {
-            ((points * pixels_per_point).within(-MAX_COORDINATE, MAX_COORDINATE) * SUBPIXELS_PER_PIXEL as f32)
+            ((points * pixels_per_point).within(-MAX_VERTEX_COORDINATE, MAX_VERTEX_COORDINATE)
+                * SUBPIXELS_PER_PIXEL as f32)
                 .round() as i64
         };
         Self {
@@ -228,7 +229,7 @@ enum Shader<'a> {
     /// Constant texel and varying colour, as on the anti-aliased edges of shapes.
     VaryingColour { colours: BarycentricInterpolator<4> },
     /// Constant colour and varying texel, as in glyphs and discs.
-    Textured { texture: &'a Texture, texel_positions: BarycentricInterpolator<2>, colour: RgbaChannels },
+    Textured { texture: &'a Texture, texel_positions: BarycentricInterpolator<2>, tint: RgbaChannels },
     /// Varying colour and texel.
     VaryingColourAndTexel {
         texture: &'a Texture,
@@ -260,7 +261,7 @@ impl<'a> Shader<'a> {
             (true, false) => Self::Textured {
                 texture,
                 texel_positions: BarycentricInterpolator::new(corners.map(|corner| corner.texel_position)),
-                colour: colours[0],
+                tint: colours[0],
             },
             (false, false) => Self::VaryingColourAndTexel {
                 texture,
@@ -272,12 +273,12 @@ impl<'a> Shader<'a> {
 
     fn shade_row(&self, row: &mut [Color32], start_weights: (f32, f32), weight_steps: (f32, f32)) {
         match self {
-            Self::FlatColour(colour) if colour[3] >= 255.0 => {
-                row.fill(composite_over(*colour, Color32::TRANSPARENT))
+            Self::FlatColour(tint) if tint[3] >= 255.0 => {
+                row.fill(composite_over(*tint, Color32::TRANSPARENT))
             }
-            Self::FlatColour(colour) => {
+            Self::FlatColour(tint) => {
                 for pixel in row {
-                    *pixel = composite_over(*colour, *pixel);
+                    *pixel = composite_over(*tint, *pixel);
                 }
             }
             Self::VaryingColour { colours } => {
@@ -285,9 +286,9 @@ impl<'a> Shader<'a> {
                     colours.interpolate(second, third)
                 });
             }
-            Self::Textured { texture, texel_positions, colour } => {
+            Self::Textured { texture, texel_positions, tint } => {
                 shade_span(row, start_weights, weight_steps, |second, third| {
-                    modulate_texel(texture.sample(texel_positions.interpolate(second, third)), *colour)
+                    modulate_texel(texture.sample(texel_positions.interpolate(second, third)), *tint)
                 })
             }
             Self::VaryingColourAndTexel { texture, texel_positions, colours } => {

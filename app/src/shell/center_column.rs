@@ -53,7 +53,7 @@ impl App {
             rect
         };
         // Without the chips, nothing else keeps the cluster away from the edges.
-        let margin = if self.panel_states.hides_lab_name_and_verdict { spacing::TIGHT_GAP } else { 0.0 };
+        let margin = if self.panel_states.hides_spoilers { spacing::TIGHT_GAP } else { 0.0 };
         let canvas_rect = take(heights.canvas).shrink(margin);
         self.cluster_ui(ui, canvas_rect, actions);
         if shared {
@@ -74,17 +74,17 @@ impl App {
             let rect = take(heights.lab_view);
             ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
             with_clipped_ui(ui, rect, "strip", |ui| {
-                lab_view_ui(ui, &mut panel_states.lower_pane, state, time, actions)
+                lab_view_ui(ui, &mut panel_states.below_canvas_pane, state, time, actions)
             });
         }
         if time {
             let rect = take(heights.timeline);
             ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
             with_clipped_ui(ui, rect, "time", |ui| {
-                timeline_ui(ui, &mut panel_states.lower_pane, state, actions)
+                timeline_ui(ui, &mut panel_states.below_canvas_pane, state, actions)
             });
         }
-        panel_states.divider_offsets.show(ui, area, heights);
+        panel_states.divider_offsets.drag_dividers_ui(ui, area, heights);
     }
 }
 
@@ -149,9 +149,9 @@ fn split_height(
 
 /// How far the user has dragged the divider below the canvas and the one above the timeline, in points downwards.
 #[derive(Default)]
-pub(super) struct DraggedPaneDividerOffsets([f32; 2]);
+pub(super) struct PaneDividerOffsets([f32; 2]);
 
-impl DraggedPaneDividerOffsets {
+impl PaneDividerOffsets {
     /// Applies the dragged offsets to the heights, without shrinking any part below [`MIN_DRAGGED_PANE_HEIGHT`].
     fn apply_offsets(&mut self, heights: &mut PaneHeights) {
         let shift = |by: &mut f32, above: &mut f32, below: &mut f32| {
@@ -169,7 +169,7 @@ impl DraggedPaneDividerOffsets {
     }
 
     /// Lets the user drag the dividers. A double click resets a divider.
-    fn show(&mut self, ui: &Ui, area: Rect, heights: PaneHeights) {
+    fn drag_dividers_ui(&mut self, ui: &Ui, area: Rect, heights: PaneHeights) {
         let edges = [
             (area.top() + heights.canvas, heights.lab_view),
             (area.bottom() - heights.timeline, heights.timeline),
@@ -218,7 +218,7 @@ mod tests {
     #[test]
     fn a_dragged_divider_leaves_every_part_in_view() {
         let mut shares = PaneHeights { canvas: 231.0, lab_view: 310.0, timeline: 215.0 };
-        DraggedPaneDividerOffsets([-500.0, 40.0]).apply_offsets(&mut shares);
+        PaneDividerOffsets([-500.0, 40.0]).apply_offsets(&mut shares);
         assert_eq!(shares, PaneHeights { canvas: MIN_DRAGGED_PANE_HEIGHT, lab_view: 481.0, timeline: 175.0 });
     }
 }

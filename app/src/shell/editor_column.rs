@@ -63,7 +63,7 @@ impl App {
         Panel::right("workbench").exact_size(width).resizable(false).frame(frame).show(ui, |ui| {
             self.editor_column_ui(ui, has_lesson_tab, actions);
         });
-        if self.panel_states.run_index_under_language_reference.is_some() {
+        if self.panel_states.reference_opened_in_run.is_some() {
             self.language_reference_ui(ui);
         } else {
             CentralPanel::default()
@@ -118,9 +118,11 @@ impl App {
         if body.height() >= 1.0 {
             with_clipped_ui(ui, body, "pane", |ui| match active_tab {
                 SidePanelTab::CodeEditor => self.panel_states.code_editor.show_log(ui, &self.state, actions),
-                SidePanelTab::Lesson if self.state.lesson.is_some() => self.tab_ui(ui, active_tab, actions),
+                SidePanelTab::Lesson if self.state.lesson.is_some() => {
+                    self.side_panel_tab_ui(ui, active_tab, actions)
+                }
                 _ => scrollable_tab_ui(ui, (active_tab, self.state.run_navigation_index()), |ui| {
-                    self.tab_ui(ui, active_tab, actions)
+                    self.side_panel_tab_ui(ui, active_tab, actions)
                 }),
             });
         }
@@ -173,23 +175,22 @@ impl App {
         let frame = theme::panel_frame(ui).inner_margin(Margin { left: 16, right: 10, top: 8, bottom: 0 });
         CentralPanel::default().frame(frame).show(ui, |ui| {
             if self.panel_states.language_reference.show(ui) {
-                self.panel_states.run_index_under_language_reference = None;
+                self.panel_states.reference_opened_in_run = None;
                 ui.ctx().request_repaint();
             }
         });
     }
 
     /// Opens the language reference if the action requests it, and closes it if the action needs the run or another page in view.
-    pub(super) fn update_language_reference_visibility(&mut self, action: &UiAction) {
+    pub(super) fn sync_reference_visibility(&mut self, action: &UiAction) {
         match action {
             UiAction::Window(Command::ShowRhaiReference) => {
-                self.panel_states.run_index_under_language_reference =
-                    Some(self.state.run_navigation_index());
+                self.panel_states.reference_opened_in_run = Some(self.state.run_navigation_index());
                 self.state.page = None;
             }
             UiAction::Edit(RunEdit::Code(_))
             | UiAction::Search(
-                ViolationSearchAction::Start
+                ViolationSearchAction::StartSearch
                 | ViolationSearchAction::PlayFoundRun
                 | ViolationSearchAction::OpenFoundRun,
             )
@@ -202,7 +203,7 @@ impl App {
                 | Command::ShowFailureGallery
                 | Command::StartPresentation,
             ) => {
-                self.panel_states.run_index_under_language_reference = None;
+                self.panel_states.reference_opened_in_run = None;
             }
             _ => {}
         }

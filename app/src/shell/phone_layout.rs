@@ -17,7 +17,7 @@ use crate::within::Within;
 
 /// Which parts have their own area in a small window. The others are tabs in the sheet.
 #[derive(Clone, Copy)]
-struct PanesOutsideBottomSheet {
+struct DockedPanes {
     has_cluster: bool,
     has_timeline: bool,
 }
@@ -55,7 +55,7 @@ impl App {
             // The editor takes the whole screen, and the cluster becomes a tab.
             let is_editing = self.state.saved.layout.sheet == SidePanelTab::CodeEditor
                 && self.state.program_text().is_some();
-            let areas = PanesOutsideBottomSheet {
+            let areas = DockedPanes {
                 has_cluster: whole.height() > MIN_HEIGHT_FOR_CLUSTER_PANE && !is_editing,
                 has_timeline: whole.height() > MIN_HEIGHT_FOR_TIMELINE_PANE && !is_tab && !is_editing,
             };
@@ -82,7 +82,7 @@ impl App {
             } else {
                 0.0
             };
-            let areas = PanesOutsideBottomSheet { has_timeline: time > 0.0, ..areas };
+            let areas = DockedPanes { has_timeline: time > 0.0, ..areas };
             let canvas = Rect::from_min_size(whole.min, vec2(whole.width(), whole.height() - time - sheet));
             if self.state.beside.is_some() {
                 let both = Rect::from_min_max(whole.min, pos2(whole.right(), canvas.bottom() + time));
@@ -97,7 +97,7 @@ impl App {
                 ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
                 let Self { state, panel_states, .. } = self;
                 with_clipped_ui(ui, rect, "time", |ui| {
-                    timeline_ui(ui, &mut panel_states.lower_pane, state, actions)
+                    timeline_ui(ui, &mut panel_states.below_canvas_pane, state, actions)
                 });
             }
             let rect = Rect::from_min_max(pos2(whole.left(), canvas.bottom() + time), whole.max);
@@ -107,7 +107,7 @@ impl App {
 
     /// Shows the landscape layout: a top bar, the cluster on the left and the sheet on the right.
     pub(super) fn landscape_layout_ui(&mut self, ui: &mut Ui, is_touch: bool, actions: &mut Vec<UiAction>) {
-        if is_touch || ui.available_width() < top_bar::MIN_BAR_WIDTH {
+        if is_touch || ui.available_width() < top_bar::MIN_TOP_BAR_WIDTH {
             let frame = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(12, 0));
             let state = &self.state;
             let line = Panel::top("top").exact_size(theme::control_height(ui) + 4.0).frame(frame);
@@ -129,16 +129,11 @@ impl App {
                 if time {
                     let Self { state, panel_states, .. } = self;
                     with_clipped_ui(ui, below, "time", |ui| {
-                        timeline_ui(ui, &mut panel_states.lower_pane, state, actions)
+                        timeline_ui(ui, &mut panel_states.below_canvas_pane, state, actions)
                     });
                 }
             }
-            self.bottom_sheet_ui(
-                ui,
-                right,
-                PanesOutsideBottomSheet { has_cluster: true, has_timeline: false },
-                actions,
-            );
+            self.bottom_sheet_ui(ui, right, DockedPanes { has_cluster: true, has_timeline: false }, actions);
             ui.painter().vline(right.left(), right.y_range(), theme::divider_stroke(ui));
         });
     }
@@ -151,7 +146,7 @@ impl App {
 
     /// The height of the phone's sheet. It grows to fit a lesson's step as long as the cluster stays visible, so that the learner
     /// sees a question, all its choices and the cluster together.
-    fn bottom_sheet_height(&self, ui: &Ui, available_height: f32, areas: PanesOutsideBottomSheet) -> f32 {
+    fn bottom_sheet_height(&self, ui: &Ui, available_height: f32, areas: DockedPanes) -> f32 {
         if self.is_summary_in_bottom_sheet() {
             return available_height * 0.56;
         }
@@ -183,13 +178,7 @@ impl App {
     }
 
     /// Shows the phone's sheet, with a tab for each part that has no area of its own.
-    fn bottom_sheet_ui(
-        &mut self,
-        ui: &mut Ui,
-        rect: Rect,
-        areas: PanesOutsideBottomSheet,
-        actions: &mut Vec<UiAction>,
-    ) {
+    fn bottom_sheet_ui(&mut self, ui: &mut Ui, rect: Rect, areas: DockedPanes, actions: &mut Vec<UiAction>) {
         ui.painter().rect_filled(rect, 0.0, theme::palette(ui).panel);
         ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
         let tabs = self.bottom_sheet_tabs(areas);
@@ -225,14 +214,14 @@ impl App {
         }
         with_clipped_ui(ui, body.shrink2(vec2(16.0, SHEET_MARGIN / 2.0)), "sheet", |ui| match tab {
             // These scroll by themselves, so that their buttons stay in view.
-            SidePanelTab::Lesson | SidePanelTab::CodeEditor => self.tab_ui(ui, tab, actions),
+            SidePanelTab::Lesson | SidePanelTab::CodeEditor => self.side_panel_tab_ui(ui, tab, actions),
             _ => scrollable_tab_ui(ui, (tab, self.state.run_navigation_index()), |ui| {
-                self.tab_ui(ui, tab, actions)
+                self.side_panel_tab_ui(ui, tab, actions)
             }),
         });
     }
 
-    fn is_overview_in_bottom_sheet(&self, areas: PanesOutsideBottomSheet) -> bool {
+    fn is_overview_in_bottom_sheet(&self, areas: DockedPanes) -> bool {
         self.state.is_overview_shown()
             && self.active_bottom_sheet_tab(&self.bottom_sheet_tabs(areas)) == Some(SidePanelTab::LabViews)
     }
@@ -243,12 +232,12 @@ impl App {
             return self.stacked_overviews_ui(ui, ui.max_rect(), actions);
         }
         if let Some(summary) =
-            self.state.visible_summary().filter(|summary| summary.describes_run(self.state.playback.run()))
+            self.state.visible_summary().filter(|summary| summary.is_summary_of(self.state.playback.run()))
         {
             let frame = Frame::new().inner_margin(Margin { left: 16, right: 16, top: 6, bottom: 0 });
             frame.show(ui, |ui| ui.label(theme::heading_text(summary.headline())));
         }
-        lab_view_ui(ui, &mut self.panel_states.lower_pane, &self.state, false, actions);
+        lab_view_ui(ui, &mut self.panel_states.below_canvas_pane, &self.state, false, actions);
     }
 
     /// The tab to show: the selected one if it is in `tabs`, or else the first.
@@ -258,7 +247,7 @@ impl App {
         if is_there { Some(chosen) } else { tabs.first().map(|(tab, _)| *tab) }
     }
 
-    fn bottom_sheet_tabs(&self, areas: PanesOutsideBottomSheet) -> Vec<(SidePanelTab, &'static str)> {
+    fn bottom_sheet_tabs(&self, areas: DockedPanes) -> Vec<(SidePanelTab, &'static str)> {
         let layout = &self.state.saved.layout;
         let mut tabs = Vec::new();
         if self.state.lesson.is_some() {

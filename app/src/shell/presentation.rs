@@ -43,7 +43,7 @@ impl App {
             Panel::top("told")
                 .exact_size(BOTTOM_BAR_HEIGHT)
                 .frame(bar)
-                .show(ui, |ui| run_summary::show_summary_line(ui, summary));
+                .show(ui, |ui| run_summary::show_summary_headline(ui, summary));
         }
         CentralPanel::default().frame(theme::canvas_frame(ui)).show(ui, |ui| {
             let whole = ui.max_rect();
@@ -72,14 +72,14 @@ impl App {
                 let rect = Rect::from_min_max(below, pos2(whole.right(), above_time));
                 ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
                 with_clipped_ui(ui, rect, "strip", |ui| {
-                    lab_view_ui(ui, &mut panel_states.lower_pane, state, has_time, actions)
+                    lab_view_ui(ui, &mut panel_states.below_canvas_pane, state, has_time, actions)
                 });
             }
             if has_time {
                 let rect = Rect::from_min_max(pos2(whole.left(), above_time), whole.max);
                 ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
                 with_clipped_ui(ui, rect, "time", |ui| {
-                    timeline_ui(ui, &mut panel_states.lower_pane, state, actions)
+                    timeline_ui(ui, &mut panel_states.below_canvas_pane, state, actions)
                 });
             }
         });
@@ -93,7 +93,7 @@ impl App {
         if self.state.next_lecture_stop().is_some() {
             ui.add_space(spacing::STANDARD_GAP);
             if widgets::Button::primary("Next").tooltip("Continue to the next caption").show(ui).clicked() {
-                actions.push(UiAction::Lecture(LectureAction::NextStop));
+                actions.push(UiAction::Lecture(LectureAction::PlayToNextStop));
             }
         }
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
@@ -146,8 +146,8 @@ impl App {
             context.input_mut(|input| keys.iter().any(|key| input.consume_key(Modifiers::NONE, *key)))
         };
         for (keys, action, event) in [
-            (&NEXT_STOP_KEYS[..], LectureAction::NextStop, Command::NextKeyEvent),
-            (&PREVIOUS_STOP_KEYS[..], LectureAction::PreviousStop, Command::PreviousKeyEvent),
+            (&NEXT_STOP_KEYS[..], LectureAction::PlayToNextStop, Command::NextKeyEvent),
+            (&PREVIOUS_STOP_KEYS[..], LectureAction::GoToPreviousStop, Command::PreviousKeyEvent),
         ] {
             if pressed(keys) {
                 self.state.apply_action(if has_stops {

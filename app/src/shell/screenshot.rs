@@ -43,7 +43,7 @@ impl App {
             state.saved.preferences.text_scale /= PRESENTATION_ZOOM;
         }
         let mut app = App::from_state(state);
-        app.panel_states.hides_lab_name_and_verdict = !show_captions;
+        app.panel_states.hides_spoilers = !show_captions;
         raster::take_screenshot(shot, |ui| app.run_frame(ui))
     }
 

@@ -6,7 +6,7 @@ use run::Playback;
 use super::{App, chip_row_height, with_clipped_ui};
 use crate::action::{Selection, UiAction};
 use crate::below_canvas;
-use crate::canvas::{self, Canvas, menu::LabSpecificMenuEntries};
+use crate::canvas::{self, Canvas, menu::LabMenuEntries};
 use crate::panels::comparison;
 use crate::state::State;
 
@@ -28,8 +28,8 @@ impl App {
         };
         let names = comparison.run_titles();
         let canvases = [
-            (&mut panel_states.canvas, &mut panel_states.lower_pane),
-            (&mut panel_states.comparison_canvas, &mut panel_states.comparison_lower_pane),
+            (&mut panel_states.canvas, &mut panel_states.below_canvas_pane),
+            (&mut panel_states.comparison_canvas, &mut panel_states.comparison_below_canvas),
         ];
         for (side_index, (canvas, lower)) in canvases.into_iter().enumerate() {
             let playback = if side_index == 0 { &state.playback } else { comparison.variant_playback() };
@@ -54,7 +54,7 @@ impl App {
                 head,
                 side_index,
                 name,
-                (!panel_states.hides_lab_name_and_verdict).then_some(playback),
+                (!panel_states.hides_spoilers).then_some(playback),
             );
             if pictured {
                 let rect = Rect::from_min_size(cluster.left_bottom(), vec2(rect.width(), picture));
@@ -71,7 +71,7 @@ impl App {
                 });
             }
             if side_index == 1 {
-                drop_actions_with_trace_ids(actions, before);
+                drop_id_bound_actions(actions, before);
             }
         }
         if narrow {
@@ -87,8 +87,8 @@ impl App {
         let Some(comparison) = &state.beside else { return };
         let (above, below) = area.split_top_bottom_at_fraction(0.5);
         let sides = [
-            (above, &state.playback, &mut panel_states.lower_pane),
-            (below, comparison.variant_playback(), &mut panel_states.comparison_lower_pane),
+            (above, &state.playback, &mut panel_states.below_canvas_pane),
+            (below, comparison.variant_playback(), &mut panel_states.comparison_below_canvas),
         ];
         for (side_index, ((rect, playback, lower), name)) in
             sides.into_iter().zip(comparison.run_titles()).enumerate()
@@ -101,13 +101,13 @@ impl App {
                 head,
                 side_index,
                 &name,
-                (!panel_states.hides_lab_name_and_verdict).then_some(playback),
+                (!panel_states.hides_spoilers).then_some(playback),
             );
             with_clipped_ui(ui, body, &format!("picture {side_index}"), |ui| {
                 below_canvas::overview_ui(ui, lower, state, playback, actions)
             });
             if side_index == 1 {
-                drop_actions_with_trace_ids(actions, before);
+                drop_id_bound_actions(actions, before);
             }
         }
     }
@@ -129,7 +129,7 @@ fn compared_run_header_ui(
 
 /// Drops the actions from index `start_index` on that refer to an event, message, operation or violation by ID. The second run's IDs
 /// would identify something else in the main run.
-fn drop_actions_with_trace_ids(actions: &mut Vec<UiAction>, start_index: usize) {
+fn drop_id_bound_actions(actions: &mut Vec<UiAction>, start_index: usize) {
     let has_id = |action: &mut UiAction| {
         use Selection::{Event, Message, Operation, Violation};
         matches!(
@@ -157,7 +157,7 @@ fn compared_canvas_ui(
     };
     let shown = canvas::CanvasInputs {
         columns: &columns,
-        extras: LabSpecificMenuEntries { lies: lab.lies(), timers: lab.timers() },
+        extras: LabMenuEntries { lies: lab.lies(), timers: lab.timers() },
         keys: state.saved.preferences.letter_keys,
         version_word: lab.about().version,
         ..canvas::CanvasInputs::new(playback.view(), playback.timeline(), &state.selection)

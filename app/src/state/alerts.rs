@@ -5,19 +5,19 @@ use sim::EventId;
 use sim::ordered::SortedSet;
 
 use super::State;
-use super::saved_state::{CausedFailureRecord, MAX_CAUSED_FAILURE_RECORDS, SavedState};
+use super::saved_state::{MAX_CAUSED_FAILURE_RECORDS, SavedState, UserCausedViolation};
 use super::toast::ToastQueue;
 
 /// What the user has already been alerted to in the open run.
 #[derive(Default)]
-pub(super) struct AlreadyShownAlerts {
+pub(super) struct AlertHistory {
     /// The violating events at which playback has paused.
-    violations_already_paused_at: SortedSet<EventId>,
+    paused_violation_events: SortedSet<EventId>,
     pub has_warned_version_mismatch: bool,
     pub has_warned_stopped_program: bool,
 }
 
-impl AlreadyShownAlerts {
+impl AlertHistory {
     /// Warns once if the run was made by another version and may play differently in this one.
     pub fn warn_of_version_mismatch(&mut self, playback: &Playback, toasts: &mut ToastQueue) {
         if let (Some(warning), false) = (playback.replay_warning(), self.has_warned_version_mismatch) {
@@ -51,10 +51,10 @@ impl AlreadyShownAlerts {
         let event = invariants
             .chain(verdict)
             .filter(|event| {
-                *event >= since_event && *event < shown && !self.violations_already_paused_at.contains(event)
+                *event >= since_event && *event < shown && !self.paused_violation_events.contains(event)
             })
             .min()?;
-        self.violations_already_paused_at.insert(event);
+        self.paused_violation_events.insert(event);
         Some(event)
     }
 }
@@ -66,7 +66,7 @@ fn record_caused_failure(saved: &mut SavedState, playback: &Playback) {
         (None, Some(violation)) => violation.sentence.to_string(),
         (None, None) => return,
     };
-    let note = CausedFailureRecord {
+    let note = UserCausedViolation {
         sentence,
         lab: playback.lab().about().title.to_owned(),
         link: playback.shareable_link(),
@@ -102,9 +102,9 @@ impl State {
 
     /// Resets what depends on the run's future, after a change to the run. Its violations will pause playback again.
     pub(super) fn reset_after_run_edit(&mut self) {
-        self.shown_alerts.violations_already_paused_at.clear();
+        self.shown_alerts.paused_violation_events.clear();
         self.shown_alerts.has_warned_stopped_program = false;
-        self.pace.reset_smoothing();
+        self.pace.reset_rate_smoothing();
     }
 }
 

@@ -11,7 +11,7 @@ use crate::action;
 use crate::background;
 
 /// The approximate number of events simulated per frame, for a compared branch and, in the web app, for futures.
-const EVENTS_PER_FRAME: u64 = 6_000;
+const SIM_EVENTS_PER_FRAME: u64 = 6_000;
 
 /// A comparison of another branch with the current one.
 struct BranchComparison {
@@ -23,12 +23,12 @@ struct BranchComparison {
 
 /// The background work on alternatives to the current run.
 #[derive(Default)]
-pub struct ForecastAndBranchComparison {
+pub struct AlternativeRunsState {
     failure_forecast: Option<background::BackgroundFailureForecast>,
     branch_comparison: Option<BranchComparison>,
 }
 
-impl ForecastAndBranchComparison {
+impl AlternativeRunsState {
     /// Compares the branch with this index with the current branch, or ends the comparison.
     fn compare_with_branch(&mut self, playback: &Playback, branch_index: Option<usize>) {
         let chosen =
@@ -46,31 +46,29 @@ impl ForecastAndBranchComparison {
     /// Does one frame's work on the futures and the comparison. Returns whether more work remains.
     fn advance(&mut self, playback: &Playback) -> bool {
         let replaying =
-            self.failure_forecast.as_mut().is_some_and(|futures| futures.advance(EVENTS_PER_FRAME));
+            self.failure_forecast.as_mut().is_some_and(|futures| futures.advance(SIM_EVENTS_PER_FRAME));
         let Some(comparison) = &mut self.branch_comparison else { return replaying };
         if comparison.trace_version != playback.trace_version() {
             comparison.run_comparison = RunComparison::new(&comparison.run_comparison.run().clone());
             comparison.trace_version = playback.trace_version();
         }
-        let comparing = !comparison.run_comparison.compare_until_decided(playback.trace(), EVENTS_PER_FRAME);
+        let comparing =
+            !comparison.run_comparison.compare_until_decided(playback.trace(), SIM_EVENTS_PER_FRAME);
         replaying || comparing
     }
 }
 
 impl State {
-    pub(super) fn apply_forecast_or_branch_action(
-        &mut self,
-        action: action::ForecastOrBranchComparisonAction,
-    ) {
+    pub(super) fn apply_alternatives_action(&mut self, action: action::AlternativeRunsAction) {
         match action {
-            action::ForecastOrBranchComparisonAction::Begin(futures) => {
+            action::AlternativeRunsAction::Begin(futures) => {
                 match ForkedFuturesPlan::new(&self.playback, futures) {
                     _ if self.is_prediction_pending() => {
                         self.toasts.show_message(super::PREDICT_FIRST_MESSAGE)
                     }
                     Some(plan) => {
                         self.pause_playback();
-                        self.forecast_and_branch_comparison.failure_forecast =
+                        self.alternative_runs.failure_forecast =
                             Some(background::BackgroundFailureForecast::new(plan));
                     }
                     None => {
@@ -78,27 +76,25 @@ impl State {
                     }
                 }
             }
-            action::ForecastOrBranchComparisonAction::Stop => {
-                if let Some(futures) = &mut self.forecast_and_branch_comparison.failure_forecast {
+            action::AlternativeRunsAction::StopForecast => {
+                if let Some(futures) = &mut self.alternative_runs.failure_forecast {
                     futures.stop();
                 }
             }
-            action::ForecastOrBranchComparisonAction::Close => {
-                self.forecast_and_branch_comparison.failure_forecast = None
-            }
-            action::ForecastOrBranchComparisonAction::Open { step, breaks } => {
+            action::AlternativeRunsAction::Close => self.alternative_runs.failure_forecast = None,
+            action::AlternativeRunsAction::Open { step, breaks } => {
                 self.open_forecast_replay_as_branch(step, breaks)
             }
-            action::ForecastOrBranchComparisonAction::ReturnToOriginalRun => self.return_to_original_run(),
-            action::ForecastOrBranchComparisonAction::Compare(branch) => {
-                self.forecast_and_branch_comparison.compare_with_branch(&self.playback, branch)
+            action::AlternativeRunsAction::ReturnToOriginalRun => self.return_to_original_run(),
+            action::AlternativeRunsAction::Compare(branch) => {
+                self.alternative_runs.compare_with_branch(&self.playback, branch)
             }
         }
     }
 
     fn open_forecast_replay_as_branch(&mut self, step_index: usize, should_violate: bool) {
-        let Some(futures) = &self.forecast_and_branch_comparison.failure_forecast else { return };
-        let (plan, points) = (futures.forecast().plan(), futures.forecast().estimates());
+        let Some(futures) = &self.alternative_runs.failure_forecast else { return };
+        let (plan, points) = (futures.estimator().plan(), futures.estimator().estimates());
         let found = points
             .get(step_index)
             .and_then(|point| if should_violate { point.breaks } else { point.escapes });
@@ -129,15 +125,15 @@ impl State {
     }
 
     fn return_to_original_run(&mut self) {
-        let Some(futures) = &self.forecast_and_branch_comparison.failure_forecast else { return };
-        let plan = futures.forecast().plan();
+        let Some(futures) = &self.alternative_runs.failure_forecast else { return };
+        let plan = futures.estimator().plan();
         let mut run = plan.base_run().clone();
         if run.chaos == sim::chaos::ChaosLevel::None {
             run.end = self.playback.run().end.max(run.end);
         }
         let at = RunPosition::end_of(plan.first_violation_time());
         // If the original run still exists as a branch, switch to it.
-        let same = |branch: &run::Branch| {
+        let same = |branch: &run::TimelineBranch| {
             branch.run.kernel_setup().commands == run.kernel_setup().commands && branch.run.seed == run.seed
         };
         let known = self.playback.branches().iter().position(same);
@@ -155,24 +151,24 @@ impl State {
 
     /// Does one frame's work on the futures, the branch comparison and the search for the decisive faults. Returns whether more
     /// work remains.
-    pub(super) fn advance_forecast_and_branch_comparison(&mut self) -> bool {
+    pub(super) fn advance_alternative_runs(&mut self) -> bool {
         let is_idle = !self.pace.is_playing()
             && self.working.is_none()
             && !self.is_welcome_screen()
             && !self.is_prediction_pending();
-        let deciding = is_idle && self.playback.advance_decisive_step_search(EVENTS_PER_FRAME);
-        self.forecast_and_branch_comparison.advance(&self.playback) || deciding
+        let deciding = is_idle && self.playback.advance_decisive_step_search(SIM_EVENTS_PER_FRAME);
+        self.alternative_runs.advance(&self.playback) || deciding
     }
 
     /// The search for the point of no return, if one has been started.
     pub fn failure_forecast(&self) -> Option<&background::BackgroundFailureForecast> {
-        self.forecast_and_branch_comparison.failure_forecast.as_ref()
+        self.alternative_runs.failure_forecast.as_ref()
     }
 
     /// Whether the futures were computed for the current run.
     pub fn forecast_matches_current_run(&self) -> bool {
         self.failure_forecast().is_some_and(|futures| {
-            let (base, run) = (futures.forecast().plan().base_run(), self.playback.run());
+            let (base, run) = (futures.estimator().plan().base_run(), self.playback.run());
             base.seed == run.seed
                 && base.parameters == run.parameters
                 && base.chaos == run.chaos
@@ -182,7 +178,7 @@ impl State {
 
     /// The name of the compared branch, and its first difference from the current branch once that is known.
     pub fn compared_branch_name_and_divergence(&self) -> Option<(&str, Option<&TraceDivergence>)> {
-        let comparison = self.forecast_and_branch_comparison.branch_comparison.as_ref()?;
+        let comparison = self.alternative_runs.branch_comparison.as_ref()?;
         Some((comparison.branch_name.as_str(), comparison.run_comparison.divergence()))
     }
 
@@ -198,7 +194,7 @@ impl State {
         let analysis = self
             .failure_forecast()
             .filter(|_| self.forecast_matches_current_run())
-            .map(background::BackgroundFailureForecast::forecast);
+            .map(background::BackgroundFailureForecast::estimator);
         let jump = analysis.and_then(|analysis| {
             let jump = analysis.largest_probability_jump()?;
             Some((analysis.plan().fork_points().get(jump.step)?.at.at, "point of no return".to_owned()))

@@ -10,7 +10,7 @@ use crate::action::{RunEdit, Selection, SidePanelTab, UiAction};
 const RUN_UNTIL_BATCH_EVENTS: u64 = 500;
 /// The budget of one "Run until", in trace records examined. It takes less than a second, so the window stays responsive. The
 /// condition is evaluated at every event, which examines the cluster and, at worst, every record so far.
-const RUN_UNTIL_MAX_RECORDS_EXAMINED: u64 = 400_000_000;
+const RUN_UNTIL_RECORD_BUDGET: u64 = 400_000_000;
 /// The cost of examining the cluster once, in trace records.
 const CLUSTER_CHECK_COST_IN_RECORDS: u64 = 10_000;
 
@@ -27,8 +27,8 @@ impl State {
         match action {
             UiAction::Select(selection) => self.select(selection),
             UiAction::Toggle(actor) => self.select(self.selection.with_actor_toggled(actor)),
-            UiAction::Do(command) | UiAction::Mend(command) => self.run_command(command),
-            UiAction::Preview(command) => self.preview_command(command),
+            UiAction::Do(command) | UiAction::Mend(command) => self.run_sim_command(command),
+            UiAction::Preview(command) => self.preview_sim_command(command),
             UiAction::Seek(moment) => self.seek(moment),
             UiAction::ShowEvent(event) => self.seek_to_event(event),
             UiAction::OpenWhy(event) => self.show_event_causes(event),
@@ -47,10 +47,10 @@ impl State {
                     self.toasts.show_message(error);
                 }
             }
-            UiAction::Edit(edit) => self.apply_edit(edit),
+            UiAction::Edit(edit) => self.apply_run_edit(edit),
             UiAction::Lesson(lesson) => self.apply_lesson_action(lesson),
             UiAction::Figures(action) => {
-                if let Err(error) = self.figures.apply(action, self.playback.run()) {
+                if let Err(error) = self.figures.apply_action(action, self.playback.run()) {
                     self.toasts.show_message(error.to_string());
                 }
             }
@@ -60,7 +60,7 @@ impl State {
             UiAction::Beside(action) => self.apply_comparison_action(action),
             UiAction::Tale(action) => self.apply_summary_action(action),
             UiAction::Lecture(ask) => self.apply_lecture_action(ask),
-            UiAction::Models(action) => self.models.apply(action),
+            UiAction::Models(action) => self.models.apply_action(action),
             UiAction::History(action) => self.apply_history_action(action),
             UiAction::Search(action) => self.apply_search_action(action),
             UiAction::Pace(factor) => {
@@ -68,7 +68,7 @@ impl State {
                 self.saved.preferences.pace = factor;
             }
             UiAction::Say(text) => self.toasts.show_message(text),
-            UiAction::Futures(action) => self.apply_forecast_or_branch_action(action),
+            UiAction::Futures(action) => self.apply_alternatives_action(action),
             UiAction::Export(export) => self.requests.push(UiShellRequest::Export(export)),
             UiAction::Copy(text) => self.requests.push(UiShellRequest::Copy(text)),
             UiAction::Copied(message) => self.show_copied_toast(message),
@@ -108,10 +108,10 @@ impl State {
     }
 
     /// Runs a command at the current moment.
-    pub(super) fn run_command(&mut self, command: Command) {
+    pub(super) fn run_sim_command(&mut self, command: Command) {
         self.preview = None;
         if let Some(course) = &mut self.lesson {
-            course.on_manual_command(&mut self.saved);
+            course.on_learner_command(&mut self.saved);
         }
         let past = self.playback.is_showing_past();
         match self.playback.issue_command(command) {
@@ -138,7 +138,7 @@ impl State {
         }
     }
 
-    fn preview_command(&mut self, command: Option<Command>) {
+    fn preview_sim_command(&mut self, command: Option<Command>) {
         self.preview = match command {
             // A preview could give away the answer to an open question.
             Some(_) if self.is_prediction_pending() => None,
@@ -178,7 +178,7 @@ impl State {
         if self.is_prediction_pending() {
             return self.toasts.show_message(super::PREDICT_FIRST_MESSAGE);
         }
-        let (limit, mut budget) = (self.playback.run().end, RUN_UNTIL_MAX_RECORDS_EXAMINED);
+        let (limit, mut budget) = (self.playback.run().end, RUN_UNTIL_RECORD_BUDGET);
         let holds = |playback: &Playback| condition.holds(playback);
         let (mut reached, mut ended) = (false, false);
         while !reached && !ended && budget > 0 {
@@ -221,7 +221,7 @@ impl State {
         }
     }
 
-    fn apply_edit(&mut self, edit: RunEdit) {
+    fn apply_run_edit(&mut self, edit: RunEdit) {
         let shown = self.playback.shown_moment();
         match edit {
             RunEdit::Commands(commands) => self.playback.set_commands(commands),
@@ -240,7 +240,7 @@ impl State {
                 self.playback.seek(shown);
             }
             RunEdit::Length(text) => match run::text_format::parse_run_length(&text) {
-                Ok(end) => self.playback.set_end(end),
+                Ok(end) => self.playback.set_end_time(end),
                 Err(error) => return self.toasts.show_message(error.to_string()),
             },
             RunEdit::Branch(index) => self.playback.switch_to_branch(index),

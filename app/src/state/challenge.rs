@@ -38,7 +38,7 @@ impl ExerciseFailingRuns {
         self.failing_runs.drain(..self.failing_runs.len().saturating_sub(MAX_REMEMBERED_FAILURES));
     }
 
-    fn runs_for(&self, exercise_id: &str) -> &[Run] {
+    fn runs_for_exercise(&self, exercise_id: &str) -> &[Run] {
         if self.exercise_id == exercise_id { &self.failing_runs } else { &[] }
     }
 }
@@ -53,7 +53,7 @@ impl RegressionReplays {
     }
 
     /// Does one frame's work. Returns a run that still fails, once there is one.
-    pub fn advance_and_take_failing_run(&mut self) -> Option<(Run, FoundViolation)> {
+    pub fn poll_failing_run(&mut self) -> Option<(Run, FoundViolation)> {
         let (run, violation) = self
             .0
             .pop_if(|replay| replay.advance_and_check_done(REPLAY_EVENTS_PER_FRAME))?
@@ -94,7 +94,9 @@ impl State {
             run.parameters.set_code(challenge.parameters.code().cloned());
             GoalCheckedExecution::new(run, SearchGoal::AnyViolation)
         };
-        RegressionReplays(failures.runs_for(&exercise_id).iter().chain(on_screen).map(retest).collect())
+        RegressionReplays(
+            failures.runs_for_exercise(&exercise_id).iter().chain(on_screen).map(retest).collect(),
+        )
     }
 }
 
@@ -130,12 +132,12 @@ mod tests {
         state.apply_action(UiAction::Edit(RunEdit::Code(program.to_owned())));
         state.pause_playback();
         state.apply_action(UiAction::ShowTab(SidePanelTab::ViolationSearch));
-        state.apply_action(UiAction::Search(ViolationSearchAction::Start));
+        state.apply_action(UiAction::Search(ViolationSearchAction::StartSearch));
         while state.search.is_running() && !passed(state) {
             state.tick(0.1);
             testkit::sleep_between_polls();
         }
-        state.apply_action(UiAction::Search(ViolationSearchAction::Stop));
+        state.apply_action(UiAction::Search(ViolationSearchAction::StopSearch));
         state.finish_background_work();
     }
 
@@ -169,7 +171,7 @@ mod tests {
             recurring.parameters.set_code(Some(sim::ProgramSource::new(&format!("// attempt {attempt}"))));
             failures.record_failure("step".to_owned(), &recurring);
         }
-        assert_eq!(failures.runs_for("step"), [first.clone(), first.with_seed(7)]);
+        assert_eq!(failures.runs_for_exercise("step"), [first.clone(), first.with_seed(7)]);
     }
 
     #[test]

@@ -10,7 +10,7 @@ use super::playback_speed::PlaybackDirection;
 use super::saved_state::SavedProgram;
 
 /// If a new program is run before this time, playback starts. After it, playback is left as it is.
-const AUTOPLAY_NEW_PROGRAM_BEFORE: Time = Time::millis(1_000);
+const AUTOPLAY_CUTOFF_TIME: Time = Time::millis(1_000);
 
 impl State {
     /// The program that the nodes run, or `None` if the lab is not programmable.
@@ -49,13 +49,11 @@ impl State {
     /// Runs a new program on all nodes, and marks on the timeline where the run first diverges from the previous one.
     pub(super) fn run_program(&mut self, text: &str) {
         let before = self.playback.current_branch_index();
-        self.playback.set_code((self.built_in_program() != Some(text)).then(|| ProgramSource::new(text)));
+        self.playback.set_program((self.built_in_program() != Some(text)).then(|| ProgramSource::new(text)));
         self.save_program();
-        self.apply_forecast_or_branch_action(crate::action::ForecastOrBranchComparisonAction::Compare(Some(
-            before,
-        )));
+        self.apply_alternatives_action(crate::action::AlternativeRunsAction::Compare(Some(before)));
         // There is nothing to see this early in the run, so start playing.
-        if self.playback.shown_moment().at < AUTOPLAY_NEW_PROGRAM_BEFORE {
+        if self.playback.shown_moment().at < AUTOPLAY_CUTOFF_TIME {
             self.pace.motion = PlaybackDirection::Forwards;
         }
     }

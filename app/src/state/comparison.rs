@@ -9,7 +9,7 @@ use sim::timeline_data::{OperationOutcome, OperationRecord};
 use sim::{ActorId, EventId, Lab, RunPosition, Time, Trace};
 
 use super::{State, UiShellRequest};
-use crate::action::{self, ComparedRunVariation};
+use crate::action::{self, RunVariation};
 
 /// The first difference between two runs, with a description of what happens in each.
 #[derive(Clone, Debug, PartialEq)]
@@ -23,7 +23,7 @@ pub struct RunDifference {
 
 /// A side-by-side comparison: the variant's playback, and the differences found so far.
 pub struct SideBySideComparison {
-    variation: ComparedRunVariation,
+    variation: RunVariation,
     /// The run that the variant was derived from.
     original_run: Run,
     variant_playback: Playback,
@@ -47,11 +47,11 @@ struct TraceComparison {
 }
 
 /// The number of the variant's events simulated per frame.
-const EVENTS_PER_FRAME: u64 = 6_000;
+const SIM_EVENTS_PER_FRAME: u64 = 6_000;
 
 impl SideBySideComparison {
     /// How the variant differs from the open run.
-    pub fn variation(&self) -> &ComparedRunVariation {
+    pub fn variation(&self) -> &RunVariation {
         &self.variation
     }
 
@@ -63,8 +63,8 @@ impl SideBySideComparison {
     pub fn run_titles(&self) -> [String; 2] {
         [&self.original_run, self.variant_playback.run()].map(|run| {
             let setting = match &self.variation {
-                ComparedRunVariation::Setting(assignment) => setting_value_in(run, assignment),
-                ComparedRunVariation::Lab(_) => None,
+                RunVariation::Setting(assignment) => setting_id_and_value(run, assignment),
+                RunVariation::Lab(_) => None,
             };
             match setting {
                 Some((id, value)) => run.lab().names().setting_heading(id, &value),
@@ -93,9 +93,9 @@ impl SideBySideComparison {
 ///
 /// # Errors
 /// A message for the user, if the change is invalid or changes nothing.
-pub fn derive_variant_run(run: &Run, variation: &ComparedRunVariation) -> Result<(Run, usize), String> {
+pub fn derive_variant_run(run: &Run, variation: &RunVariation) -> Result<(Run, usize), String> {
     match variation {
-        ComparedRunVariation::Setting(assignment) => {
+        RunVariation::Setting(assignment) => {
             let mut other = run.clone();
             other.parameters.assign(assignment).map_err(|error| error.to_string())?;
             if other.parameters == run.parameters {
@@ -104,7 +104,7 @@ pub fn derive_variant_run(run: &Run, variation: &ComparedRunVariation) -> Result
             }
             Ok((other, 0))
         }
-        ComparedRunVariation::Lab(id) => {
+        RunVariation::Lab(id) => {
             let lab = catalog::lab(id).ok_or_else(|| format!("There is no lab called “{id}”"))?;
             let mut other = Run::new(lab);
             (other.seed, other.chaos, other.end) = (run.seed, run.chaos, run.end);
@@ -118,29 +118,29 @@ pub fn derive_variant_run(run: &Run, variation: &ComparedRunVariation) -> Result
 }
 
 /// The variant's title. `variant_lab` is its lab.
-pub fn variant_title(variation: &ComparedRunVariation, variant_lab: &'static dyn Lab) -> String {
+pub fn variant_title(variation: &RunVariation, variant_lab: &'static dyn Lab) -> String {
     match variation {
-        ComparedRunVariation::Setting(assignment) => {
+        RunVariation::Setting(assignment) => {
             let names = variant_lab.names();
             let (setting, value) = assignment.split_once('=').unwrap_or((assignment, ""));
             let id = names.id_for_alias(NameKind::Setting, setting.trim());
             names.setting_heading(id, names.choice_id_for_alias(id, value.trim()))
         }
-        ComparedRunVariation::Lab(_) => variant_lab.about().title.to_owned(),
+        RunVariation::Lab(_) => variant_lab.about().title.to_owned(),
     }
 }
 
 /// The ID of the setting that an assignment names, and the value that this setting has in `run`.
-fn setting_value_in(run: &Run, assignment: &str) -> Option<(&'static str, String)> {
+fn setting_id_and_value(run: &Run, assignment: &str) -> Option<(&'static str, String)> {
     let (at, spec) = run.parameters.find(assignment.split('=').next()?.trim()).ok()?;
     Some((spec.id, spec.format_value(run.parameters.value_at(at)?)))
 }
 
 /// Replaces the aliases in a change with IDs, which are what links contain. `variant_run` is the run that the change produced.
-fn resolve_setting_aliases(variation: ComparedRunVariation, variant_run: &Run) -> ComparedRunVariation {
-    let ComparedRunVariation::Setting(assignment) = &variation else { return variation };
-    setting_value_in(variant_run, assignment)
-        .map_or(variation, |(id, value)| ComparedRunVariation::Setting(format!("{id}={value}")))
+fn resolve_setting_aliases(variation: RunVariation, variant_run: &Run) -> RunVariation {
+    let RunVariation::Setting(assignment) = &variation else { return variation };
+    setting_id_and_value(variant_run, assignment)
+        .map_or(variation, |(id, value)| RunVariation::Setting(format!("{id}={value}")))
 }
 
 impl State {
@@ -162,7 +162,7 @@ impl State {
             action::ComparisonAction::SavePicture => {
                 self.requests.push(UiShellRequest::SaveComparisonScreenshot)
             }
-            action::ComparisonAction::Stop => self.beside = None,
+            action::ComparisonAction::EndComparison => self.beside = None,
         }
     }
 
@@ -179,7 +179,7 @@ impl State {
 }
 
 impl SideBySideComparison {
-    fn new(playback: &Playback, variation: ComparedRunVariation) -> Result<Self, String> {
+    fn new(playback: &Playback, variation: RunVariation) -> Result<Self, String> {
         let (run, omitted_count) = derive_variant_run(playback.run(), &variation)?;
         let variation = resolve_setting_aliases(variation, &run);
         let mut variant_playback = Playback::new(run);
@@ -207,8 +207,8 @@ impl SideBySideComparison {
             self.variant_playback.seek(to);
         }
         let working =
-            self.variant_playback.advance_pending_work(EVENTS_PER_FRAME) != run::PlaybackProgress::Done;
-        if matches!(self.variation, ComparedRunVariation::Setting(_)) {
+            self.variant_playback.advance_pending_work(SIM_EVENTS_PER_FRAME) != run::PlaybackProgress::Done;
+        if matches!(self.variation, RunVariation::Setting(_)) {
             let known =
                 self.variant_playback.latest_simulated_moment().min(playback.latest_simulated_moment());
             self.trace_comparison.compare_up_to(playback.trace(), self.variant_playback.trace(), known);
@@ -290,14 +290,14 @@ impl TraceComparison {
         let at = at.unwrap_or(Time::ZERO);
         self.first_difference = Some(RunDifference {
             at,
-            here: describe_next_fact(original, first),
-            there: describe_next_fact(variant, first),
+            here: describe_next_trace_fact(original, first),
+            there: describe_next_trace_fact(variant, first),
         });
     }
 }
 
 /// Describes the first significant fact at or after an event.
-fn describe_next_fact(trace: &Trace, from: EventId) -> String {
+fn describe_next_trace_fact(trace: &Trace, from: EventId) -> String {
     let fact = trace.facts.next_significant_index(trace.facts.first_index_from_event(from));
     let fact = fact.and_then(|index| trace.facts.get(index));
     fact.map_or_else(
@@ -354,7 +354,7 @@ fn describe_operation_status(operation: Option<&OperationRecord>, now: Time) -> 
     let label = &operation.label;
     let description = match (operation.outcome, done) {
         (OperationOutcome::Ok, Some(_)) => {
-            match operation.label_with_result().strip_prefix(&format!("{label}: ")) {
+            match operation.result_label().strip_prefix(&format!("{label}: ")) {
                 Some(result) => format!("gets “{result}” in response to “{label}”"),
                 None => format!("gets an acknowledgement for “{label}”"),
             }
@@ -389,9 +389,9 @@ mod tests {
     #[test]
     fn commands_apply_to_both_runs_and_the_first_difference_is_reported() {
         let mut state = state("raft", 8);
-        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
-            ComparedRunVariation::Setting("read_without_asking=on".to_owned()),
-        )));
+        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(RunVariation::Setting(
+            "read_without_asking=on".to_owned(),
+        ))));
         state.playback.jump_to(RunPosition::end_of(Time::millis(1_500)));
         settle(&mut state);
         state.apply_action(UiAction::Do(sim::command::parse_command("cut @leader").unwrap()));
@@ -410,7 +410,7 @@ mod tests {
         let fact = run::compare::first_different_fact(here, there, EventId(0)..EventId(first.unwrap()));
         assert_eq!(Some(difference.at), fact.map(|fact| fact.at));
         assert_ne!(difference.here, difference.there);
-        state.apply_action(UiAction::Beside(action::ComparisonAction::Stop));
+        state.apply_action(UiAction::Beside(action::ComparisonAction::EndComparison));
         assert!(state.beside.is_none());
     }
 
@@ -418,9 +418,9 @@ mod tests {
     fn a_refused_write_is_a_difference_and_a_setting_changes_both_runs() {
         let opened = Run::parse(include_str!("../../gallery/etcd-lock.txt"), catalog::LABS).unwrap();
         let mut state = State::from_link(&opened.run.to_link(opened.shown, None), u64::MAX).unwrap();
-        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
-            ComparedRunVariation::Setting("no_numbers=off".to_owned()),
-        )));
+        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(RunVariation::Setting(
+            "no_numbers=off".to_owned(),
+        ))));
         state.finish_background_work();
         let difference =
             state.beside.as_ref().unwrap().first_trace_difference().expect("fencing refuses the late write");
@@ -439,9 +439,7 @@ mod tests {
         let mut state = state("raft", 4);
         state.apply_action(UiAction::Edit(crate::action::RunEdit::Seed(7)));
         state.apply_action(UiAction::Do(sim::command::parse_command("crash n2").unwrap()));
-        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(ComparedRunVariation::Lab(
-            "pbft",
-        ))));
+        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(RunVariation::Lab("pbft"))));
         state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(4_000))));
         settle(&mut state);
         let beside = state.beside.as_ref().unwrap();
@@ -456,18 +454,15 @@ mod tests {
     fn panes_are_titled_by_the_setting_and_links_use_its_id() {
         let mut state = state("raft", 1);
         let compare = |state: &mut State, assignment: &str| {
-            state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
-                ComparedRunVariation::Setting(assignment.to_owned()),
-            )));
+            state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(RunVariation::Setting(
+                assignment.to_owned(),
+            ))));
             state.beside.as_ref().unwrap().run_titles()
         };
         assert_eq!(compare(&mut state, "load=off"), ["With background load", "Without background load"]);
         let [_, title] = compare(&mut state, "think_time=2s");
         assert!(title.ends_with(": 2s"), "{title}");
-        assert_eq!(
-            title,
-            variant_title(&ComparedRunVariation::Setting("think_time=2s".to_owned()), state.lab())
-        );
+        assert_eq!(title, variant_title(&RunVariation::Setting("think_time=2s".to_owned()), state.lab()));
         assert!(state.share_link().ends_with("&beside=think%3D2s"), "{}", state.share_link());
     }
 
@@ -475,9 +470,9 @@ mod tests {
     fn an_invalid_or_empty_change_is_reported() {
         let mut state = state("raft", 4);
         for wrong in ["no_such_thing=3", "nodes=5", "nodes=many"] {
-            state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
-                ComparedRunVariation::Setting(wrong.to_owned()),
-            )));
+            state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(RunVariation::Setting(
+                wrong.to_owned(),
+            ))));
             assert!(state.beside.is_none(), "{wrong}");
         }
         assert!(!state.toasts.visible_toasts().is_empty());

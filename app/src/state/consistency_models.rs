@@ -15,9 +15,9 @@ use crate::action;
 /// The source of the map.
 enum ModelStatusSource {
     /// A check of the run's history.
-    HistoryCheck(Box<IncrementalHistoryCheck>),
+    FromHistoryCheck(Box<IncrementalHistoryCheck>),
     /// The map that follows from the lab's own guarantees.
-    LabGuarantees(ModelStatusMap),
+    FromLabGuarantees(ModelStatusMap),
 }
 
 impl ModelStatusSource {
@@ -38,11 +38,11 @@ impl ModelStatusSource {
             let recorded = run::history::export_history_until(playback.trace(), model, until_event);
             let judged = recorded.map_err(|error| error.to_string()).and_then(IncrementalHistoryCheck::new);
             if let Ok(judged) = judged {
-                return ModelStatusSource::HistoryCheck(Box::new(judged));
+                return ModelStatusSource::FromHistoryCheck(Box::new(judged));
             }
         }
         let promises = playback.guarantee_statuses().iter().map(|promise| (promise.guarantee, promise.holds));
-        ModelStatusSource::LabGuarantees(ModelStatusMap::from_guarantees(
+        ModelStatusSource::FromLabGuarantees(ModelStatusMap::from_guarantees(
             promises,
             ModelHistoryKind::Transactions,
         ))
@@ -56,15 +56,15 @@ pub struct ConsistencyModelsPage {
     checked_run_fingerprint: Option<(u64, EventId)>,
     model_status_source: Option<ModelStatusSource>,
     selected_model: Option<Model>,
-    selected_scope: Option<ModelHistoryKind>,
+    selected_history_kind: Option<ModelHistoryKind>,
 }
 
 impl ConsistencyModelsPage {
-    pub(super) fn apply(&mut self, action: action::ConsistencyMapAction) {
+    pub(super) fn apply_action(&mut self, action: action::ConsistencyMapAction) {
         match action {
             action::ConsistencyMapAction::Choose(model) => self.selected_model = Some(model),
             action::ConsistencyMapAction::Show(scope) => {
-                (self.selected_scope, self.selected_model) = (Some(scope), None)
+                (self.selected_history_kind, self.selected_model) = (Some(scope), None)
             }
         }
     }
@@ -77,7 +77,7 @@ impl ConsistencyModelsPage {
             self.model_status_source = Some(ModelStatusSource::for_playback(playback, current.1));
         }
         match &mut self.model_status_source {
-            Some(ModelStatusSource::HistoryCheck(judged)) => judged.advance(),
+            Some(ModelStatusSource::FromHistoryCheck(judged)) => judged.advance_one_frame(),
             _ => false,
         }
     }
@@ -88,8 +88,8 @@ impl State {
     pub fn model_status_map(&self) -> Option<&ModelStatusMap> {
         match (&self.history, &self.models.model_status_source) {
             (Some(history), _) => history.consistency_check().map(IncrementalHistoryCheck::model_status_map),
-            (None, Some(ModelStatusSource::HistoryCheck(judged))) => Some(judged.model_status_map()),
-            (None, Some(ModelStatusSource::LabGuarantees(map))) => Some(map),
+            (None, Some(ModelStatusSource::FromHistoryCheck(judged))) => Some(judged.model_status_map()),
+            (None, Some(ModelStatusSource::FromLabGuarantees(map))) => Some(map),
             (None, None) => None,
         }
     }
@@ -100,19 +100,19 @@ impl State {
             (Some(history), _) => {
                 history.consistency_check().map_or(1.0, IncrementalHistoryCheck::progress_fraction)
             }
-            (None, Some(ModelStatusSource::HistoryCheck(judged))) => judged.progress_fraction(),
+            (None, Some(ModelStatusSource::FromHistoryCheck(judged))) => judged.progress_fraction(),
             _ => 1.0,
         }
     }
 
     /// Whether the map shows single-object models or transactional models.
-    pub fn model_map_scope(&self) -> ModelHistoryKind {
+    pub fn model_map_history_kind(&self) -> ModelHistoryKind {
         let usual = || match (&self.history, &self.models.model_status_source) {
-            (Some(history), _) => history.model_scope(),
-            (None, Some(ModelStatusSource::LabGuarantees(_))) => ModelHistoryKind::Transactions,
+            (Some(history), _) => history.history_kind(),
+            (None, Some(ModelStatusSource::FromLabGuarantees(_))) => ModelHistoryKind::Transactions,
             _ => ModelHistoryKind::Operations,
         };
-        self.models.selected_scope.unwrap_or_else(usual)
+        self.models.selected_history_kind.unwrap_or_else(usual)
     }
 
     /// The model that the user has selected for an explanation.
@@ -158,7 +158,7 @@ mod tests {
         state.apply_action(UiAction::Open(Some(AppPage::ConsistencyModels)));
         finish(&mut state);
         assert_eq!(state.model_check_progress(), 1.0);
-        assert_eq!(state.model_map_scope(), ModelHistoryKind::Operations);
+        assert_eq!(state.model_map_history_kind(), ModelHistoryKind::Operations);
         let map = state.model_status_map().unwrap();
         assert_eq!(map.entry(Model::Linearizable).standing, ModelStatus::Violated);
         assert_eq!(map.entry(Model::StrictSerializable).standing, ModelStatus::Violated);
@@ -187,10 +187,10 @@ mod tests {
             State::new(Playback::new(run::Run::new(catalog::lab("2pc").unwrap())), SavedState::default());
         state.apply_action(UiAction::Open(Some(AppPage::ConsistencyModels)));
         finish(&mut state);
-        assert_eq!(state.model_map_scope(), ModelHistoryKind::Transactions);
+        assert_eq!(state.model_map_history_kind(), ModelHistoryKind::Transactions);
         assert!(state.model_status_map().is_some());
         state
             .apply_action(UiAction::Models(action::ConsistencyMapAction::Show(ModelHistoryKind::Operations)));
-        assert_eq!(state.model_map_scope(), ModelHistoryKind::Operations);
+        assert_eq!(state.model_map_history_kind(), ModelHistoryKind::Operations);
     }
 }

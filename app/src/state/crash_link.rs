@@ -19,11 +19,11 @@ pub fn crash_recovery_link() -> String {
 
 /// The timer that refreshes [`crash_recovery_link`].
 #[derive(Default)]
-pub(super) struct CrashRecoveryLinkRefresher {
+pub(super) struct RecoveryLinkRefresher {
     seconds_until_refresh: f64,
 }
 
-impl CrashRecoveryLinkRefresher {
+impl RecoveryLinkRefresher {
     /// Makes the next frame refresh the link.
     pub fn invalidate(&mut self) {
         self.seconds_until_refresh = 0.0;

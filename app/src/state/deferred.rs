@@ -13,7 +13,7 @@ const LOADING_MESSAGE: &str = "Loading the lesson…";
 const DOWNLOAD_FAILED_MESSAGE: &str = "Could not download the lesson. Check your connection.";
 
 /// An action that is waiting for the download.
-pub(super) struct DeferredAction {
+pub(super) struct ActionAwaitingDownload {
     action: UiAction,
     /// The [`State::run_navigation_index`] at the time. Opening another run cancels the action.
     run_index_when_requested: u32,
@@ -41,9 +41,9 @@ pub fn is_linked_lesson_missing(link: &str) -> bool {
 impl State {
     /// Applies an action once the download has finished. If the download has failed, it is started again.
     pub(super) fn defer_until_downloaded(&mut self, action: UiAction) {
-        downloads::retry_download();
+        downloads::retry_text_download();
         self.deferred_action =
-            Some(DeferredAction { action, run_index_when_requested: self.run_navigation_index() });
+            Some(ActionAwaitingDownload { action, run_index_when_requested: self.run_navigation_index() });
     }
 
     /// Applies the deferred action if it can be, and otherwise tells the user why not. Called in every frame.
@@ -97,7 +97,7 @@ mod tests {
         state.open_link_or_run_text("#lesson=undoing.2").unwrap();
         state.tick(0.0);
         assert_eq!(messages(&state), [LOADING_MESSAGE]);
-        downloads::receive_download(String::new());
+        downloads::receive_text_download(String::new());
         state.tick(0.0);
         assert_eq!(messages(&state), [DOWNLOAD_FAILED_MESSAGE]);
         assert_eq!(state.to_saved_state(), before);
@@ -105,7 +105,7 @@ mod tests {
         let (_, try_again) = state.toasts.visible_toasts()[0].ways[0].clone();
         state.apply_action(try_again);
         assert_eq!(downloads::download_status(), LoadState::Loading);
-        downloads::receive_download(FILE.to_owned());
+        downloads::receive_text_download(FILE.to_owned());
         state.tick(0.0);
         assert_eq!(open(&state), Some(("undoing", 1)));
     }
@@ -116,7 +116,7 @@ mod tests {
         state.apply_action(UiAction::Lesson(LessonAction::Begin("undoing".to_owned())));
         state.tick(0.0);
         state.apply_action(UiAction::OpenLab("2pc"));
-        downloads::receive_download(FILE.to_owned());
+        downloads::receive_text_download(FILE.to_owned());
         state.tick(0.0);
         assert_eq!((open(&state), state.lab().about().id), (None, "2pc"));
         assert!(!messages(&state).contains(&LOADING_MESSAGE));
@@ -129,7 +129,7 @@ mod tests {
             Some(SavedState { lesson: Some(("undoing".to_owned(), 1)), ..SavedState::default() }.to_json());
         state.apply_action(UiAction::Aside(RecoveryBackupAction::Open));
         assert!(state.is_welcome_screen());
-        downloads::receive_download(FILE.to_owned());
+        downloads::receive_text_download(FILE.to_owned());
         state.tick(0.0);
         assert_eq!(open(&state), Some(("undoing", 1)));
     }

@@ -21,7 +21,7 @@ const MAX_DRAFT_BACKUPS: u32 = 4;
 const MIN_REMOVED_BYTES_FOR_BACKUP: usize = 100;
 
 /// Whether `new` replaces most of `old` at once, as it does after typing into a model solution or opening a file.
-fn is_mostly_replaced(old: &str, new: &str) -> bool {
+fn is_mostly_rewritten(old: &str, new: &str) -> bool {
     let (old, new) = (old.as_bytes(), new.as_bytes());
     let prefix = old.iter().zip(new).take_while(|(a, b)| a == b).count();
     let ends = old[prefix..].iter().rev().zip(new[prefix..].iter().rev());
@@ -45,7 +45,7 @@ impl State {
         let saved = self.saved.programs.entry(key.clone()).or_default();
         let edition = saved.edition.saturating_add(1);
         let old = std::mem::replace(saved, SavedProgram { run: text.to_owned(), edition });
-        if is_mostly_replaced(&old.run, text) && !self.draft_backups().contains(&old.run.as_str()) {
+        if is_mostly_rewritten(&old.run, text) && !self.draft_backups().contains(&old.run.as_str()) {
             let age = |key: &String| self.saved.programs.get(key).map(|backup| backup.edition);
             if let Some(oldest) = (0..MAX_DRAFT_BACKUPS).map(|slot| backup_key(&key, slot)).min_by_key(age) {
                 self.saved.programs.insert(oldest, old);
@@ -71,20 +71,20 @@ impl State {
     /// The learner's program from the step that the open step continues.
     pub fn program_from_previous_step(&self) -> Option<&str> {
         let course = self.lesson.as_ref()?;
-        let (lesson, step) = course.current_step().step_whose_program_continues(course.lesson())?;
+        let (lesson, step) = course.current_step().program_source_step(course.lesson())?;
         Some(&self.saved.programs.get(&format!("draft of {}", step_exercise_id(lesson, step)))?.run)
     }
 
     /// When a continuing step is entered, has the nodes run the learner's program in place of the starter. A program that does
     /// not compile appears only in the editor.
     pub(super) fn load_previous_step_program(&mut self) {
-        if !self.lesson.as_mut().is_some_and(ActiveLesson::take_should_load_learner_program) {
+        if !self.lesson.as_mut().is_some_and(ActiveLesson::take_program_load_due) {
             return;
         }
         let program = self.saved_draft().or_else(|| self.program_from_previous_step());
         if let Some(code) = program.filter(|text| self.lab().read_code(text).is_ok()).map(ProgramSource::new)
         {
-            self.playback.set_code(Some(code));
+            self.playback.set_program(Some(code));
         }
     }
 

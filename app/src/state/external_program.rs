@@ -4,15 +4,15 @@ use yours::external;
 
 use super::State;
 
-const SEARCH_NEEDS_PROGRAM: &str =
+const MISSING_PROGRAM_MESSAGE: &str =
     "A search needs the program. Open the run with “potholes FILE --bin PROGRAM”";
 
 impl State {
     /// Tells the user if a search is impossible because the run has only recorded output. Returns whether it is.
-    pub(super) fn refuse_search_without_program(&mut self) -> bool {
+    pub(super) fn warn_if_program_missing(&mut self) -> bool {
         let is_missing = self.playback.run().parameters.code().is_some_and(external::is_program_missing);
         if is_missing {
-            self.toasts.show_message(SEARCH_NEEDS_PROGRAM);
+            self.toasts.show_message(MISSING_PROGRAM_MESSAGE);
         }
         is_missing
     }
@@ -26,7 +26,8 @@ impl State {
             !cfg!(target_arch = "wasm32") && source.is_external() && !external::is_program_missing(source)
         };
         let Some(source) = run.parameters.code().filter(is_running) else { return Some(link) };
-        let recorded = external::with_recording(source, &external::incarnations(&run.kernel_setup()).ok()?)?;
+        let recorded =
+            external::with_recording(source, &external::replay_incarnations(&run.kernel_setup()).ok()?)?;
         run.parameters.set_code(Some(recorded));
         let params = link.find('&').map_or("", |start| &link[start..]);
         let (shown, digest) = (self.playback.shown_moment(), self.playback.trace_digest());
@@ -37,7 +38,7 @@ impl State {
 #[cfg(test)]
 mod tests {
     use sim::{RunPosition, Time};
-    use yours::external::{Description, Input, Launcher, Output, Process};
+    use yours::external::{Launcher, Process, ProcessInput, ProcessOutput, ProgramDescription};
 
     use super::*;
 
@@ -51,26 +52,26 @@ mod tests {
     }
 
     impl Process for Logger {
-        fn step(&mut self, input: &Input) -> Output {
-            Output { log: input.line.iter().cloned().collect(), ..Output::default() }
+        fn step(&mut self, input: &ProcessInput) -> ProcessOutput {
+            ProcessOutput { log: input.stdin_line.iter().cloned().collect(), ..ProcessOutput::default() }
         }
     }
 
     #[test]
     fn a_copied_link_opens_without_the_program_and_says_when_that_is_needed() {
         let mut run = run::Run::new(&yours::LAB);
-        let description = Description { name: "logger".to_owned(), ..Description::default() };
-        run.parameters.set_code(Some(external::register(&description, Vec::new(), Box::new(Logger))));
+        let description = ProgramDescription { name: "logger".to_owned(), ..ProgramDescription::default() };
+        run.parameters.set_code(Some(external::register_program(&description, Vec::new(), Box::new(Logger))));
         run.end = Time::millis(2_000);
         let mut sender =
             State::from_link(&run.to_link(RunPosition::end_of(run.end), None), u64::MAX).unwrap();
-        assert!(!sender.refuse_search_without_program());
+        assert!(!sender.warn_if_program_missing());
         let (link, digest) = (sender.self_contained_link().unwrap(), sender.playback.trace_digest());
         drop((sender, run));
 
         let mut receiver = State::from_link(&link, u64::MAX).unwrap();
         assert_eq!((receiver.playback.trace_digest(), receiver.playback.stop_reason()), (digest, None));
-        assert!(receiver.refuse_search_without_program());
+        assert!(receiver.warn_if_program_missing());
 
         let branch = receiver.playback.run().with_seed(2);
         let mut branch =

@@ -172,7 +172,7 @@ pub fn disk_fault_menu(actor: ActorId) -> Vec<FaultMenuItem> {
 }
 
 /// The menu of all other faults for an actor.
-pub fn miscellaneous_fault_menu(actor: ActorId, lab: &dyn Lab) -> Vec<FaultMenuItem> {
+pub fn other_faults_menu(actor: ActorId, lab: &dyn Lab) -> Vec<FaultMenuItem> {
     let mut choices = Vec::new();
     let me = || actor_selector(actor);
     if actor.is_node() {

@@ -5,7 +5,7 @@
 use run::Run;
 use run::figure::{FigurePlan, FigurePlanError, SimulatedCurve, suggested_sweep_values};
 use sim::Lab;
-use sim::figure::{Figure, FigureComputationMethod, SummaryStatistic};
+use sim::figure::{Figure, FigureMethod, Statistic};
 
 use crate::action::{self, CustomFigureForm, FigureChoice};
 use crate::background;
@@ -13,17 +13,16 @@ use crate::background;
 /// The numbers of runs that the custom figure's form offers.
 pub const RUN_COUNT_OPTIONS: [u64; 4] = [20, 100, 500, 2_000];
 /// The statistics plotted when a setting is varied: the median and the 99th percentile.
-pub const PLOTTED_STATISTICS: [SummaryStatistic; 2] =
-    [SummaryStatistic::Percentile(5_000), SummaryStatistic::Percentile(9_900)];
+pub const PLOTTED_STATISTICS: [Statistic; 2] = [Statistic::Percentile(5_000), Statistic::Percentile(9_900)];
 /// The approximate number of events simulated per frame in the web app.
-const EVENTS_PER_FRAME: u64 = 6_000;
+const SIM_EVENTS_PER_FRAME: u64 = 6_000;
 /// The number of computed figures that are cached.
 const MAX_CACHED_FIGURES: usize = 16;
 
 /// A figure that has been computed or is being computed.
 pub struct FigureResult {
     lab_id: &'static str,
-    choice: FigureChoice,
+    figure_choice: FigureChoice,
     /// The form that requested it, if it is a custom figure.
     pub form: Option<CustomFigureForm>,
     /// The run that a custom figure is based on.
@@ -70,7 +69,7 @@ impl FiguresPageState {
         match self.selected_figure {
             FigureChoice::LabDefault if count > 0 => FigureChoice::Published(0),
             FigureChoice::Published(index) if index < count => FigureChoice::Published(index),
-            _ => FigureChoice::Custom,
+            _ => FigureChoice::CustomFigure,
         }
     }
 
@@ -95,18 +94,18 @@ impl FiguresPageState {
         let choice = self.displayed_figure(lab);
         self.cached_figures
             .iter()
-            .find(|computed| computed.lab_id == lab.about().id && computed.choice == choice)
+            .find(|computed| computed.lab_id == lab.about().id && computed.figure_choice == choice)
     }
 
     /// Collects new results, and returns whether any figure is still being computed. The web app computes only while the page is
     /// `is_page_open`.
-    pub fn advance(&mut self, is_page_open: bool) -> bool {
+    pub fn poll_computations(&mut self, is_page_open: bool) -> bool {
         let mut working = false;
         for computed in self.cached_figures.iter_mut().filter(|computed| computed.is_computing()) {
             if cfg!(target_arch = "wasm32") && !is_page_open {
                 continue;
             }
-            if computed.background_task.advance(EVENTS_PER_FRAME) {
+            if computed.background_task.advance(SIM_EVENTS_PER_FRAME) {
                 computed.curves = computed.background_task.computation().curves();
             }
             working |= computed.is_computing();
@@ -124,7 +123,7 @@ impl FiguresPageState {
 
     fn add_to_cache(&mut self, computed: FigureResult) {
         self.cached_figures
-            .retain(|known| known.lab_id != computed.lab_id || known.choice != computed.choice);
+            .retain(|known| known.lab_id != computed.lab_id || known.figure_choice != computed.figure_choice);
         self.cached_figures.push(computed);
         let too_many = self.cached_figures.len().saturating_sub(MAX_CACHED_FIGURES);
         self.cached_figures.drain(..too_many);
@@ -132,15 +131,14 @@ impl FiguresPageState {
 }
 
 /// The numbers of runs offered for a published figure: up to two quick approximations, then the number that its lab specifies.
-pub fn offered_run_counts(figure: &Figure) -> Vec<u64> {
+pub fn run_count_options(figure: &Figure) -> Vec<u64> {
     match figure.ours {
-        FigureComputationMethod::Distribution { seeds, .. }
-        | FigureComputationMethod::Along { seeds, .. } => {
+        FigureMethod::Distribution { seeds, .. } | FigureMethod::Along { seeds, .. } => {
             let mut offered: Vec<u64> = [30, 200].into_iter().filter(|runs| *runs < seeds).collect();
             offered.push(seeds);
             offered
         }
-        FigureComputationMethod::Computed { .. } => Vec::new(),
+        FigureMethod::Computed { .. } => Vec::new(),
     }
 }
 
@@ -169,12 +167,16 @@ fn custom_figure_plan(form: &CustomFigureForm, run: &Run) -> Result<FigurePlan, 
 
 impl FiguresPageState {
     /// Carries out an action of the page. `run` is the open run.
-    pub(super) fn apply(&mut self, action: action::FiguresAction, run: &Run) -> Result<(), FigurePlanError> {
+    pub(super) fn apply_action(
+        &mut self,
+        action: action::FiguresAction,
+        run: &Run,
+    ) -> Result<(), FigurePlanError> {
         match action {
             action::FiguresAction::Show(choice) => self.selected_figure = choice,
             action::FiguresAction::Fill(form) => self.set_custom_figure_form(form, run),
             action::FiguresAction::Compute(runs) => return self.start_computing(runs, run),
-            action::FiguresAction::Cancel => self.cancel_selected_computation(run.lab()),
+            action::FiguresAction::CancelComputation => self.cancel_selected_computation(run.lab()),
         }
         Ok(())
     }
@@ -195,13 +197,13 @@ impl FiguresPageState {
     /// Starts computing the selected figure.
     fn start_computing(&mut self, runs: Option<u64>, run: &Run) -> Result<(), FigurePlanError> {
         let lab_id = run.lab();
-        let choice = self.displayed_figure(lab_id);
-        let (plan, form, run) = match choice {
+        let figure_choice = self.displayed_figure(lab_id);
+        let (plan, form, run) = match figure_choice {
             FigureChoice::Published(index) => match lab_id.figures().get(index) {
                 Some(figure) => (FigurePlan::for_figure(lab_id, figure, runs)?, None, None),
                 None => return Ok(()),
             },
-            FigureChoice::LabDefault | FigureChoice::Custom => {
+            FigureChoice::LabDefault | FigureChoice::CustomFigure => {
                 let form = self.custom_figure_form(run);
                 (custom_figure_plan(&form, run)?, Some(form), Some(run.clone()))
             }
@@ -210,7 +212,7 @@ impl FiguresPageState {
         let lab_id = lab_id.about().id;
         self.add_to_cache(FigureResult {
             lab_id,
-            choice,
+            figure_choice,
             form,
             run,
             background_task,
@@ -222,8 +224,10 @@ impl FiguresPageState {
 
     fn cancel_selected_computation(&mut self, lab: &dyn Lab) {
         let selected = (lab.about().id, self.displayed_figure(lab));
-        if let Some(computed) =
-            self.cached_figures.iter_mut().find(|computed| (computed.lab_id, computed.choice) == selected)
+        if let Some(computed) = self
+            .cached_figures
+            .iter_mut()
+            .find(|computed| (computed.lab_id, computed.figure_choice) == selected)
         {
             computed.cancelled = true;
             computed.background_task.stop();
@@ -266,13 +270,13 @@ mod tests {
         assert!(state.figures.selected_result(lab).is_none());
         apply(&mut state, action::FiguresAction::Show(FigureChoice::Published(0)));
         assert!(state.figures.selected_result(lab).is_some(), "it is still there");
-        assert!(!state.figures.advance(true));
+        assert!(!state.figures.poll_computations(true));
     }
 
     #[test]
     fn any_measure_is_spread_over_seeds_or_along_a_parameter() {
         let mut state = state();
-        apply(&mut state, action::FiguresAction::Show(FigureChoice::Custom));
+        apply(&mut state, action::FiguresAction::Show(FigureChoice::CustomFigure));
         let lab = state.lab();
         let form = CustomFigureForm {
             measure: "answered".to_owned(),
@@ -301,7 +305,7 @@ mod tests {
     #[test]
     fn an_invalid_form_is_reported_and_cancelling_stops_the_work() {
         let mut state = state();
-        apply(&mut state, action::FiguresAction::Show(FigureChoice::Custom));
+        apply(&mut state, action::FiguresAction::Show(FigureChoice::CustomFigure));
         let form = state.figures.custom_figure_form(state.playback.run());
         apply(
             &mut state,
@@ -318,10 +322,10 @@ mod tests {
         apply(&mut state, action::FiguresAction::Fill(CustomFigureForm { runs: 50_000, ..form }));
         apply(&mut state, action::FiguresAction::Compute(None));
         assert!(state.figures.selected_result(state.lab()).unwrap().is_computing());
-        apply(&mut state, action::FiguresAction::Cancel);
+        apply(&mut state, action::FiguresAction::CancelComputation);
         assert!(
             !state.figures.selected_result(state.lab()).unwrap().is_computing()
-                && !state.figures.advance(true)
+                && !state.figures.poll_computations(true)
         );
     }
 }

@@ -9,7 +9,7 @@ use crate::action::TimelineAutoFitTarget;
 /// Commands up to this long before the last key event count as its causes, in nanoseconds.
 const COMMAND_CAUSE_LOOKBACK_NS: u64 = 8_000_000_000;
 /// This many recipients of a violating event's messages are kept in view.
-const MAX_FOCUSED_RECIPIENTS: usize = 2;
+const MAX_AUTO_FIT_RECIPIENTS: usize = 2;
 /// A range shorter than this shows a single instant, and so is not worth fitting to.
 const MIN_AUTO_FIT_RANGE_NS: u64 = 5_000_000;
 
@@ -41,7 +41,7 @@ pub(super) fn auto_fit_target_for_violation(
     let arrows = &playback.timeline().arrows;
     let sent = arrows.range(arrows.partition_point(|arrow| Some(arrow.sent_by) < event)..);
     actors.extend(
-        sent.take(MAX_FOCUSED_RECIPIENTS)
+        sent.take(MAX_AUTO_FIT_RECIPIENTS)
             .take_while(|arrow| Some(arrow.sent_by) == event)
             .map(|arrow| arrow.to),
     );
@@ -52,7 +52,7 @@ impl State {
     /// What the timeline should keep in view: a story's steps, a lesson's latest events, a violation, or a link's commands.
     pub(crate) fn timeline_auto_fit_target(&self) -> TimelineAutoFitTarget {
         let playback = &self.playback;
-        if let Some(summary) = self.visible_summary().filter(|summary| summary.describes_run(playback.run()))
+        if let Some(summary) = self.visible_summary().filter(|summary| summary.is_summary_of(playback.run()))
         {
             return summary.generated_summary().timeline_auto_fit_target.clone();
         }
@@ -72,7 +72,7 @@ impl State {
             };
             focus.range = Some(range_since_recent_commands(playback, end.at));
         } else if let Some(opened_at) =
-            self.view_state.run_time_when_link_opened.filter(|_| playback.next_undo_label().is_none())
+            self.linkable_view.run_time_when_link_opened.filter(|_| playback.next_undo_label().is_none())
         {
             focus.range = focus.range.or(Some(range_since_recent_commands(playback, opened_at)));
         }

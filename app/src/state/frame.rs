@@ -10,7 +10,7 @@ use crate::action::AppPage;
 use crate::within::Within;
 
 /// The number of events simulated per frame, which takes a few milliseconds.
-const EVENTS_PER_FRAME: u64 = 8_000;
+const SIM_EVENTS_PER_FRAME: u64 = 8_000;
 /// Longer frames count as this long, so that playback does not jump after a stall.
 const MAX_FRAME_SECONDS: f64 = 0.1;
 
@@ -18,7 +18,7 @@ impl State {
     /// Advances the state by a frame that took `frame_seconds`. Returns whether another frame is needed immediately.
     pub fn tick(&mut self, frame_seconds: f64) -> bool {
         self.poll_deferred_action();
-        self.working = match self.playback.advance_pending_work(EVENTS_PER_FRAME) {
+        self.working = match self.playback.advance_pending_work(SIM_EVENTS_PER_FRAME) {
             PlaybackProgress::Done => None,
             PlaybackProgress::Working { share } => Some(share),
         };
@@ -61,9 +61,9 @@ impl State {
         // The web app has no background threads, so its search needs frames to make progress.
         busy |= cfg!(target_arch = "wasm32") && self.search.is_running();
         self.update_highlight();
-        busy |= self.advance_forecast_and_branch_comparison();
+        busy |= self.advance_alternative_runs();
         let shows_figures = self.page == Some(AppPage::Figures);
-        busy |= self.figures.advance(shows_figures) && shows_figures;
+        busy |= self.figures.poll_computations(shows_figures) && shows_figures;
         busy
     }
 
@@ -73,11 +73,10 @@ impl State {
         let next = self.playback.next_event_time();
         let mut wanted = playback_speed::target_playback_rate(self.playback.view(), next);
         let waits = !self.is_welcome_screen()
-            && self.lesson.as_ref().is_some_and(ActiveLesson::is_awaiting_simulation_event)
+            && self.lesson.as_ref().is_some_and(ActiveLesson::is_waiting_on_simulation)
             || self.is_playing_what_if();
         if waits {
-            wanted =
-                self.pace.accelerated_rate_while_lesson_waits(frame_seconds, wanted, self.playback.view());
+            wanted = self.pace.lesson_wait_rate(frame_seconds, wanted, self.playback.view());
         }
         let nanos = self.pace.virtual_ns_for_frame(frame_seconds, wanted);
         if self.pace.motion == PlaybackDirection::Backwards {
@@ -116,7 +115,7 @@ impl State {
     /// Pauses playback.
     pub fn pause_playback(&mut self) {
         self.pace.motion = PlaybackDirection::Paused;
-        self.pace.reset_smoothing();
+        self.pace.reset_rate_smoothing();
     }
 
     /// Whether playback has reached the end of the run.

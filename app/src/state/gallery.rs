@@ -92,7 +92,7 @@ pub struct GalleryFailure {
     /// The incident report or paper that describes the failure.
     pub source: &'static str,
     /// The violation or measurement that shows the failure.
-    pub outcome: ObservableFailureSymptom,
+    pub outcome: FailureSymptom,
     /// Other names that people search for, separated by commas.
     pub also: &'static str,
     /// Topics that it illustrates, separated by commas.
@@ -105,20 +105,20 @@ pub struct GalleryFailure {
 
 /// The observable result of a failure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ObservableFailureSymptom {
+pub enum FailureSymptom {
     /// The guarantee or invariant with this ID is violated.
     Breaks(&'static str),
     /// A measure crosses a bound, such as `elections > 10`.
     Shows(&'static str),
 }
 
-impl std::fmt::Display for ObservableFailureSymptom {
+impl std::fmt::Display for FailureSymptom {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            ObservableFailureSymptom::Breaks(name) => {
+            FailureSymptom::Breaks(name) => {
                 write!(f, "Violates {}", guarantees::describe_standard_guarantee(name).title)
             }
-            ObservableFailureSymptom::Shows(measure) => write!(f, "Shows {measure}"),
+            FailureSymptom::Shows(measure) => write!(f, "Shows {measure}"),
         }
     }
 }
@@ -134,8 +134,8 @@ impl GalleryFailure {
         let mut lines = text[..offset].lines().map(|line| line.trim_start_matches('#').trim());
         let (title, told, source) = (lines.next()?, lines.next()?, lines.next()?);
         let outcome = match lines.next()?.split_once(": ")? {
-            ("breaks", name) => ObservableFailureSymptom::Breaks(name),
-            ("shows", measure) => ObservableFailureSymptom::Shows(measure),
+            ("breaks", name) => FailureSymptom::Breaks(name),
+            ("shows", measure) => FailureSymptom::Shows(measure),
             _ => return None,
         };
         let line = |key| lines.clone().find_map(|line| line.strip_prefix(key)).unwrap_or_default();
@@ -161,11 +161,9 @@ impl GalleryFailure {
     }
 
     /// A few words for what goes wrong: "Lost write".
-    pub fn result_label(&self) -> Cow<'static, str> {
+    pub fn symptom_label(&self) -> Cow<'static, str> {
         match (self.outcome, catalog::lab(self.lab_id())) {
-            (ObservableFailureSymptom::Breaks(id), Some(lab)) => {
-                guarantees::describe_guarantee(lab, id).violation_name
-            }
+            (FailureSymptom::Breaks(id), Some(lab)) => guarantees::describe_guarantee(lab, id).violation_name,
             _ => Cow::Borrowed(self.measure_symptom_label),
         }
     }
@@ -248,8 +246,8 @@ mod tests {
         for failure in all_failures() {
             let run = failure.parse_run().unwrap_or_else(|wrong| panic!("{}: {wrong}", failure.title));
             let breaks = match failure.outcome {
-                ObservableFailureSymptom::Breaks(name) => name,
-                ObservableFailureSymptom::Shows(measure) => {
+                FailureSymptom::Breaks(name) => name,
+                FailureSymptom::Shows(measure) => {
                     assert!(shows(&run, measure), "{}: no {measure}", failure.title);
                     let mut mended = run.clone();
                     mended.parameters = Parameters::defaults(run.lab().parameters());
@@ -315,14 +313,13 @@ mod tests {
     fn every_failure_is_fully_described_and_a_link_plays_to_the_violation() {
         for failure in all_failures() {
             assert!(failure.told.ends_with('.') && failure.source.ends_with('.'), "{}", failure.title);
-            assert!(!failure.result_label().is_empty(), "{}: add a line `result:`", failure.title);
+            assert!(!failure.symptom_label().is_empty(), "{}: add a line `result:`", failure.title);
         }
-        let failure = all_failures()
-            .find(|failure| matches!(failure.outcome, ObservableFailureSymptom::Breaks(_)))
-            .unwrap();
+        let failure =
+            all_failures().find(|failure| matches!(failure.outcome, FailureSymptom::Breaks(_))).unwrap();
         let mut state = State::restore(super::super::saved_state::SavedState::default());
         state.open_link_or_run_text(&failure.autoplay_link().unwrap()).unwrap();
-        let ObservableFailureSymptom::Breaks(name) = failure.outcome else { unreachable!() };
+        let FailureSymptom::Breaks(name) = failure.outcome else { unreachable!() };
         let broken = |state: &State| state.playback.violation_time_and_event(name).is_some();
         let mut frames = 0;
         // Playback pauses at each violation, so resume it until the expected one is reached.

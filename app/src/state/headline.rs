@@ -38,7 +38,7 @@ pub enum HeadlineSubject {
     /// Unavailability: requests get no response.
     Unavailability,
     /// The guarantees in general, none of which is violated.
-    AllGuarantees,
+    NoViolation,
 }
 
 /// The longest text that the narrowest status indicator shows, in characters.
@@ -180,8 +180,7 @@ impl ViolatedProperty {
             playback.guarantee_statuses().iter().find(|promise| promise.guarantee == self.property_id);
         let proof =
             promise.and_then(|promise| promise.broken.as_ref()).map_or(&[][..], |breach| &breach.operations);
-        match stale_read::more_accurate_anomaly_name(self.property_id, &playback.timeline().operations, proof)
-        {
+        match stale_read::anomaly_name_override(self.property_id, &playback.timeline().operations, proof) {
             Some(anomaly) => anomaly.to_owned(),
             None => guarantees::violation_headline(
                 playback.lab(),
@@ -278,7 +277,7 @@ fn headline_without_violation(playback: &Playback) -> VerdictHeadline {
     }
     let (main, promised) = playback.main_guarantee_and_is_claimed();
     let of_history = judges && promised;
-    let about = if of_history { HeadlineSubject::HistoryCheck } else { HeadlineSubject::AllGuarantees };
+    let about = if of_history { HeadlineSubject::HistoryCheck } else { HeadlineSubject::NoViolation };
     let holds = if of_history { guarantee_holds_text(main) } else { GUARANTEES_HOLD_TEXT.to_owned() };
     let is_outside =
         |promise: &&GuaranteeStatus| matches!(promise.promised, GuaranteeOfferStatus::Outside(_));

@@ -5,8 +5,8 @@
 use run::Playback;
 use run::causal_cone::CausalCone;
 use sim::names::NameKind;
-use sim::timeline_data::{ActorTimelineState, MessageOutcome, RoleCategory};
-use sim::view::{ActorView, ClusterView, StripBody};
+use sim::timeline_data::{MessageOutcome, RoleCategory, TimelineState};
+use sim::view::{ActorView, ClusterView, StatePanelBody};
 use sim::{ActorId, EventId, RunPosition};
 
 use super::State;
@@ -22,9 +22,9 @@ const MAX_RECENT_FACTS_SEARCHED: usize = 4_000;
 pub(super) enum HighlightMode {
     /// Nothing is highlighted.
     #[default]
-    Off,
+    NoHighlight,
     /// The causes and effects of the events that the user asked about.
-    Causes(Box<CachedCausalCone>),
+    CausesAndEffects(Box<CachedCausalCone>),
     /// Only what one actor can know. `cached_knowledge` is `None` before the actor's first event and while a prediction is pending.
     PointOfView { actor: ActorId, cached_knowledge: Option<Box<ActorKnowledge>> },
 }
@@ -42,9 +42,9 @@ pub(super) struct ActorKnowledge {
     last_event: EventId,
     /// The value of `Playback::trace_version` for which the cone is valid.
     trace_version: u64,
-    cone: CausalCone,
+    causal_cone: CausalCone,
     /// The moment that `view` shows.
-    known_view_moment: RunPosition,
+    view_moment: RunPosition,
     known_view: ClusterView,
 }
 
@@ -64,7 +64,7 @@ impl HighlightMode {
             (HighlightMode::PointOfView { actor, cached_knowledge }, _) => {
                 *cached_knowledge = ActorKnowledge::compute(playback, *actor, cached_knowledge.take())
             }
-            (HighlightMode::Causes(causes), Some(explained_event_range))
+            (HighlightMode::CausesAndEffects(causes), Some(explained_event_range))
                 if (causes.explained_event_range, causes.trace_version)
                     == (explained_event_range, trace_version) =>
             {
@@ -72,13 +72,13 @@ impl HighlightMode {
             }
             (_, Some(explained_event_range)) => {
                 let cone = CausalCone::of_message(trace, explained_event_range.0, explained_event_range.1);
-                *self = HighlightMode::Causes(Box::new(CachedCausalCone {
+                *self = HighlightMode::CausesAndEffects(Box::new(CachedCausalCone {
                     explained_event_range,
                     trace_version,
                     cone,
                 }));
             }
-            (_, None) => *self = HighlightMode::Off,
+            (_, None) => *self = HighlightMode::NoHighlight,
         }
     }
 
@@ -93,9 +93,9 @@ impl HighlightMode {
         let (actor, knowledge) = self.point_of_view()?;
         let trace = playback.trace();
         let facts = trace.facts.range(..trace.facts.first_index_from_event(playback.shown_event_count()));
-        let lens = CausalFilter::Knowledge { of: actor, cone: &knowledge.cone };
+        let lens = CausalFilter::Knowledge { of: actor, cone: &knowledge.causal_cone };
         let mut recent = facts.rev().take(MAX_RECENT_FACTS_SEARCHED).filter(|fact| fact.matters);
-        let fact = recent.find(|fact| lens.event_highlight(fact.event) == CausalVisibility::Normal);
+        let fact = recent.find(|fact| lens.event_visibility(fact.event) == CausalVisibility::Normal);
         Some(fact.map_or_else(String::new, |fact| format!("{}: {}", fact.at, fact.sentence)))
     }
 }
@@ -105,16 +105,16 @@ impl ActorKnowledge {
     fn compute(playback: &Playback, actor: ActorId, cached: Option<Box<Self>>) -> Option<Box<Self>> {
         playback.view().actor(actor)?;
         let last_event = last_event_of(playback, actor)?;
-        let (trace_version, known_view_moment) = (playback.trace_version(), playback.shown_moment());
-        let cone = match cached
+        let (trace_version, view_moment) = (playback.trace_version(), playback.shown_moment());
+        let causal_cone = match cached
             .filter(|cached| (cached.last_event, cached.trace_version) == (last_event, trace_version))
         {
-            Some(cached) if cached.known_view_moment == known_view_moment => return Some(cached),
-            Some(cached) => cached.cone,
+            Some(cached) if cached.view_moment == view_moment => return Some(cached),
+            Some(cached) => cached.causal_cone,
             None => CausalCone::without_future(playback.trace(), last_event),
         };
-        let known_view = view_known_to(playback, actor, &cone);
-        Some(Box::new(Self { last_event, trace_version, cone, known_view_moment, known_view }))
+        let known_view = view_known_to(playback, actor, &causal_cone);
+        Some(Box::new(Self { last_event, trace_version, causal_cone, view_moment, known_view }))
     }
 }
 
@@ -132,27 +132,30 @@ fn view_known_to(playback: &Playback, observer: ActorId, cone: &CausalCone) -> C
     let mut view = playback.view().clone();
     let story = playback.timeline();
     for actor in view.actors.iter_mut().filter(|actor| actor.id != observer) {
-        *actor = actor_view_presumed_by_observer(playback, actor.id, observer, cone);
+        *actor = presumed_actor_view(playback, actor.id, observer, cone);
     }
     view.flights.retain(|flight| {
-        story.arrow(flight.id).is_some_and(|arrow| lens.message_highlight(&arrow) != CausalVisibility::Hidden)
+        story
+            .arrow(flight.id)
+            .is_some_and(|arrow| lens.message_visibility(&arrow) != CausalVisibility::Hidden)
     });
     // No actor can observe a partition. It only sees that messages stop arriving.
     view.broken.retain(|broken| broken.pothole);
     for strip in &mut view.strips {
         match &mut strip.body {
-            StripBody::Cells(rows) => rows.retain(|row| row.actor == observer),
-            StripBody::Table(table) => table.rows.retain(|row| row.actor == Some(observer)),
+            StatePanelBody::Cells(rows) => rows.retain(|row| row.actor == observer),
+            StatePanelBody::Table(table) => table.rows.retain(|row| row.actor == Some(observer)),
             _ => {}
         }
     }
-    let is_global = |body: &StripBody| !matches!(body, StripBody::Cells(_) | StripBody::Table(_));
+    let is_global =
+        |body: &StatePanelBody| !matches!(body, StatePanelBody::Cells(_) | StatePanelBody::Table(_));
     view.strips.retain(|strip| !is_global(&strip.body));
     view
 }
 
 /// What `observer` must assume about `actor`: that it still has the role that it had when `observer` last heard of it.
-fn actor_view_presumed_by_observer(
+fn presumed_actor_view(
     playback: &Playback,
     actor: ActorId,
     observer: ActorId,
@@ -164,7 +167,7 @@ fn actor_view_presumed_by_observer(
         return guess;
     };
     let band = playback.timeline().state_period_at(actor, heard);
-    if let Some(ActorTimelineState::Role(role)) = band.map(|band| band.state) {
+    if let Some(TimelineState::Role(role)) = band.map(|band| band.state) {
         guess.role = Some(role);
         let version = playback.lab().about().version;
         if role.rank != RoleCategory::Client {
@@ -220,7 +223,7 @@ impl State {
     pub fn causal_filter(&self) -> Option<CausalFilter<'_>> {
         match self.highlight_mode.point_of_view() {
             Some((observer, knowledge)) => {
-                Some(CausalFilter::Knowledge { of: observer, cone: &knowledge.cone })
+                Some(CausalFilter::Knowledge { of: observer, cone: &knowledge.causal_cone })
             }
             None => self.highlighted_causal_cone().map(CausalFilter::Causes),
         }
@@ -228,7 +231,7 @@ impl State {
 
     /// The causes and effects of the item in [`State::causal_highlight_event_range`].
     pub fn highlighted_causal_cone(&self) -> Option<&CausalCone> {
-        let HighlightMode::Causes(causes) = &self.highlight_mode else { return None };
+        let HighlightMode::CausesAndEffects(causes) = &self.highlight_mode else { return None };
         Some(&causes.cone)
     }
 
@@ -240,7 +243,7 @@ impl State {
     /// Switches between the selected actor's point of view and the global view.
     pub(super) fn toggle_point_of_view(&mut self) {
         match (&self.highlight_mode, &self.selection) {
-            (HighlightMode::PointOfView { .. }, _) => self.highlight_mode = HighlightMode::Off,
+            (HighlightMode::PointOfView { .. }, _) => self.highlight_mode = HighlightMode::NoHighlight,
             (_, Selection::Actor(_)) if self.is_prediction_pending() => {
                 self.toasts.show_message(super::PREDICT_FIRST_MESSAGE)
             }

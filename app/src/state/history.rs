@@ -19,7 +19,7 @@ use crate::action::{self, AppPage, Selection};
 use crate::command::Command as Key;
 
 /// The largest file that the window opens, in bytes. Larger files need `potholes check`.
-const MAX_FILE_BYTES: usize = if cfg!(target_arch = "wasm32") { 32 << 20 } else { 256 << 20 };
+const MAX_HISTORY_FILE_BYTES: usize = if cfg!(target_arch = "wasm32") { 32 << 20 } else { 256 << 20 };
 /// The timeline cannot draw more operations than this.
 const MAX_DRAWN_OPERATIONS: u64 = 400_000;
 /// Playing a whole history takes this many seconds at normal speed.
@@ -39,7 +39,7 @@ pub struct ImportedHistorySession {
     selected_guarantee: Option<Guarantee>,
     is_playing: bool,
     format_name: &'static str,
-    model_scope: ModelHistoryKind,
+    history_kind: ModelHistoryKind,
 }
 
 impl ImportedHistorySession {
@@ -48,8 +48,8 @@ impl ImportedHistorySession {
     /// # Errors
     /// A message for the user, if the file is too large or is not a valid history.
     pub fn open(file_name: &str, bytes: &[u8]) -> Result<Self, String> {
-        if bytes.len() > MAX_FILE_BYTES {
-            let limit = MAX_FILE_BYTES >> 20;
+        if bytes.len() > MAX_HISTORY_FILE_BYTES {
+            let limit = MAX_HISTORY_FILE_BYTES >> 20;
             return Err(format!(
                 "{file_name} is larger than {limit} MB, which is too large to open here. Use “potholes check” on the \
                  command line"
@@ -63,7 +63,7 @@ impl ImportedHistorySession {
                 "{file_name} has {count} operations, which is too many to draw. Use “potholes check” on the command line"
             ));
         }
-        let model_scope = match imported.subject {
+        let history_kind = match imported.subject {
             HistoryContents::Objects(_) => ModelHistoryKind::Operations,
             HistoryContents::Transactions(_) => ModelHistoryKind::Transactions,
         };
@@ -85,7 +85,7 @@ impl ImportedHistorySession {
             selected_guarantee,
             is_playing,
             format_name,
-            model_scope,
+            history_kind,
         })
     }
 
@@ -127,15 +127,15 @@ impl ImportedHistorySession {
     }
 
     /// Blocks until the check has finished.
-    pub fn finish_check(&mut self) {
+    pub fn run_check_to_completion(&mut self) {
         if let Ok(judged) = &mut self.consistency_check {
             judged.run_to_completion();
         }
     }
 
     /// Whether the history consists of single operations or of transactions.
-    pub fn model_scope(&self) -> ModelHistoryKind {
-        self.model_scope
+    pub fn history_kind(&self) -> ModelHistoryKind {
+        self.history_kind
     }
 
     /// Whether the history is playing.
@@ -195,7 +195,7 @@ impl ImportedHistorySession {
         if self.is_playing {
             self.play_for(seconds, speed_factor);
         }
-        let checking = self.consistency_check.as_mut().is_ok_and(IncrementalHistoryCheck::advance);
+        let checking = self.consistency_check.as_mut().is_ok_and(IncrementalHistoryCheck::advance_one_frame);
         self.is_playing || checking
     }
 
@@ -208,7 +208,7 @@ impl ImportedHistorySession {
     }
 
     /// The next time at which an operation starts or ends or a fault occurs. With `backwards`, the previous such time.
-    fn next_or_previous_event_time(&self, backwards: bool) -> Option<Time> {
+    fn adjacent_event_time(&self, backwards: bool) -> Option<Time> {
         let now = self.current_moment.at;
         let operations = self.timeline_data.operations.iter();
         let times = operations
@@ -233,7 +233,7 @@ impl ImportedHistorySession {
             Key::GoToEnd => self.seek(RunPosition::end_of(self.timeline_data.end)),
             Key::StepForward | Key::NextKeyEvent | Key::StepBack | Key::PreviousKeyEvent => {
                 let backwards = matches!(command, Key::StepBack | Key::PreviousKeyEvent);
-                if let Some(at) = self.next_or_previous_event_time(backwards) {
+                if let Some(at) = self.adjacent_event_time(backwards) {
                     self.seek(RunPosition::end_of(at));
                 }
             }
@@ -308,7 +308,7 @@ mod tests {
         let story = history.timeline_data();
         assert_eq!(story.operations.len(), 3);
         assert_eq!(story.operations[0].invoked, Time::ZERO);
-        assert_eq!(story.operations[2].label_with_result(), "read: 3");
+        assert_eq!(story.operations[2].result_label(), "read: 3");
         assert_eq!(story.end, Time::millis(700));
         assert_eq!((story.marks.len(), &*story.marks[0].word), (1, "start-partition"));
         assert_eq!(story.lanes.len(), 2);
@@ -336,7 +336,7 @@ mod tests {
             ends,
             [
                 MessageOutcome::Delivered,
-                MessageOutcome::Partitioned,
+                MessageOutcome::LostToPartition,
                 MessageOutcome::Delivered,
                 MessageOutcome::InFlight
             ]
@@ -420,7 +420,7 @@ mod tests {
             {:type :ok, :f :txn, :process 1, :value [[:r 1 [1]] [:append 1 2]], :index 3, :time 30}";
         state.open_file("append.edn", text.as_bytes());
         let history = state.history.as_ref().expect("it reads");
-        assert_eq!(history.model_scope(), ModelHistoryKind::Transactions);
+        assert_eq!(history.history_kind(), ModelHistoryKind::Transactions);
         assert_eq!(history.timeline_data().operations.len(), 2);
     }
 }

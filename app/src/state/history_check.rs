@@ -41,7 +41,7 @@ impl IncrementalHistoryCheck {
     }
 
     /// Does one frame's work. Returns whether more work remains.
-    pub fn advance(&mut self) -> bool {
+    pub fn advance_one_frame(&mut self) -> bool {
         if self.is_done {
             return false;
         }
@@ -59,7 +59,7 @@ impl IncrementalHistoryCheck {
 
     /// Blocks until the check has finished.
     pub fn run_to_completion(&mut self) {
-        while self.advance() {}
+        while self.advance_one_frame() {}
     }
 
     /// Whether the check has finished or has used up its steps.

@@ -11,7 +11,7 @@ use crate::command::{Command as Key, CommandCategory};
 use crate::text_format::{capitalize_first, format_count_with_noun};
 
 /// The home page's problem topics, with the labs that show each. Every lab is listed exactly once.
-const LABS_BY_PROBLEM: &[(&str, &[&str])] = &[
+const LAB_IDS_BY_PROBLEM: &[(&str, &[&str])] = &[
     ("Lost writes", &["raft", "chain", "log"]),
     ("Stale reads", &["dynamo", "derived"]),
     ("Conflicting edits", &["documents"]),
@@ -106,8 +106,8 @@ fn first_unlocked_lesson(saved: &SavedState, except: Option<&str>) -> Option<&'s
 
 /// The labs, grouped by the problem that they show.
 pub fn labs_by_problem() -> Vec<(&'static str, Vec<&'static dyn Lab>)> {
-    let named = |id: &str| LABS_BY_PROBLEM.iter().any(|(_, labs)| labs.contains(&id));
-    let mut troubles: Vec<_> = LABS_BY_PROBLEM
+    let named = |id: &str| LAB_IDS_BY_PROBLEM.iter().any(|(_, labs)| labs.contains(&id));
+    let mut troubles: Vec<_> = LAB_IDS_BY_PROBLEM
         .iter()
         .map(|(name, labs)| (*name, labs.iter().filter_map(|id| catalog::lab(id)).collect::<Vec<_>>()))
         .collect();
@@ -169,13 +169,13 @@ impl State {
                 self.pause_playback();
                 (self.home, self.page) = (page, None);
             }
-            None if self.page.is_none() => self.leave_home(),
+            None if self.page.is_none() => self.leave_home_page(),
             _ => self.page = page,
         }
     }
 
     /// Returns from the home page to the run.
-    fn leave_home(&mut self) {
+    fn leave_home_page(&mut self) {
         if self.home.take().is_some() && self.is_welcome_screen() {
             self.pace.motion = PlaybackDirection::Forwards;
         }
@@ -205,7 +205,7 @@ impl State {
         };
         if of_the_run && self.home.is_some() {
             self.page = None;
-            self.leave_home();
+            self.leave_home_page();
         }
     }
 }
@@ -228,7 +228,7 @@ mod tests {
         all.sort_unstable();
         assert_eq!(labs, all);
         assert_eq!(
-            LABS_BY_PROBLEM.iter().map(|(_, labs)| labs.len()).sum::<usize>(),
+            LAB_IDS_BY_PROBLEM.iter().map(|(_, labs)| labs.len()).sum::<usize>(),
             all.len(),
             "no such lab"
         );

@@ -31,26 +31,26 @@ pub struct LectureStop {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LectureLinkParams {
     /// The views below the canvas, named as in a lesson's `show:` line. The default is the timeline.
-    views: Option<String>,
+    view_names: Option<String>,
     stops: Vec<LectureStop>,
 }
 
 impl LectureLinkParams {
     /// Whether the link has any lecture parameters.
     pub fn is_any_param_set(&self) -> bool {
-        self.views.is_some() || !self.stops.is_empty()
+        self.view_names.is_some() || !self.stops.is_empty()
     }
 
     /// Sets the views from the value of a parameter such as `show=logs,time`.
     pub fn set_view_names(&mut self, parts: &str) {
-        self.views = Some(clean_caption(parts));
+        self.view_names = Some(clean_caption(parts));
     }
 
     /// Adds a stop from the value of a parameter such as `stop=1.2s The leader is cut off`.
     ///
     /// # Errors
     /// A message for the user, if the value does not start with a time or there are too many stops.
-    pub fn add_stop(&mut self, text: &str) -> Result<(), String> {
+    pub fn parse_and_add_stop(&mut self, text: &str) -> Result<(), String> {
         let (at, caption) = run::text_format::split_first_word(text.trim());
         let at: RunPosition = at.parse().map_err(|error| {
             format!("Each “stop=” parameter in a link needs a time followed by a caption: {error}")
@@ -67,7 +67,7 @@ impl LectureLinkParams {
 
     /// Writes these settings as link parameters.
     fn to_link_params(&self) -> String {
-        let show = self.views.iter().map(|parts| format!("&show={}", percent_encode(parts)));
+        let show = self.view_names.iter().map(|parts| format!("&show={}", percent_encode(parts)));
         let stops = self.stops.iter().map(|stop| {
             let at = RunPosition::at(stop.at);
             format!("&stop={}", percent_encode(format!("{at} {}", stop.caption).trim_end()))
@@ -93,7 +93,7 @@ pub fn lecture_link(lecture: &LessonLecture, stage: WindowLayoutMode) -> String 
         .take(MAX_LECTURE_STOPS)
         .map(|(at, caption)| LectureStop { at: *at, caption: clean_caption(caption) });
     let params =
-        LectureLinkParams { views: (!show.is_empty()).then(|| show.join(",")), stops: stops.collect() };
+        LectureLinkParams { view_names: (!show.is_empty()).then(|| show.join(",")), stops: stops.collect() };
     let stage = if stage == WindowLayoutMode::Embedded { "embed" } else { "present" };
     format!("{}&{stage}{}", lecture.run.to_link(RunPosition::START, None), params.to_link_params())
 }
@@ -115,11 +115,11 @@ impl State {
     /// Opens a link's lecture, with the first line of `caption` as its opening. If the link has stops and also opened the run
     /// (`is_new_run`), playback rewinds to the start.
     pub(super) fn open_lecture(&mut self, params: LectureLinkParams, caption: &str, is_new_run: bool) {
-        self.summary_and_lecture.lecture = None;
+        self.narration.lecture = None;
         if !params.is_any_param_set() {
             return;
         }
-        let (view_id, shows_timeline) = self.parse_view_and_timeline_visibility(params.views.as_deref());
+        let (view_id, shows_timeline) = self.parse_show_param(params.view_names.as_deref());
         let (captioned_run, opening_caption) =
             (self.playback.run().clone(), clean_caption(caption.lines().next().unwrap_or_default()));
         let end = captioned_run.end;
@@ -128,7 +128,7 @@ impl State {
                 .show_message(format!("This link asks to pause after the end of the run, which lasts {end}"));
         }
         let has_stops = !params.stops.is_empty();
-        self.summary_and_lecture.lecture =
+        self.narration.lecture =
             Some(ActiveLecture { params, opening_caption, captioned_run, view_id, shows_timeline });
         if has_stops && is_new_run {
             self.seek(RunPosition::START);
@@ -136,7 +136,7 @@ impl State {
     }
 
     /// Resolves a `show=` value to the ID of a view and whether the timeline is shown.
-    fn parse_view_and_timeline_visibility(&mut self, view_names: Option<&str>) -> (Option<String>, bool) {
+    fn parse_show_param(&mut self, view_names: Option<&str>) -> (Option<String>, bool) {
         let Some(view_names) = view_names else { return (None, true) };
         let titles: Vec<&'static str> =
             self.displayed_view().strips.iter().map(|strip| strip.title).collect();
@@ -171,7 +171,7 @@ impl State {
 
     /// The lecture, if the window is in presentation or embedded mode.
     fn active_lecture(&self) -> Option<&ActiveLecture> {
-        self.summary_and_lecture.lecture.as_ref().filter(|_| self.stage != WindowLayoutMode::AllPanels)
+        self.narration.lecture.as_ref().filter(|_| self.stage != WindowLayoutMode::AllPanels)
     }
 
     /// Whether a lab's view and the timeline, in that order, are shown below the canvas in presentation or embedded mode.
@@ -187,7 +187,7 @@ impl State {
             return self.is_overview_shown();
         }
         self.active_lecture().is_none_or(|lecture| {
-            lecture.params.views.is_none() || self.lecture_view_id() == Some(OVERVIEW_TAB_ID)
+            lecture.params.view_names.is_none() || self.lecture_view_id() == Some(OVERVIEW_TAB_ID)
         })
     }
 
@@ -225,7 +225,7 @@ impl State {
 
     /// The time of the lecture's next stop.
     pub fn next_lecture_stop(&self) -> Option<Time> {
-        let (shown, end) = (self.seek_target_or_shown_moment(), self.playback.run().end);
+        let (shown, end) = (self.seek_target_or_current(), self.playback.run().end);
         let next = self.lecture_stops().iter().find(|stop| RunPosition::end_of(stop.at) > shown);
         next.map(|stop| stop.at).filter(|at| *at <= end)
     }
@@ -235,13 +235,13 @@ impl State {
         let next = self.next_lecture_stop();
         match request {
             // A second press during playback jumps straight to the stop.
-            action::LectureAction::NextStop => match next {
+            action::LectureAction::PlayToNextStop => match next {
                 Some(stop) if self.pace.is_playing() => self.seek(RunPosition::end_of(stop)),
                 _ if self.is_playback_at_end() => {}
                 _ => self.run_ui_command(Key::PlayOrPause),
             },
-            action::LectureAction::PreviousStop => {
-                let shown = self.seek_target_or_shown_moment();
+            action::LectureAction::GoToPreviousStop => {
+                let shown = self.seek_target_or_current();
                 let before = self.lecture_stops().iter().rfind(|stop| RunPosition::end_of(stop.at) < shown);
                 let to = before.map_or(Time::ZERO, |stop| stop.at);
                 self.seek(RunPosition::end_of(to));
@@ -315,23 +315,23 @@ mod tests {
             (4_000, "n2 is gone & nobody minds"),
         ];
         for step in steps {
-            press(&mut state, action::LectureAction::NextStop);
+            press(&mut state, action::LectureAction::PlayToNextStop);
             assert_eq!(seen(&state), step);
         }
-        press(&mut state, action::LectureAction::NextStop);
+        press(&mut state, action::LectureAction::PlayToNextStop);
         assert!(state.toasts.visible_toasts().is_empty(), "a clicker may be pressed once too often");
         for step in [steps[1], steps[0], (0, "Raft"), (0, "Raft")] {
-            press(&mut state, action::LectureAction::PreviousStop);
+            press(&mut state, action::LectureAction::GoToPreviousStop);
             assert_eq!(seen(&state), step);
         }
         // A second press jumps to the stop.
-        state.apply_action(UiAction::Lecture(action::LectureAction::NextStop));
+        state.apply_action(UiAction::Lecture(action::LectureAction::PlayToNextStop));
         state.tick(0.01);
-        press(&mut state, action::LectureAction::NextStop);
+        press(&mut state, action::LectureAction::PlayToNextStop);
         assert_eq!(seen(&state), steps[0]);
         // A reload restores the lecture. Changing the run removes its captions, and returning to the workbench removes its stops.
         let saved = SavedState::from_json(&state.to_saved_state().to_json()).unwrap();
-        let address = state.save_and_return_url_fragment().unwrap();
+        let address = state.record_url_fragment().unwrap();
         let mut again = State::restore(SavedState { address: Some(address.clone()), ..saved });
         again.open_startup_link(&address, true);
         again.finish_background_work();

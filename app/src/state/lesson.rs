@@ -85,7 +85,7 @@ impl ActiveLesson {
     }
 
     /// The view to put in front, once for each step that names one. A lesson that is resumed starts on the last view named so far.
-    pub(super) fn take_view_to_show(&mut self) -> Option<String> {
+    pub(super) fn take_pending_view(&mut self) -> Option<String> {
         let steps = &self.lesson().steps[..=self.step_index()];
         let (index, strip) =
             steps.iter().enumerate().rev().find_map(|(index, step)| Some((index, step.strip.clone()?)))?;
@@ -93,16 +93,16 @@ impl ActiveLesson {
     }
 
     /// Whether the learner's program should now replace the starter. This is true once each time that a continuing step is entered.
-    pub(super) fn take_should_load_learner_program(&mut self) -> bool {
+    pub(super) fn take_program_load_due(&mut self) -> bool {
         let is_new = self.last_step_that_loaded_program.replace(self.step_index()) != Some(self.step_index());
         is_new
             && self.phase() != StepPhase::Done
-            && self.current_step().step_whose_program_continues(self.lesson()).is_some()
+            && self.current_step().program_source_step(self.lesson()).is_some()
     }
 
     /// Records a command that the learner gave while working on the goal. Returns whether the run should play.
-    pub(super) fn should_play_after_command(&mut self, playback: &Playback) -> bool {
-        self.pause_scheduler.record_command_and_decide_playback(self.session.step(), playback)
+    pub(super) fn record_command_should_play(&mut self, playback: &Playback) -> bool {
+        self.pause_scheduler.record_command_should_play(self.session.step(), playback)
     }
 
     /// Resumes a lesson at a step. The earlier steps are replayed from their recorded solutions, so that every checkpoint exists.
@@ -126,7 +126,7 @@ impl ActiveLesson {
     ///
     /// # Errors
     /// A message for the user, if there is no such lesson or the step cannot be reached.
-    pub fn resume_by_reference(
+    pub fn resume_at_step_reference(
         reference: &str,
         position: usize,
         user_folder: Option<&LessonFolder>,
@@ -213,7 +213,7 @@ impl ActiveLesson {
 
     /// Whether the lesson is waiting for something to happen in the run, in which case uneventful time passes quickly. It is
     /// false while the lesson waits for the learner, or the run would end before they had read the instructions.
-    pub fn is_awaiting_simulation_event(&self) -> bool {
+    pub fn is_waiting_on_simulation(&self) -> bool {
         match self.phase() {
             StepPhase::AutoPlaying => true,
             StepPhase::AwaitingLearnerAction => self.session.is_performing_solution(),
@@ -265,7 +265,7 @@ impl ActiveLesson {
     }
 
     /// Notes that the learner gave a command. That submits an open question, with the selected choice or else "I am not sure".
-    pub fn on_manual_command(&mut self, saved: &mut SavedState) {
+    pub fn on_learner_command(&mut self, saved: &mut SavedState) {
         if self.is_prediction_pending() {
             let unknown =
                 self.current_step().predict.as_ref().map_or(0, |prediction| prediction.choices.len());

@@ -51,7 +51,7 @@ impl State {
         let should_play = active_lesson.apply_action(&action, &mut self.playback, &mut self.saved);
         if self.playback.run().lab_id() != lab {
             (self.selection, self.why) = (Selection::None, None);
-            self.reset_analyses();
+            self.reset_run_analyses();
         }
         // Pressing the step's button leaves the welcome screen.
         self.saved.layout.first &= action != LessonAction::PerformStepForLearner;
@@ -70,7 +70,7 @@ impl State {
         }
         let user_folder = self.saved.folder.as_ref();
         let begun = match lessons::step_references::split_lesson_and_step(name) {
-            (_, Some(_)) => ActiveLesson::resume_by_reference(name, 0, user_folder),
+            (_, Some(_)) => ActiveLesson::resume_at_step_reference(name, 0, user_folder),
             (_, None) => lesson::find_lesson(name, user_folder).and_then(ActiveLesson::begin),
         };
         match begun {
@@ -99,7 +99,7 @@ impl State {
     /// Resumes a lesson at a step. If that fails, the run stays open without the lesson.
     pub(super) fn resume_lesson(&mut self, name: &str, step: usize) {
         if let Ok((active_lesson, playback)) =
-            ActiveLesson::resume_by_reference(name, step, self.saved.folder.as_ref())
+            ActiveLesson::resume_at_step_reference(name, step, self.saved.folder.as_ref())
         {
             self.switch_to_resumed_lesson(active_lesson, playback);
         }
@@ -108,7 +108,7 @@ impl State {
     /// Replaces the open run with a resumed lesson.
     pub(super) fn switch_to_resumed_lesson(&mut self, active_lesson: ActiveLesson, playback: run::Playback) {
         self.playback = playback;
-        self.summary_and_lecture.summary = None;
+        self.narration.summary = None;
         self.pace.motion = if active_lesson.phase() == lessons::StepPhase::AutoPlaying {
             PlaybackDirection::Forwards
         } else {
@@ -136,7 +136,7 @@ impl State {
         else {
             return;
         };
-        if !active_lesson.should_play_after_command(&self.playback) {
+        if !active_lesson.record_command_should_play(&self.playback) {
             self.pause_playback();
         } else if !self.is_welcome_screen() && !self.is_playback_at_end() {
             self.start_playing(PlaybackDirection::Forwards);
@@ -151,7 +151,7 @@ impl State {
         self.pause_playback();
         // The step is complete, so any search that it needed can stop.
         if signal == Some(StepPhaseChange::StepDone) {
-            self.apply_search_action(crate::action::ViolationSearchAction::Stop);
+            self.apply_search_action(crate::action::ViolationSearchAction::StopSearch);
         }
         self.reveal_lesson_panels();
     }
@@ -160,7 +160,7 @@ impl State {
     pub fn reveal_lesson_panels(&mut self) {
         self.load_previous_step_program();
         self.save_passing_program();
-        let front = self.lesson.as_mut().and_then(ActiveLesson::take_view_to_show);
+        let front = self.lesson.as_mut().and_then(ActiveLesson::take_pending_view);
         let title = self
             .view_tab_ids()
             .into_iter()

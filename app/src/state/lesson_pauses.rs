@@ -21,13 +21,13 @@ pub(super) struct LessonPauseScheduler {
 /// The run pauses once this time has come and this condition holds.
 #[derive(Clone, Debug)]
 struct PendingPause {
-    not_before: Time,
+    earliest_pause_at: Time,
     condition: Option<(Condition, ConditionEventScope)>,
 }
 
 impl LessonPauseScheduler {
     /// Counts a command by the learner, and returns whether the run should play.
-    pub fn record_command_and_decide_playback(&mut self, step: &LessonStep, playback: &Playback) -> bool {
+    pub fn record_command_should_play(&mut self, step: &LessonStep, playback: &Playback) -> bool {
         self.learner_commands_in_step += 1;
         self.pending_pause = None;
         let is_command = |action: &StepAction| matches!(action, StepAction::Command(_));
@@ -36,10 +36,10 @@ impl LessonPauseScheduler {
         if !step.button.is_empty() || self.learner_commands_in_step + 1 >= gaps.len() {
             return true;
         }
-        let mut pause = PendingPause { not_before: playback.shown_moment().at, condition: None };
+        let mut pause = PendingPause { earliest_pause_at: playback.shown_moment().at, condition: None };
         for action in gaps[self.learner_commands_in_step] {
             match action {
-                StepAction::Wait(span) => pause.not_before += *span,
+                StepAction::Wait(span) => pause.earliest_pause_at += *span,
                 StepAction::Until(condition) => {
                     pause.condition =
                         Some((condition.clone(), ConditionEventScope { since: playback.shown_event_count() }))
@@ -53,14 +53,15 @@ impl LessonPauseScheduler {
 
     /// Caps the time that playback is about to advance to, so that it does not pass the pending pause.
     pub fn clamp_to_pending_pause(&self, playback: &Playback, target: Time) -> Time {
-        let pause = self.pending_pause.as_ref().filter(|pause| pause.not_before > playback.shown_moment().at);
-        pause.map_or(target, |pause| target.min(pause.not_before))
+        let pause =
+            self.pending_pause.as_ref().filter(|pause| pause.earliest_pause_at > playback.shown_moment().at);
+        pause.map_or(target, |pause| target.min(pause.earliest_pause_at))
     }
 
     /// Whether the run should pause now. This is true only once.
     pub fn take_due_pause(&mut self, playback: &Playback) -> bool {
         let is_due = |pause: &mut PendingPause| {
-            playback.shown_moment().at >= pause.not_before
+            playback.shown_moment().at >= pause.earliest_pause_at
                 && pause.condition.as_ref().is_none_or(|(condition, scope)| condition.holds(playback, *scope))
         };
         self.pending_pause.take_if(is_due).is_some()
@@ -81,24 +82,21 @@ mod tests {
         let (_, mut playback) = LessonSession::begin(lesson.clone()).unwrap();
         let (mut pace, step) = (LessonPauseScheduler::default(), &lesson.steps[0]);
         playback.issue_command(sim::command::parse_command("crash n1").unwrap()).unwrap();
-        assert!(
-            !pace.record_command_and_decide_playback(step, &playback),
-            "the next command follows at once"
-        );
-        assert!(pace.record_command_and_decide_playback(step, &playback) && !pace.take_due_pause(&playback));
+        assert!(!pace.record_command_should_play(step, &playback), "the next command follows at once");
+        assert!(pace.record_command_should_play(step, &playback) && !pace.take_due_pause(&playback));
         let due = pace.clamp_to_pending_pause(&playback, Time::millis(20_000));
         assert_eq!(due, playback.shown_moment().at + Span::secs(2));
         playback.advance_to(due);
         assert!(pace.take_due_pause(&playback) && !pace.take_due_pause(&playback));
         assert!(
-            pace.record_command_and_decide_playback(step, &playback) && !pace.take_due_pause(&playback),
+            pace.record_command_should_play(step, &playback) && !pace.take_due_pause(&playback),
             "n1 is still down"
         );
         playback.issue_command(sim::command::parse_command("restart n1").unwrap()).unwrap();
         playback.advance_to(due + Span::secs(1));
         assert!(pace.take_due_pause(&playback));
         assert!(
-            pace.record_command_and_decide_playback(step, &playback) && !pace.take_due_pause(&playback),
+            pace.record_command_should_play(step, &playback) && !pace.take_due_pause(&playback),
             "after the last, the run plays on"
         );
     }

@@ -15,7 +15,7 @@
 //! | `step=…` | the ID of that step, in a built-in lesson; it overrides the number |
 //! | `text=…` | that lesson's packed text |
 //!
-//! The parameters that restore the view, such as `view=` and `range=`, are in the `view_state` module. Unknown parameters are
+//! The parameters that restore the view, such as `view=` and `range=`, are in the `linkable_view` module. Unknown parameters are
 //! ignored, because they may come from a later version.
 
 use lessons::Assignment;
@@ -28,7 +28,7 @@ use super::percent_encoding::percent_decode;
 pub use super::percent_encoding::percent_encode;
 use super::run_summary::RunSummaryState;
 use super::{State, UiShellRequest};
-use crate::action::{self, ComparedRunVariation, SidePanelTab, WindowLayoutMode};
+use crate::action::{self, RunVariation, SidePanelTab, WindowLayoutMode};
 use crate::command::Command as Key;
 
 /// [`State::finish_background_work`] gives up after this many frames, and leaves partial results.
@@ -52,7 +52,7 @@ pub struct ParsedLinkParams {
     /// The sender's caption.
     pub say: Option<String>,
     /// The variant to compare the run with.
-    pub beside: Option<ComparedRunVariation>,
+    pub beside: Option<RunVariation>,
     /// The lesson to open, and its step, from 0.
     pub lesson: Option<(String, usize)>,
     /// The lesson's text, if the link contains it.
@@ -65,7 +65,7 @@ pub struct ParsedLinkParams {
 
 impl ParsedLinkParams {
     /// Whether the link has parameters that can apply to a run that is already open.
-    pub fn has_params_for_open_run(&self) -> bool {
+    pub fn applies_to_open_run(&self) -> bool {
         let shown = self.stage != WindowLayoutMode::AllPanels
             || self.play
             || self.beside.is_some()
@@ -85,7 +85,7 @@ impl ParsedLinkParams {
                 ("play", _) => linked.play = true,
                 ("show", parts) => linked.lecture.set_view_names(&percent_decode(parts)),
                 ("stop", text) => {
-                    if let Err(error) = linked.lecture.add_stop(&percent_decode(text)) {
+                    if let Err(error) = linked.lecture.parse_and_add_stop(&percent_decode(text)) {
                         linked.wrong = Some(error);
                     }
                 }
@@ -102,7 +102,7 @@ impl ParsedLinkParams {
                 ("say", text) => linked.say = Some(percent_decode(text)),
                 ("beside", text) => linked.beside = parse_run_variation(&percent_decode(text)),
                 ("step", id) => step = Some(percent_decode(id)),
-                ("lesson", text) => linked.lesson = parse_lesson_step(&percent_decode(text)),
+                ("lesson", text) => linked.lesson = parse_lesson_id_and_step(&percent_decode(text)),
                 _ if word.is_empty() || word.contains('=') || linked.run.is_some() => {}
                 _ => linked.run = Some(word.to_owned()),
             }
@@ -141,15 +141,15 @@ impl ParsedLinkParams {
 }
 
 /// Parses the value of `beside=`, which is `PARAM=VALUE` or a lab's ID.
-pub fn parse_run_variation(text: &str) -> Option<ComparedRunVariation> {
+pub fn parse_run_variation(text: &str) -> Option<RunVariation> {
     if text.contains('=') {
-        return Some(ComparedRunVariation::Setting(text.to_owned()));
+        return Some(RunVariation::Setting(text.to_owned()));
     }
-    catalog::lab(text).map(|lab| ComparedRunVariation::Lab(lab.about().id))
+    catalog::lab(text).map(|lab| RunVariation::Lab(lab.about().id))
 }
 
 /// Parses `lost-write.3` as a lesson and a step index from 0. A file name without a number means the first step.
-fn parse_lesson_step(text: &str) -> Option<(String, usize)> {
+fn parse_lesson_id_and_step(text: &str) -> Option<(String, usize)> {
     if text.ends_with(".md") {
         return Some((text.to_owned(), 0));
     }
@@ -170,7 +170,7 @@ impl State {
         self.set_window_mode(linked.stage);
         self.assignment = linked.assignment.map(ActiveAssignment::new);
         if let Some(file) = &linked.file {
-            self.start_download(file, 0);
+            self.start_lesson_download(file, 0);
         }
         if let Some(error) = linked.wrong {
             self.toasts.show_message(error);
@@ -188,10 +188,10 @@ impl State {
             let until = if linked.play {
                 sim::RunPosition::end_of(self.playback.run().end)
             } else {
-                self.seek_target_or_shown_moment()
+                self.seek_target_or_current()
             };
             self.start_summary(until, &caption);
-            self.view_state.run_time_when_link_opened =
+            self.linkable_view.run_time_when_link_opened =
                 (!self.playback.run().commands.is_empty()).then_some(until.at);
         }
         if linked.play {
@@ -220,7 +220,7 @@ impl State {
     }
 
     /// The target of the seek in progress, or else the current moment.
-    pub(super) fn seek_target_or_shown_moment(&self) -> sim::RunPosition {
+    pub(super) fn seek_target_or_current(&self) -> sim::RunPosition {
         self.playback.seek_target().unwrap_or(self.playback.shown_moment())
     }
 
@@ -234,9 +234,9 @@ impl State {
     }
 
     /// The sender's caption, if a summary of the current run is shown.
-    fn shared_run_caption(&self) -> Option<&str> {
+    fn visible_summary_caption(&self) -> Option<&str> {
         self.visible_summary()
-            .filter(|telling| telling.describes_run(self.playback.run()))
+            .filter(|telling| telling.is_summary_of(self.playback.run()))
             .map(RunSummaryState::link_caption)
     }
 
@@ -250,11 +250,11 @@ impl State {
         let mut add = |word: &str, text: &str| link.push_str(&format!("&{word}={}", percent_encode(text)));
         if let Some(beside) = &self.beside {
             match beside.variation() {
-                ComparedRunVariation::Setting(assignment) => add("beside", assignment),
-                ComparedRunVariation::Lab(id) => add("beside", id),
+                RunVariation::Setting(assignment) => add("beside", assignment),
+                RunVariation::Lab(id) => add("beside", id),
             }
         }
-        if let Some(caption) = self.shared_run_caption().filter(|caption| !caption.is_empty()) {
+        if let Some(caption) = self.visible_summary_caption().filter(|caption| !caption.is_empty()) {
             add("say", caption);
         }
         link
@@ -275,7 +275,7 @@ impl State {
         let mut address =
             if self.lesson.is_some() { self.link_without_view_params() } else { self.share_link() };
         // An empty `say=` records that the summary is shown without a caption.
-        address.push_str(if self.shared_run_caption() == Some("") { "&say=" } else { "" });
+        address.push_str(if self.visible_summary_caption() == Some("") { "&say=" } else { "" });
         let assignment = self.assignment.as_ref().map(ActiveAssignment::link_params).unwrap_or_default();
         address.push_str(&assignment);
         if let Some(course) = &self.lesson {
@@ -302,7 +302,7 @@ impl State {
     }
 
     /// Returns [`State::url_fragment`] and records it in the saved state, so that a reload of that address can be recognised.
-    pub fn save_and_return_url_fragment(&mut self) -> Option<String> {
+    pub fn record_url_fragment(&mut self) -> Option<String> {
         let address = self.url_fragment()?;
         self.saved.address = Some(address.clone());
         Some(address)
@@ -347,9 +347,9 @@ mod tests {
     fn the_address_restores_the_view() {
         let mut state = lab();
         assert_eq!(state.url_fragment().as_deref(), Some(state.playback.shareable_link().as_str()));
-        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
-            ComparedRunVariation::Setting("nodes=3".to_owned()),
-        )));
+        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(RunVariation::Setting(
+            "nodes=3".to_owned(),
+        ))));
         let words = assignment_link_params(
             &Assignment::from_task_and_goal("Crash it", "down(n2)", Some(1), None).unwrap(),
         );

@@ -119,9 +119,9 @@ pub struct State {
     /// The causes or the point of view that the canvas and the timeline highlight.
     highlight_mode: highlight::HighlightMode,
     /// The timeline's range, for links.
-    pub(crate) view_state: view_params::LinkableViewState,
+    pub(crate) linkable_view: view_params::LinkableViewState,
     /// The branch comparison and the search for the point of no return.
-    forecast_and_branch_comparison: alternative_runs::ForecastAndBranchComparison,
+    alternative_runs: alternative_runs::AlternativeRunsState,
     /// The section of the home page that is shown in place of the run, if any.
     pub home: Option<AppPage>,
     /// The page that covers the run or the home page, if any.
@@ -143,7 +143,7 @@ pub struct State {
     /// The download of the files that a link names.
     linked_file_download: user_lessons::LinkedFileDownload,
     /// The action that is waiting for a lesson's text.
-    deferred_action: Option<deferred::DeferredAction>,
+    deferred_action: Option<deferred::ActionAwaitingDownload>,
     /// Whether a clipboard is available. A page served without HTTPS has none.
     pub clipboard: bool,
     /// Whether the server that serves the page accepts submissions.
@@ -153,7 +153,7 @@ pub struct State {
     /// The side-by-side comparison with a variant of the open run, if one is shown.
     pub beside: Option<comparison::SideBySideComparison>,
     /// The summary and the lecture that explain the open run.
-    summary_and_lecture: narration::RunSummaryAndLecture,
+    narration: narration::NarrationState,
     /// An imported history, which is shown instead of the run.
     pub history: Option<history::ImportedHistorySession>,
     /// The backup of saved state that could not be used: the JSON of a [`SavedState`], possibly damaged.
@@ -169,9 +169,9 @@ pub struct State {
     /// Whether the window is wide enough to dock the inspector at its side.
     pub wide: bool,
     /// The violations and warnings that have already interrupted the user.
-    shown_alerts: alerts::AlreadyShownAlerts,
+    shown_alerts: alerts::AlertHistory,
     /// Keeps [`crash_recovery_link`] up to date.
-    crash_link_refresher: crash_link::CrashRecoveryLinkRefresher,
+    crash_link_refresher: crash_link::RecoveryLinkRefresher,
 }
 
 /// Shown when the user tries to move on while a lesson is waiting for a prediction.
@@ -188,8 +188,8 @@ impl State {
             preview: None,
             why: None,
             highlight_mode: highlight::HighlightMode::default(),
-            view_state: view_params::LinkableViewState::default(),
-            forecast_and_branch_comparison: alternative_runs::ForecastAndBranchComparison::default(),
+            linkable_view: view_params::LinkableViewState::default(),
+            alternative_runs: alternative_runs::AlternativeRunsState::default(),
             home: None,
             page: None,
             lesson: None,
@@ -199,7 +199,7 @@ impl State {
             models: consistency_models::ConsistencyModelsPage::default(),
             history: None,
             beside: None,
-            summary_and_lecture: narration::RunSummaryAndLecture::default(),
+            narration: narration::NarrationState::default(),
             stage: WindowLayoutMode::AllPanels,
             assignment: None,
             linked_file_download: user_lessons::LinkedFileDownload::default(),
@@ -213,8 +213,8 @@ impl State {
             working: None,
             requests: vec![UiShellRequest::ApplyPreferences],
             wide: false,
-            shown_alerts: alerts::AlreadyShownAlerts::default(),
-            crash_link_refresher: crash_link::CrashRecoveryLinkRefresher::default(),
+            shown_alerts: alerts::AlertHistory::default(),
+            crash_link_refresher: crash_link::RecoveryLinkRefresher::default(),
         }
     }
 

@@ -9,7 +9,7 @@ use super::run_summary::{self, RunSummaryState};
 
 /// The explanations that come with a run, and that stay with it on Back and Forward. An embedded run can have both.
 #[derive(Default)]
-pub(super) struct RunSummaryAndLecture {
+pub(super) struct NarrationState {
     /// The summary of a shared run, which may still be in progress.
     pub summary: Option<RunSummaryState>,
     /// The views and stops for presentation or embedded mode.

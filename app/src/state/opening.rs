@@ -5,10 +5,10 @@ use run::pasted_link::ExtractLinkError;
 use run::{Playback, Run};
 use sim::{Lab, RunPosition, Time};
 
-use super::alternative_runs::ForecastAndBranchComparison;
+use super::alternative_runs::AlternativeRunsState;
 use super::highlight::HighlightMode;
 use super::history::ImportedHistorySession;
-use super::narration::RunSummaryAndLecture;
+use super::narration::NarrationState;
 use super::playback_speed::PlaybackDirection;
 use super::user_lessons::UserLessonContent;
 use super::{State, deferred, link_params, view_params};
@@ -67,14 +67,14 @@ impl State {
                 return Ok(());
             }
             // A link without a run applies to the open run.
-            None if linked.has_params_for_open_run() => {}
+            None if linked.applies_to_open_run() => {}
             None => {
                 Run::from_link(text, catalog::labs()).map_err(|error| error.to_string())?;
             }
         }
         self.home = None;
         self.apply_link_params(linked);
-        self.restore_view(text);
+        self.apply_link_view_params(text);
         Ok(())
     }
 
@@ -133,15 +133,15 @@ impl State {
     pub(super) fn reset_for_new_run(&mut self) {
         self.selection = Selection::None;
         self.why = None;
-        self.reset_analyses();
-        self.view_state = view_params::LinkableViewState::default();
+        self.reset_run_analyses();
+        self.linkable_view = view_params::LinkableViewState::default();
         self.preview = None;
         self.lesson = None;
         (self.home, self.page) = (None, None);
         self.history = None;
         self.beside = None;
         self.assignment = None;
-        self.summary_and_lecture = RunSummaryAndLecture::default();
+        self.narration = NarrationState::default();
         self.shown_alerts.has_warned_version_mismatch = false;
         self.pause_playback();
         self.reset_after_run_edit();
@@ -151,9 +151,9 @@ impl State {
     }
 
     /// Discards the analyses of the previous run.
-    pub(super) fn reset_analyses(&mut self) {
+    pub(super) fn reset_run_analyses(&mut self) {
         self.highlight_mode = HighlightMode::default();
-        self.forecast_and_branch_comparison = ForecastAndBranchComparison::default();
+        self.alternative_runs = AlternativeRunsState::default();
     }
 }
 

@@ -123,17 +123,14 @@ pub fn matching_labs(query: &str) -> Vec<&'static dyn Lab> {
     /// Labs that score less than this fraction of the best one are left out.
     const MIN_FRACTION_OF_BEST_SCORE: f32 = 0.3;
     /// Two cached matchers: one for before the lessons' keywords have been downloaded, and one for afterwards.
-    static LAB_MATCHERS_BEFORE_AFTER_DOWNLOAD: [OnceLock<QueryMatcher>; 2] =
-        [OnceLock::new(), OnceLock::new()];
+    static LAB_MATCHER_CACHE: [OnceLock<QueryMatcher>; 2] = [OnceLock::new(), OnceLock::new()];
     if query.trim().is_empty() {
         return catalog::labs().to_vec();
     }
-    let matcher = LAB_MATCHERS_BEFORE_AFTER_DOWNLOAD[usize::from(crate::downloads::are_texts_available())]
-        .get_or_init(|| {
-            let entries: Vec<SearchEntry> =
-                catalog::labs().iter().map(|lab| entries::lab_entry(*lab)).collect();
-            index::build_matcher(&entries, catalog::LABS[0])
-        });
+    let matcher = LAB_MATCHER_CACHE[usize::from(crate::downloads::are_texts_available())].get_or_init(|| {
+        let entries: Vec<SearchEntry> = catalog::labs().iter().map(|lab| entries::lab_entry(*lab)).collect();
+        index::build_matcher(&entries, catalog::LABS[0])
+    });
     let mut scored: Vec<_> =
         matcher.score_documents(query).into_iter().zip(catalog::labs().iter().copied()).collect();
     scored.sort_by(|(a, _), (b, _)| b.total_cmp(a));

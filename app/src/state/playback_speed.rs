@@ -133,12 +133,7 @@ impl PlaybackSpeed {
 
     /// Raises the `desired_rate` rate while the user is waiting for something. It grows with the time since the last significant
     /// message, or with the time already spent watching such messages.
-    pub fn accelerated_rate_while_lesson_waits(
-        &mut self,
-        frame_seconds: f64,
-        desired_rate: f64,
-        view: &ClusterView,
-    ) -> f64 {
+    pub fn lesson_wait_rate(&mut self, frame_seconds: f64, desired_rate: f64, view: &ClusterView) -> f64 {
         if has_significant_message(view) {
             self.seconds_without_significant_message = 0.0;
             self.seconds_with_significant_messages += frame_seconds;
@@ -155,7 +150,7 @@ impl PlaybackSpeed {
     }
 
     /// Resets the smoothing and the wait timers, after a pause or a seek.
-    pub fn reset_smoothing(&mut self) {
+    pub fn reset_rate_smoothing(&mut self) {
         (self.seconds_without_significant_message, self.seconds_with_significant_messages) = (0.0, 0.0);
         self.virtual_ns_per_second = 0.0;
         self.leftover_fractional_ns = 0.0;
@@ -268,11 +263,7 @@ mod tests {
         let busy = view(vec![flight(false, 98, 103)]);
         let (mut pace, mut passed, mut frames) = (PlaybackSpeed::default(), 0, 0);
         while passed < 3_000_000_000 {
-            let wanted = pace.accelerated_rate_while_lesson_waits(
-                1.0 / 60.0,
-                target_playback_rate(&busy, None),
-                &busy,
-            );
+            let wanted = pace.lesson_wait_rate(1.0 / 60.0, target_playback_rate(&busy, None), &busy);
             passed += pace.virtual_ns_for_frame(1.0 / 60.0, wanted);
             frames += 1;
             assert!(frames > 4 * 60 || passed < 50_000_000, "at first one sees them");

@@ -9,7 +9,7 @@ use super::assignment::ActiveAssignment;
 
 use super::lesson::ActiveLesson;
 use super::link_params::ParsedLinkParams;
-use super::narration::RunSummaryAndLecture;
+use super::narration::NarrationState;
 use super::playback_speed::PlaybackDirection;
 use super::saved_state::PanelLayout;
 use super::{State, UiShellRequest};
@@ -20,7 +20,7 @@ struct SuspendedRun {
     playback: Playback,
     lesson: Option<ActiveLesson>,
     assignment: Option<ActiveAssignment>,
-    narration: RunSummaryAndLecture,
+    narration: NarrationState,
     window_mode: WindowLayoutMode,
     layout: PanelLayout,
 }
@@ -75,7 +75,7 @@ impl State {
             playback: std::mem::replace(&mut self.playback, playback),
             lesson: self.lesson.take(),
             assignment: self.assignment.take(),
-            narration: std::mem::take(&mut self.summary_and_lecture),
+            narration: std::mem::take(&mut self.narration),
             window_mode: self.stage,
             layout: self.saved.layout.clone(),
         }
@@ -87,15 +87,8 @@ impl State {
         let begun = State::at_welcome_screen(self.saved.clone());
         let mut before = std::mem::replace(self, begun);
         let mut run_history = std::mem::take(&mut before.run_history);
-        let State { playback, lesson, assignment, summary_and_lecture, stage: window_mode, .. } = before;
-        run_history.push(SuspendedRun {
-            playback,
-            lesson,
-            assignment,
-            narration: summary_and_lecture,
-            window_mode,
-            layout,
-        });
+        let State { playback, lesson, assignment, narration, stage: window_mode, .. } = before;
+        run_history.push(SuspendedRun { playback, lesson, assignment, narration, window_mode, layout });
         self.run_history = run_history;
     }
 
@@ -119,9 +112,9 @@ impl State {
             self.apply_link_params(ParsedLinkParams { run: None, lesson: None, play: false, ..linked });
             self.home = None;
             if let Some(caption) = caption.filter(|_| !self.has_lecture_stops()) {
-                self.start_summary(self.seek_target_or_shown_moment(), &caption);
+                self.start_summary(self.seek_target_or_current(), &caption);
             }
-            return self.restore_view(link);
+            return self.apply_link_view_params(link);
         }
         let (run, layout) = (self.playback.run().clone(), self.saved.layout.clone());
         if let Err(error) = self.open_link_or_run_text(link) {
@@ -129,7 +122,7 @@ impl State {
         }
         let same = *self.playback.run() == run;
         if same && has_restored_run && ParsedLinkParams::parse(link).say.is_none() {
-            (self.summary_and_lecture.summary, self.saved.layout) = (None, layout);
+            (self.narration.summary, self.saved.layout) = (None, layout);
         }
         if same || !has_restored_run {
             self.run_history.back_stack.clear();
@@ -166,7 +159,7 @@ impl State {
         }
         self.reset_for_new_run();
         self.shown_alerts.has_warned_version_mismatch = true;
-        (self.lesson, self.assignment, self.summary_and_lecture) = (lesson, assignment, narration);
+        (self.lesson, self.assignment, self.narration) = (lesson, assignment, narration);
         let shelves = std::mem::take(&mut self.saved.layout.shelves);
         self.saved.layout = PanelLayout { shelves, ..layout };
         if self.stage != window_mode {
@@ -243,7 +236,7 @@ mod tests {
         assert!(!again.saved.layout.logs && again.run_history.back_stack.is_empty());
         assert_eq!(again.playback.run(), state.playback.run());
         // Reload before the address has caught up with the latest command.
-        let early = state.save_and_return_url_fragment().unwrap();
+        let early = state.record_url_fragment().unwrap();
         crash(&mut state, 3);
         let mut quick = State::restore(state.to_saved_state());
         quick.open_startup_link(&format!("#{early}"), true);

@@ -7,7 +7,7 @@
 use run::{LiveVerdict, Playback, PlaybackProgress, Run, ViolationCause};
 use sim::command::{self, Command};
 use sim::kit::capitalized;
-use sim::roster::ActorRoster;
+use sim::roster::Roster;
 use sim::timeline_data::{ExecutedCommand, OperationRecord, Value};
 use sim::{EventId, Lab, OperationId, RunPosition, Time};
 
@@ -44,7 +44,7 @@ pub struct RunSummary {
     /// The ID of the violated guarantee or invariant. It is empty for an outage, and `None` if nothing went wrong.
     violated_property_id: Option<&'static str>,
     /// The commands behind the manual steps, as a user would type them.
-    typed_commands_behind_steps: Vec<(RunPosition, String)>,
+    manual_step_commands: Vec<(RunPosition, String)>,
     /// The time range and the actors that the timeline shows with this summary.
     pub(super) timeline_auto_fit_target: TimelineAutoFitTarget,
 }
@@ -52,14 +52,14 @@ pub struct RunSummary {
 impl RunSummary {
     /// The command that a step describes, as a user would type it. Only manual steps have one.
     pub fn command_for_step(&self, step: &SummaryStep) -> Option<&str> {
-        self.typed_commands_behind_steps
+        self.manual_step_commands
             .iter()
             .find(|(moment, _)| *moment == step.moment)
             .map(|(_, command)| command.as_str())
     }
 
     /// Puts each actor's role before its ID.
-    fn with_role_prefixed_actor_ids(mut self, cast: &ActorRoster) -> Self {
+    fn with_role_prefixes(mut self, cast: &Roster) -> Self {
         let steps = self.chapters.iter_mut().map(|step| &mut step.told);
         for text in steps.chain(&mut self.because).chain([&mut self.sentence]) {
             *text = capitalized(&cast.prefix_ids_with_kinds(text));
@@ -68,13 +68,13 @@ impl RunSummary {
     }
 
     /// Looks up the commands behind the manual steps.
-    fn with_step_commands(mut self, playback: &Playback) -> Self {
+    fn with_manual_step_commands(mut self, playback: &Playback) -> Self {
         let command = |step: &SummaryStep| {
             let mark = manual_fault_commands(playback)
                 .find(|mark| playback.moment_after_event(mark.event) == Some(step.moment))?;
             Some((step.moment, playback.lab().names().reformat_with_aliases(&mark.text)))
         };
-        self.typed_commands_behind_steps =
+        self.manual_step_commands =
             self.chapters.iter().filter(|step| step.by_hand).filter_map(command).collect();
         self
     }
@@ -184,7 +184,7 @@ impl RunSummaryState {
     }
 
     /// Whether the summary describes exactly this run. It does not apply to an edited run.
-    pub fn describes_run(&self, run: &Run) -> bool {
+    pub fn is_summary_of(&self, run: &Run) -> bool {
         self.summarized_run == *run
     }
 
@@ -257,7 +257,7 @@ impl RunSummaryState {
                 |found| found.summarize(replay),
             );
             self.generated_summary =
-                tale.with_step_commands(replay).with_role_prefixed_actor_ids(replay.actor_roles());
+                tale.with_manual_step_commands(replay).with_role_prefixes(replay.actor_roles());
         }
         if !more {
             self.background_replay = None;
@@ -303,7 +303,7 @@ impl SummarizedFailure {
                     counterexample_operation_ids,
                 });
             }
-            HeadlineSubject::HistoryCheck | HeadlineSubject::AllGuarantees => return None,
+            HeadlineSubject::HistoryCheck | HeadlineSubject::NoViolation => return None,
         };
         let is_lost_write = headline::is_lost_write_guarantee(playback.lab(), violated_property_id);
         let of_promise = |violated_property_id: &'static str| {
@@ -361,7 +361,7 @@ impl SummarizedFailure {
     }
 
     /// The proof's last operation, and the latest other one that completed before it was invoked.
-    fn last_counterexample_operation_and_predecessor<'a>(
+    fn last_op_and_predecessor<'a>(
         &'a self,
         playback: &'a Playback,
     ) -> (Option<&'a OperationRecord>, Option<&'a OperationRecord>) {
@@ -376,7 +376,7 @@ impl SummarizedFailure {
     }
 
     fn summarize(&self, playback: &Playback) -> RunSummary {
-        let (_, acknowledged) = self.last_counterexample_operation_and_predecessor(playback);
+        let (_, acknowledged) = self.last_op_and_predecessor(playback);
         let sentence = match acknowledged.filter(|_| self.is_lost_write).and_then(describe_written_value) {
             Some(what) => format!("The write of “{what}” was acknowledged and then lost"),
             // The rest of the text is the proof.
@@ -416,7 +416,7 @@ impl SummarizedFailure {
             because,
             without,
             violated_property_id,
-            typed_commands_behind_steps: Vec::new(),
+            manual_step_commands: Vec::new(),
             timeline_auto_fit_target,
         }
     }
@@ -462,7 +462,7 @@ impl SummarizedFailure {
             let step = how.iter().find(|step| step.event == event)?;
             summary_step_at_event(playback, event, &step.sentence, false)
         };
-        let (last, acknowledged) = self.last_counterexample_operation_and_predecessor(playback);
+        let (last, acknowledged) = self.last_op_and_predecessor(playback);
         let end = last.map(latest_event_of).or(self.violating_event);
         let since = acknowledged.map(latest_event_of);
         let is_before =
@@ -584,48 +584,47 @@ impl State {
             (layout.time, layout.verdict) = (true, true);
             layout.sheet = if has_picture { SidePanelTab::LabViews } else { SidePanelTab::Lesson };
         }
-        self.summary_and_lecture.summary = Some(summary);
+        self.narration.summary = Some(summary);
     }
 
     /// Does one frame's work on the summary, unless the open run is still seeking. Returns whether more work remains.
     pub(super) fn advance_summary(&mut self) -> bool {
         let waits = self.working.is_some();
-        let Some(summary) = self.summary_and_lecture.summary.as_mut().filter(|_| !waits) else {
+        let Some(summary) = self.narration.summary.as_mut().filter(|_| !waits) else {
             return false;
         };
         let more = summary.advance_replay(REPLAY_EVENTS_PER_FRAME);
         if !more && !summary.has_content() {
-            self.summary_and_lecture.summary = None;
+            self.narration.summary = None;
         }
         more
     }
 
     /// The summary of the open run, if there is one to show.
     pub fn visible_summary(&self) -> Option<&RunSummaryState> {
-        self.summary_and_lecture.summary.as_ref().filter(|summary| summary.has_content())
+        self.narration.summary.as_ref().filter(|summary| summary.has_content())
     }
 
     pub(super) fn apply_summary_action(&mut self, action: action::RunSummaryAction) {
         match action {
             action::RunSummaryAction::EditCaption => {
-                let caption =
-                    self.summary_and_lecture.summary.as_ref().map_or("", RunSummaryState::link_caption);
+                let caption = self.narration.summary.as_ref().map_or("", RunSummaryState::link_caption);
                 let mut summary =
                     RunSummaryState::new(self.playback.run(), self.playback.shown_moment(), caption);
                 summary.writes = true;
                 summary.run_initial_replay();
-                self.summary_and_lecture.summary = Some(summary);
+                self.narration.summary = Some(summary);
                 self.saved.layout.sheet = SidePanelTab::Lesson;
             }
             action::RunSummaryAction::Say(text) => {
-                if let Some(summary) = &mut self.summary_and_lecture.summary {
+                if let Some(summary) = &mut self.narration.summary {
                     summary.link_caption = text.chars().take(MAX_CAPTION_CHARS).collect();
                 }
             }
             action::RunSummaryAction::RewindToFirstCause => self.rewind_to_first_cause(),
             action::RunSummaryAction::Otherwise(at) => self.play_what_if(at),
             action::RunSummaryAction::Close => {
-                self.summary_and_lecture.summary = None;
+                self.narration.summary = None;
                 self.saved.layout.reveal_all_panels();
             }
         }
@@ -633,7 +632,7 @@ impl State {
 
     /// Rewinds to just before the first manual step and shows all panels, so that the reader can try something else.
     fn rewind_to_first_cause(&mut self) {
-        let Some(summary) = &mut self.summary_and_lecture.summary else { return };
+        let Some(summary) = &mut self.narration.summary else { return };
         let steps = &summary.generated_summary.chapters;
         let first = steps.iter().find(|step| step.by_hand).or(steps.first());
         let before = first.map_or(RunPosition::START, SummaryStep::moment_before);
@@ -644,12 +643,8 @@ impl State {
 
     /// Plays the alternative with this index as a branch, so that Undo returns to the original.
     fn play_what_if(&mut self, index: usize) {
-        let alternatives = self
-            .summary_and_lecture
-            .summary
-            .as_ref()
-            .map(RunSummaryState::what_if_alternatives)
-            .unwrap_or_default();
+        let alternatives =
+            self.narration.summary.as_ref().map(RunSummaryState::what_if_alternatives).unwrap_or_default();
         let Some(other) = alternatives.into_iter().nth(index) else { return };
         self.playback.open_on_new_branch(other.changed_run, other.diverges_at, &other.words.to_lowercase());
         self.reset_after_run_edit();
@@ -659,17 +654,17 @@ impl State {
     /// Whether the reader has changed the summarised run and is waiting for the outcome.
     pub(super) fn is_playing_what_if(&self) -> bool {
         let run = self.playback.run();
-        self.summary_and_lecture
+        self.narration
             .summary
             .as_ref()
-            .is_some_and(|summary| summary.tries.is_some() && !summary.describes_run(run))
+            .is_some_and(|summary| summary.tries.is_some() && !summary.is_summary_of(run))
     }
 
     /// The summary's steps as timeline markers, with their times and numbers. Empty while a prediction is pending.
     pub fn summary_step_markers(&self) -> impl Iterator<Item = (Time, String)> {
         let tale = self
             .visible_summary()
-            .filter(|summary| !self.is_prediction_pending() && summary.describes_run(self.playback.run()));
+            .filter(|summary| !self.is_prediction_pending() && summary.is_summary_of(self.playback.run()));
         let steps = tale.map_or(&[][..], |summary| &summary.generated_summary.chapters);
         (1_u32..).zip(steps).map(|(number, step)| (step.moment.at, number.to_string()))
     }
@@ -813,7 +808,7 @@ mod tests {
     fn opening_a_search_result_closes_the_summary() {
         let mut state = opened(FORGOTTEN, "");
         state.apply_action(UiAction::Window(crate::command::Command::SearchForViolation));
-        state.apply_action(UiAction::Search(action::ViolationSearchAction::Start));
+        state.apply_action(UiAction::Search(action::ViolationSearchAction::StartSearch));
         while state.search.is_running() {
             state.tick(0.1);
             testkit::sleep_between_polls();

@@ -217,7 +217,7 @@ impl PanelLayout {
 
 /// An entry in the field guide: a violation that the user has caused, with a link to it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CausedFailureRecord {
+pub struct UserCausedViolation {
     /// A sentence that describes the violation.
     pub sentence: String,
     /// The lab's title.
@@ -257,7 +257,7 @@ pub struct SavedState {
     /// The learner's progress, by lesson ID.
     pub progress: SortedMap<String, LessonProgress>,
     /// The field guide, newest last.
-    pub field_guide: Vec<CausedFailureRecord>,
+    pub field_guide: Vec<UserCausedViolation>,
     /// The text of the open run, including its current moment.
     pub run: Option<String>,
     /// The open lesson's reference and step index.

@@ -110,9 +110,9 @@ impl ViolationSearch {
     }
 
     /// Updates the status. Returns whether the search ended in this call.
-    fn poll_and_report_if_ended(&mut self) -> bool {
+    fn poll_just_ended(&mut self) -> bool {
         let Some(running) = &mut self.background_task else { return false };
-        if let Some((run, violation)) = self.regression_replays.advance_and_take_failing_run() {
+        if let Some((run, violation)) = self.regression_replays.poll_failing_run() {
             let shrink_stats =
                 ShrinkStats { before: run.commands.len(), after: run.commands.len(), attempts: 1 };
             let best = Some((run, violation, shrink_stats));
@@ -205,7 +205,7 @@ impl State {
                 self.search.selected_goal = Some((self.lab().about().id, goal))
             }
             action::ViolationSearchAction::Keep(keep) => self.search.includes_open_run_commands = keep,
-            action::ViolationSearchAction::Start => self.start_search_if_allowed(),
+            action::ViolationSearchAction::StartSearch => self.start_search_if_allowed(),
             action::ViolationSearchAction::BeginWith(name) => {
                 if let Ok(goal) = SearchGoal::parse(&self.search_base_run(), name) {
                     self.search.selected_goal = Some((self.lab().about().id, goal));
@@ -213,7 +213,7 @@ impl State {
                 self.show_tab(SidePanelTab::ViolationSearch);
                 self.start_search_if_allowed();
             }
-            action::ViolationSearchAction::Stop => {
+            action::ViolationSearchAction::StopSearch => {
                 if let Some(search) = &mut self.search.latest_search {
                     search.stop();
                 }
@@ -228,7 +228,7 @@ impl State {
         if self.is_prediction_pending() {
             return self.toasts.show_message(super::PREDICT_FIRST_MESSAGE);
         }
-        if self.refuse_search_without_program() {
+        if self.warn_if_program_missing() {
             return;
         }
         // An assignment allows the search only for testing a program. Otherwise the learner must find the failure.
@@ -238,10 +238,10 @@ impl State {
                 .show_message("Automatic search is disabled during this assignment. Find the failure yourself, or leave the \
                      assignment");
         }
-        self.begin_search();
+        self.start_violation_search();
     }
 
-    fn begin_search(&mut self) {
+    fn start_violation_search(&mut self) {
         let failure_replays = self.regression_replays(&self.search.exercise_failing_runs);
         self.search.latest_search =
             Some(ViolationSearch::begin(self.search_base_run(), self.search_goal(), failure_replays));
@@ -280,7 +280,7 @@ impl State {
             return;
         }
         if search.base_run != self.search_base_run() || search.goal != self.search_goal() {
-            self.begin_search();
+            self.start_violation_search();
         }
     }
 
@@ -301,8 +301,8 @@ impl State {
             .search
             .latest_search
             .as_mut()
-            .is_some_and(|search| search.is_running() && search.poll_and_report_if_ended());
-        self.record_runs_without_violation();
+            .is_some_and(|search| search.is_running() && search.poll_just_ended());
+        self.record_passing_run_count();
         let is_first = (self.search.latest_search.as_mut()).is_some_and(|search| {
             search.best_failure().is_some() && !std::mem::replace(&mut search.is_failure_announced, true)
         });
@@ -337,7 +337,7 @@ impl State {
     }
 
     /// Tells the playback how many runs the program has survived. In a challenge, only the challenge's own search counts.
-    fn record_runs_without_violation(&mut self) {
+    fn record_passing_run_count(&mut self) {
         let Some(search) =
             self.search.latest_search.as_ref().filter(|search| search.regression_replays.is_done())
         else {
@@ -356,7 +356,7 @@ impl State {
             Some(_) => return,
         };
         // Only the runs that grading would repeat count, so that passing here means passing there.
-        self.playback.record_violation_free_runs(&parameters, search.coverage.candidate_count);
+        self.playback.record_violation_free_runs(&parameters, search.coverage.generated_run_count);
     }
 
     /// Opens the run that was found, at the moment of the violation. With `should_play`, plays it from before its first command instead.
@@ -384,7 +384,7 @@ impl State {
         };
         if run.lab_id() == self.playback.run().lab_id() {
             // The summary describes the previous run.
-            self.summary_and_lecture.summary = None;
+            self.narration.summary = None;
             self.playback.open_on_new_branch(run, moment, &name);
         } else {
             self.open_run(Playback::new(run));
@@ -445,7 +445,7 @@ mod tests {
         state.apply_action(UiAction::Search(action::ViolationSearchAction::Choose(SearchGoal::Guarantee(
             "linearizable",
         ))));
-        state.apply_action(UiAction::Search(action::ViolationSearchAction::Start));
+        state.apply_action(UiAction::Search(action::ViolationSearchAction::StartSearch));
         assert!(state.search.is_running());
         until_ended(&mut state);
         let (found, broken, made) =
@@ -480,7 +480,7 @@ mod tests {
         }
         assert!(!chase.is_shrinking());
         let (first, broken, _) = chase.smallest_failure().unwrap();
-        state.apply_action(UiAction::Search(action::ViolationSearchAction::Start));
+        state.apply_action(UiAction::Search(action::ViolationSearchAction::StartSearch));
         // Stands in for the background search, so that the test does not depend on its timing.
         let search = state.search.latest_search.as_mut().unwrap();
         search.status = FailureSearchStatus {
@@ -502,12 +502,12 @@ mod tests {
     #[test]
     fn an_unsuccessful_search_reports_its_attempts_and_can_be_stopped() {
         let mut state = state("nodes=3");
-        state.apply_action(UiAction::Search(action::ViolationSearchAction::Start));
+        state.apply_action(UiAction::Search(action::ViolationSearchAction::StartSearch));
         while state.search.latest_search().is_some_and(|search| search.status.tried.0 < 3) {
             state.tick(0.1);
             testkit::sleep_between_polls();
         }
-        state.apply_action(UiAction::Search(action::ViolationSearchAction::Stop));
+        state.apply_action(UiAction::Search(action::ViolationSearchAction::StopSearch));
         until_ended(&mut state);
         let search = state.search.latest_search().unwrap();
         assert!(search.was_stopped() && search.best_failure().is_none());
@@ -522,7 +522,7 @@ mod tests {
     #[test]
     fn changing_a_setting_or_the_goal_restarts_the_search() {
         let mut state = state(testkit::quick_or_deep("nodes=5", "nodes=3"));
-        state.apply_action(UiAction::Search(action::ViolationSearchAction::Start));
+        state.apply_action(UiAction::Search(action::ViolationSearchAction::StartSearch));
         state.tick(0.1);
         assert!(state.search.is_running());
         state.apply_action(UiAction::Edit(action::RunEdit::Parameter(pothole().to_owned())));

@@ -30,7 +30,7 @@ pub struct ShoppingListItem {
 struct ShoppingListWriteStatus {
     value: String,
     response_label: &'static str,
-    answered_by: Option<ActorId>,
+    responding_node: Option<ActorId>,
 }
 
 impl ShoppingListWriteStatus {
@@ -58,7 +58,7 @@ impl ShoppingListWriteStatus {
             }
             _ => "…",
         };
-        Some(Self { value, response_label, answered_by: operation.answered_by.filter(|_| known) })
+        Some(Self { value, response_label, responding_node: operation.answered_by.filter(|_| known) })
     }
 }
 
@@ -88,8 +88,9 @@ pub fn build_shopping_lists(
             |written: &&ShoppingListWriteStatus| row.cells.iter().any(|cell| *cell.text == *written.value);
         let here = written.iter().filter(is_stored).map(|item| (item, false));
         // A node that acknowledged a write must once have stored it.
-        let had =
-            written.iter().filter(|item| item.response_label == "ok" && item.answered_by == Some(row.actor));
+        let had = written
+            .iter()
+            .filter(|item| item.response_label == "ok" && item.responding_node == Some(row.actor));
         let gone = had.filter(|item| !is_stored(item)).map(|item| (item, true));
         let words = here.chain(gone).map(|(item, gone)| ShoppingListItem {
             text: item.value.clone(),

@@ -15,7 +15,7 @@ pub(super) fn operation_missed_by_read(playback: &Playback) -> Option<&Operation
 
 /// The name of the anomaly, if the usual name of this guarantee's violation would misdescribe it. A read of a value that
 /// nobody wrote violates every consistency model, but it is not stale or out of order.
-pub(crate) fn more_accurate_anomaly_name(
+pub(crate) fn anomaly_name_override(
     guarantee_id: &str,
     operations: &[OperationRecord],
     proof: &[sim::OperationId],
@@ -51,7 +51,7 @@ fn find_missed_operation<'a>(proof: &[&'a OperationRecord]) -> Option<&'a Operat
         match sources.peek() {
             Some(_) => only_replaces && sources.all(|source| precedes(source, earlier)),
             None if *seen == Value::Nil => only_grows || only_replaces,
-            None => only_grows && is_prefix(seen, shown),
+            None => only_grows && is_text_or_list_prefix(seen, shown),
         }
     };
     same_key().filter(|earlier| precedes(earlier, read)).find(|earlier| is_missed(earlier))
@@ -100,7 +100,7 @@ fn lacks_element(collection: &Value, element: &Value) -> bool {
     }
 }
 
-fn is_prefix(older: &Value, newer: &Value) -> bool {
+fn is_text_or_list_prefix(older: &Value, newer: &Value) -> bool {
     match (older, newer) {
         (Value::Text(older), Value::Text(newer)) => newer.starts_with(&**older),
         (Value::List(older), Value::List(newer)) => newer.starts_with(older),

@@ -33,7 +33,7 @@ impl State {
         let open = saved
             .lesson
             .as_ref()
-            .map(|(name, step)| ActiveLesson::resume_by_reference(name, *step, saved.folder.as_ref()));
+            .map(|(name, step)| ActiveLesson::resume_at_step_reference(name, *step, saved.folder.as_ref()));
         if let Some(Ok((course, playback))) = open {
             let mut state = State::new(playback, saved);
             state.lesson = Some(course);

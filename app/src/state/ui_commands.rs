@@ -17,7 +17,7 @@ impl State {
                 None => self.run_playback_command(ui_command),
             },
             CommandCategory::Faults => self.run_fault_command(ui_command),
-            CommandCategory::Run => self.run_edit_command(ui_command),
+            CommandCategory::WholeRun => self.run_edit_command(ui_command),
             CommandCategory::Window => self.run_window_command(ui_command),
         }
     }
@@ -74,7 +74,7 @@ impl State {
         if motion == PlaybackDirection::Forwards && self.is_playback_at_end() {
             return self.toasts.show_message("The run has ended. You can make it longer in the settings");
         }
-        self.pace.reset_smoothing();
+        self.pace.reset_rate_smoothing();
         self.pace.motion = motion;
     }
 
@@ -85,7 +85,7 @@ impl State {
 
     fn run_fault_command(&mut self, ui_command: Key) {
         match faults::commands_for_fault_key(ui_command, &self.selection, self.playback.view(), self.lab()) {
-            Ok(commands) => commands.into_iter().for_each(|command| self.run_command(command)),
+            Ok(commands) => commands.into_iter().for_each(|command| self.run_sim_command(command)),
             Err(error) => self.toasts.show_message(error),
         }
     }
@@ -148,7 +148,7 @@ impl State {
             Key::GoHome => self.open_page(Some(AppPage::Home)),
             Key::BrowseLessons => self.open_page(Some(AppPage::Lessons)),
             Key::BrowseLabs => self.open_page(Some(AppPage::Labs)),
-            Key::ShowCausedFailures => self.page = Some(AppPage::CausedFailuresList),
+            Key::ShowCausedFailures => self.page = Some(AppPage::CausedFailures),
             Key::ShowGlossary => self.page = Some(AppPage::Glossary),
             Key::ShowPreferences => self.page = Some(AppPage::Settings),
             Key::ShowFailureGallery => self.open_page(Some(AppPage::FailureGallery)),

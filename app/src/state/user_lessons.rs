@@ -57,7 +57,7 @@ pub(super) struct LinkedFileDownload {
 }
 
 /// The result of receiving one file of a download.
-enum DownloadProgress {
+enum LessonDownloadProgress {
     /// The course also needs the file with this name.
     NeedsFile(String),
     /// The file is a single lesson, to be opened at this step.
@@ -68,7 +68,7 @@ enum DownloadProgress {
 
 impl LinkedFileDownload {
     /// Adds a downloaded file: a course's list of lessons, one of those lessons, or a file that stands alone.
-    fn receive_file(&mut self, name: &str, text: &str) -> Result<DownloadProgress, String> {
+    fn receive_file(&mut self, name: &str, text: &str) -> Result<LessonDownloadProgress, String> {
         if name == COURSE_FILE_NAME && TeachingFileKind::detect(name, text) == Some(TeachingFileKind::Course)
         {
             let list = CourseManifest::parse(text).map_err(|error| error.to_string())?;
@@ -77,16 +77,18 @@ impl LinkedFileDownload {
         } else if self.lessons_downloaded_so_far.title.is_empty() {
             let step = std::mem::take(self).start_step_index;
             return match UserLessonContent::parse(name, text)? {
-                Some(UserLessonContent::Lessons(folder)) => Ok(DownloadProgress::SingleLesson(folder, step)),
-                Some(content) => Ok(DownloadProgress::Complete(content)),
+                Some(UserLessonContent::Lessons(folder)) => {
+                    Ok(LessonDownloadProgress::SingleLesson(folder, step))
+                }
+                Some(content) => Ok(LessonDownloadProgress::Complete(content)),
                 None => Err("this file is neither a lesson nor an assignment".to_owned()),
             };
         } else {
             self.lessons_downloaded_so_far.files.push(LessonFile::new(name, text));
         }
         Ok(match self.remaining_files.front() {
-            Some(next) => DownloadProgress::NeedsFile(next.clone()),
-            None => DownloadProgress::Complete(UserLessonContent::Lessons(
+            Some(next) => LessonDownloadProgress::NeedsFile(next.clone()),
+            None => LessonDownloadProgress::Complete(UserLessonContent::Lessons(
                 std::mem::take(self).lessons_downloaded_so_far,
             )),
         })
@@ -99,14 +101,14 @@ impl State {
         match content {
             UserLessonContent::Lessons(folder) => {
                 let first = folder.files.first().map(|file| file.name.clone()).unwrap_or_default();
-                self.open_lessons(folder, &first, 0);
+                self.open_lesson_in_folder(folder, &first, 0);
             }
             UserLessonContent::Assignment(assignment) => self.open_assignment(*assignment),
         }
     }
 
     /// Opens a lesson of a folder at a step, from 0.
-    fn open_lessons(&mut self, folder: LessonFolder, name: &str, step: usize) {
+    fn open_lesson_in_folder(&mut self, folder: LessonFolder, name: &str, step: usize) {
         self.saved.folder = Some(folder);
         self.begin_lesson(name);
         if step > 0 {
@@ -145,17 +147,19 @@ impl State {
         let is_saved = self.saved.folder.as_ref().is_some_and(|folder| folder.find_file(name).is_some());
         match text {
             Some(text) => match UserLessonContent::parse(name, &text) {
-                Ok(Some(UserLessonContent::Lessons(folder))) => self.open_lessons(folder, name, step),
+                Ok(Some(UserLessonContent::Lessons(folder))) => {
+                    self.open_lesson_in_folder(folder, name, step)
+                }
                 Ok(_) => self.toasts.show_message(format!("The file {name} in this link is not a lesson")),
                 Err(error) => self.toasts.show_message(error),
             },
             None if is_saved || !name.ends_with(".md") => self.resume_lesson(name, step),
-            None => self.start_download(name, step),
+            None => self.start_lesson_download(name, step),
         }
     }
 
     /// Starts downloading a file from next to the page.
-    pub(super) fn start_download(&mut self, name: &str, start_step_index: usize) {
+    pub(super) fn start_lesson_download(&mut self, name: &str, start_step_index: usize) {
         if !is_sibling_markdown_name(name) {
             return self
                 .toasts
@@ -177,9 +181,11 @@ impl State {
         self.linked_file_download.remaining_files.pop_front();
         let text = bytes.and_then(|bytes| lessons::text_decoding::decode_text_file(&bytes));
         match text.and_then(|text| self.linked_file_download.receive_file(name, &text)) {
-            Ok(DownloadProgress::NeedsFile(next)) => self.requests.push(UiShellRequest::Fetch(next)),
-            Ok(DownloadProgress::SingleLesson(folder, step)) => self.open_lessons(folder, name, step),
-            Ok(DownloadProgress::Complete(content)) => self.open_user_lesson_content(content),
+            Ok(LessonDownloadProgress::NeedsFile(next)) => self.requests.push(UiShellRequest::Fetch(next)),
+            Ok(LessonDownloadProgress::SingleLesson(folder, step)) => {
+                self.open_lesson_in_folder(folder, name, step)
+            }
+            Ok(LessonDownloadProgress::Complete(content)) => self.open_user_lesson_content(content),
             Err(error) => {
                 self.linked_file_download = LinkedFileDownload::default();
                 self.toasts.show_message(format!("{name}: {error}"));

@@ -102,7 +102,7 @@ impl State {
         {
             add("panel", name);
         }
-        if let Some((from, to)) = self.view_state.timeline_range {
+        if let Some((from, to)) = self.linkable_view.timeline_range {
             // A thousandth of the range is less than a pixel.
             let unit = 10_u64.pow((to.since(from).0 / 1_000).max(1).ilog10());
             let [from, to] = [from, to].map(|time| RunPosition::at(Time((time.0 + unit / 2) / unit * unit)));
@@ -112,7 +112,7 @@ impl State {
     }
 
     /// Applies a link's view parameters. A value that cannot be read is reported and skipped.
-    pub(super) fn restore_view(&mut self, link: &str) {
+    pub(super) fn apply_link_view_params(&mut self, link: &str) {
         if self.lesson.is_some() {
             return;
         }
@@ -120,7 +120,7 @@ impl State {
         let sheet = self.saved.layout.sheet;
         for key in run::link::url_payload(link).split('&') {
             let Some((key, text)) = key.split_once('=') else { continue };
-            if self.restore_view_param(key, &percent_decode(text)).is_none() {
+            if self.apply_view_param(key, &percent_decode(text)).is_none() {
                 self.toasts.show_message(format!(
                     "Ignored the “{key}” option in this link, because its value is not valid"
                 ));
@@ -129,9 +129,9 @@ impl State {
         self.saved.layout.sheet = sheet;
     }
 
-    fn restore_view_param(&mut self, key: &str, text: &str) -> Option<()> {
+    fn apply_view_param(&mut self, key: &str, text: &str) -> Option<()> {
         match key {
-            "view" => self.view_state.pending_view_name = Some(text.to_owned()),
+            "view" => self.linkable_view.pending_view_name = Some(text.to_owned()),
             "charts" => {
                 self.saved.layout.tab_selection_mut(self.playback.lab()).plots =
                     Some(text.split(',').take(MAX_CHARTS).map(str::to_owned).collect());
@@ -146,7 +146,7 @@ impl State {
             "why" => self.apply_action(UiAction::OpenWhy(EventId(text.parse::<u32>().ok()?.into()))),
             "panel" => self.show_tab(LINKABLE_PANELS_BY_NAME.iter().find(|(name, _)| *name == text)?.1),
             "range" => {
-                (self.view_state.timeline_range, self.view_state.has_unapplied_link_range) =
+                (self.linkable_view.timeline_range, self.linkable_view.has_unapplied_link_range) =
                     (Some(parse_time_range(text)?), true)
             }
             _ => {}
@@ -156,7 +156,7 @@ impl State {
 
     /// Opens the tab that a link names, once the run has arrived at its moment: some tabs do not exist before that.
     pub(super) fn open_linked_view(&mut self) {
-        let Some(name) = self.view_state.pending_view_name.take_if(|_| self.working.is_none()) else {
+        let Some(name) = self.linkable_view.pending_view_name.take_if(|_| self.working.is_none()) else {
             return;
         };
         match self.view_tab_ids().into_iter().find(|id| self.view_matches_name(id, &name)) {
@@ -187,7 +187,7 @@ mod tests {
         state.apply_action(UiAction::ShowStrip(view.to_owned()));
         state.apply_action(UiAction::Select(Selection::Actor(ActorId::node(2))));
         state.apply_action(UiAction::ShowTab(SidePanelTab::Settings));
-        state.view_state.timeline_range = Some((Time(1_900_000_123), Time::millis(2_600)));
+        state.linkable_view.timeline_range = Some((Time(1_900_000_123), Time::millis(2_600)));
         for link in [state.share_link(), state.url_fragment().unwrap()] {
             assert!(link.contains("&select=n2&panel=settings&range=1.9s-2.6s"), "{link}");
             assert!(run::Run::from_link(&link, catalog::LABS).is_ok());

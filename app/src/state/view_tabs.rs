@@ -3,7 +3,7 @@
 
 use run::plot::{self, Plot};
 use sim::names::{Name, NameKind};
-use sim::view::Strip;
+use sim::view::StatePanel;
 
 use super::State;
 use super::saved_state::MAX_CHARTS;
@@ -57,7 +57,7 @@ impl State {
     }
 
     /// The strip that is shown, or `None` if the tab is not one of the lab's strips.
-    pub fn active_lab_view(&self) -> Option<&Strip> {
+    pub fn active_lab_view(&self) -> Option<&StatePanel> {
         let title = self.active_view_id();
         self.displayed_view().strips.iter().find(|strip| strip.title == title)
     }
@@ -75,10 +75,7 @@ impl State {
     /// Shows the tab with this ID.
     pub(super) fn show_view(&mut self, view_id: &str) {
         if self.lecture_view_id().is_some() {
-            self.summary_and_lecture
-                .lecture
-                .iter_mut()
-                .for_each(|lecture| lecture.view_id = Some(view_id.to_owned()));
+            self.narration.lecture.iter_mut().for_each(|lecture| lecture.view_id = Some(view_id.to_owned()));
             return;
         }
         // The picture is the default outside lessons. Remembering it would replace the strip that a lesson describes.

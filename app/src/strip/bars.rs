@@ -23,7 +23,7 @@ const BAR_WIDTH_TO_SPACING_RATIO: f32 = 0.56;
 /// The maximum width of a bar.
 const MAX_BAR_WIDTH: f32 = 44.0;
 /// Below this width, the reference line's name and value go on separate lines.
-const NARROW_LAYOUT_BELOW_WIDTH: f32 = 480.0;
+const NARROW_WIDTH_THRESHOLD: f32 = 480.0;
 /// The height reserved under the bars for their names.
 const NAME_LABEL_HEIGHT: f32 = 20.0;
 /// The height reserved above the tallest bar for its value.
@@ -51,8 +51,8 @@ pub(super) struct BarChartLayout<'a> {
     reference_line_y: Option<f32>,
     /// The axis ticks as (y coordinate, value).
     tick_positions_and_values: Vec<(f32, f64)>,
-    max_scroll: Vec2,
-    is_narrow: bool,
+    max_scroll_offset: Vec2,
+    is_narrow_layout: bool,
     axis_gutter_width: f32,
 }
 
@@ -60,10 +60,10 @@ impl<'a> BarChartLayout<'a> {
     pub fn new(rect: Rect, bars: &'a BarChart, scroll_offset: Vec2) -> Self {
         let axis_gutter_width = (rect.width() * 0.09).within(56.0, 60.0);
         // The reference line's label goes to the right of the bars.
-        let is_narrow = rect.width() < NARROW_LAYOUT_BELOW_WIDTH;
+        let is_narrow_layout = rect.width() < NARROW_WIDTH_THRESHOLD;
         let letters = |(value, name): (f64, &str)| {
             let (one, other) = (name.chars().count(), format_number(value).chars().count());
-            if is_narrow { one.max(other) } else { one + other + 1 }
+            if is_narrow_layout { one.max(other) } else { one + other + 1 }
         };
         let beside = bars.line.map_or(12.0, |reference_line_y| 20.0 + 6.2 * letters(reference_line_y) as f32);
         let plot_area = Rect::from_min_max(
@@ -80,8 +80,8 @@ impl<'a> BarChartLayout<'a> {
         let count = bars.bars.len().max(1) as f32;
         let apart = (plot_area.width() / count).within(BAR_SPACING_RANGE[0], BAR_SPACING_RANGE[1]);
         let width = (apart * BAR_WIDTH_TO_SPACING_RATIO).min(MAX_BAR_WIDTH);
-        let max_scroll = vec2((apart * count - plot_area.width()).max(0.0), 0.0);
-        let left = plot_area.left() - scroll_offset.x.within(0.0, max_scroll.x);
+        let max_scroll_offset = vec2((apart * count - plot_area.width()).max(0.0), 0.0);
+        let left = plot_area.left() - scroll_offset.x.within(0.0, max_scroll_offset.x);
         let place = |(at, bar): (usize, &Bar)| {
             let slot_rect = Rect::from_min_max(
                 pos2(left + apart * at as f32, plot_area.top()),
@@ -118,8 +118,8 @@ impl<'a> BarChartLayout<'a> {
             bar_layouts,
             reference_line_y,
             tick_positions_and_values,
-            max_scroll,
-            is_narrow,
+            max_scroll_offset,
+            is_narrow_layout,
             axis_gutter_width,
         }
     }
@@ -135,7 +135,7 @@ fn axis_max(bars: &BarChart) -> f64 {
 
 impl super::Placed for BarChartLayout<'_> {
     fn max_scroll(&self) -> Vec2 {
-        self.max_scroll
+        self.max_scroll_offset
     }
 
     fn room(&self) -> Rect {
@@ -178,7 +178,7 @@ impl super::Placed for BarChartLayout<'_> {
             paint.draw_dashed_line(line, Stroke::new(spacing::LINE_WIDTH, palette.text));
             let style = LabelStyle::proportional(TextSize::Small, FontWeight::Medium);
             let at = pos2(self.plot_area.right() + 10.0, y);
-            if self.is_narrow {
+            if self.is_narrow_layout {
                 paint.draw_text(at, Align2::LEFT_BOTTOM, style, name, palette.text);
                 paint.draw_text(at, Align2::LEFT_TOP, style, &format_number(value), palette.text);
             } else {
@@ -312,13 +312,13 @@ crate::deprecated::aliases!(strip::bars);
 mod tests {
     use super::*;
     use crate::canvas::sample::strips;
-    use sim::view::{Strip, StripBody};
+    use sim::view::{StatePanel, StatePanelBody};
     use smallvec::smallvec;
 
     const RECT: Rect = Rect { min: pos2(0.0, 30.0), max: pos2(703.0, 162.0) };
 
-    fn bars(strip: &Strip) -> &BarChart {
-        let StripBody::Bars(bars) = &strip.body else { panic!("bars") };
+    fn bars(strip: &StatePanel) -> &BarChart {
+        let StatePanelBody::Bars(bars) = &strip.body else { panic!("bars") };
         bars
     }
 
@@ -335,7 +335,7 @@ mod tests {
     fn many_bars_scroll() {
         let strip = strips::queues(60);
         let chart = BarChartLayout::new(RECT, bars(&strip), vec2(1e9, 0.0));
-        assert!(chart.max_scroll.x > 800.0, "{:?}", chart.max_scroll);
+        assert!(chart.max_scroll_offset.x > 800.0, "{:?}", chart.max_scroll_offset);
         assert!(
             (chart.bar_layouts[59].slot_rect.right() - chart.plot_area.right()).abs() < 1.0,
             "the last one is in sight"

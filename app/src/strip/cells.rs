@@ -26,7 +26,7 @@ use crate::within::Within;
 
 /// The scroll state of a strip of cells.
 #[derive(Default)]
-pub(super) struct LogCellRowsView {
+pub(super) struct LogGridView {
     /// How many columns the view is scrolled back from the newest.
     columns_scrolled_back: f32,
     vertical_scroll: f32,
@@ -35,11 +35,11 @@ pub(super) struct LogCellRowsView {
 }
 
 /// The width of a cell including the gap after it: `[normal, on a narrow screen]`.
-const CELL_WIDTH_NORMAL_AND_NARROW: [f32; 2] = [66.0, 52.0];
+const NORMAL_AND_NARROW_CELL_WIDTHS: [f32; 2] = [66.0, 52.0];
 const CELL_GAP: f32 = 4.0;
-/// The width of one character in a cell. `CELL_WIDTH_BESIDES_TEXT` is the width of the version number and the padding.
+/// The width of one character in a cell. `CELL_NON_TEXT_WIDTH` is the width of the version number and the padding.
 const CHAR_WIDTH: f32 = 6.7;
-const CELL_WIDTH_BESIDES_TEXT: f32 = 26.0;
+const CELL_NON_TEXT_WIDTH: f32 = 26.0;
 /// The minimum and maximum row height.
 const ROW_HEIGHT_RANGE: [f32; 2] = [16.0, 19.0];
 /// The height of the line of column numbers.
@@ -81,11 +81,11 @@ fn first_and_last_column(rows: &[LogRow]) -> Option<(u64, u64)> {
 fn untruncated_cell_width(rows: &[LogRow], available_width: f32) -> f32 {
     let columns = first_and_last_column(rows).map_or(1, |(first, last)| last + 2 - first);
     let share = available_width / columns as f32;
-    if share <= CELL_WIDTH_NORMAL_AND_NARROW[0] {
+    if share <= NORMAL_AND_NARROW_CELL_WIDTHS[0] {
         return 0.0;
     }
     let letters = rows.iter().flat_map(|row| &row.cells).map(|cell| cell.text.chars().count()).max();
-    let wanted = letters.unwrap_or(0) as f32 * CHAR_WIDTH + CELL_WIDTH_BESIDES_TEXT;
+    let wanted = letters.unwrap_or(0) as f32 * CHAR_WIDTH + CELL_NON_TEXT_WIDTH;
     if wanted <= share { wanted } else { 0.0 }
 }
 
@@ -101,9 +101,9 @@ impl CellGridLayout {
             ),
         );
         let min_cell_width = if cells_area.width() < 420.0 {
-            CELL_WIDTH_NORMAL_AND_NARROW[1]
+            NORMAL_AND_NARROW_CELL_WIDTHS[1]
         } else {
-            CELL_WIDTH_NORMAL_AND_NARROW[0]
+            NORMAL_AND_NARROW_CELL_WIDTHS[0]
         };
         let cell_width = untruncated_cell_width(rows, cells_area.width()).max(min_cell_width);
         let row_height =
@@ -158,7 +158,7 @@ fn visible_cells<'a>(row: &'a LogRow, columns: &RangeInclusive<u64>) -> &'a [Log
     row.cells.get(start..end).unwrap_or_default()
 }
 
-impl LogCellRowsView {
+impl LogGridView {
     /// Paints the rows, handles input and appends the requested actions to `actions`.
     #[expect(clippy::too_many_arguments, reason = "the strip hands over its room, its labels and its list")]
     pub fn show(
@@ -279,13 +279,13 @@ fn paint_row(
 fn paint_cell(paint: &mut ChartPainter<'_>, rect: Rect, cell: &LogCell) {
     let palette = paint.palette;
     let round = CornerRadius::same(3);
-    let line = palette.term_number_outline_colour(cell.version);
+    let line = palette.term_outline_colour(cell.version);
     let outline = |width: f32| {
         RectShape::new(rect, round, palette.canvas, Stroke::new(width, line), StrokeKind::Inside)
     };
     let ink_colour = match cell.state {
         LogCellState::Committed | LogCellState::Applied => {
-            paint.fill_rect(rect, 3, palette.term_number_fill_colour(cell.version));
+            paint.fill_rect(rect, 3, palette.term_fill_colour(cell.version));
             palette.term_ink
         }
         LogCellState::Durable => {
@@ -406,11 +406,11 @@ crate::deprecated::aliases!(strip::cells);
 mod tests {
     use super::*;
     use crate::canvas::sample;
-    use sim::view::Strip;
+    use sim::view::StatePanel;
 
     const RECT: Rect = Rect { min: pos2(0.0, 30.0), max: pos2(703.0, 140.0) };
 
-    fn desk() -> Strip {
+    fn desk() -> StatePanel {
         sample::desk().0.strips.remove(0)
     }
 

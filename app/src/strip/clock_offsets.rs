@@ -42,7 +42,7 @@ pub(super) struct ClockOffsetChartLayout<'a> {
     unit: TimeUnit,
     /// The readings' names in order of first appearance. A name's index selects the shape of its mark.
     clock_reading_names: Vec<&'a str>,
-    max_scroll: Vec2,
+    max_scroll_offset: Vec2,
 }
 
 impl<'a> ClockOffsetChartLayout<'a> {
@@ -58,7 +58,7 @@ impl<'a> ClockOffsetChartLayout<'a> {
         );
         let rows = chart.rows.len().max(1) as f32;
         let row_height = (rows_area.height() / rows).within(ROW_HEIGHT_RANGE[0], ROW_HEIGHT_RANGE[1]);
-        let max_scroll = vec2(0.0, (rows * row_height - rows_area.height()).max(0.0));
+        let max_scroll_offset = vec2(0.0, (rows * row_height - rows_area.height()).max(0.0));
         let offset_range_nanos = compute_offset_range(chart);
         let mut clock_reading_names: Vec<&str> = Vec::new();
         for mark in chart.rows.iter().flat_map(|row_height| &row_height.marks) {
@@ -66,7 +66,7 @@ impl<'a> ClockOffsetChartLayout<'a> {
                 clock_reading_names.push(&mark.name);
             }
         }
-        let first_row_y = rows_area.top() - scroll_offset.y.within(0.0, max_scroll.y);
+        let first_row_y = rows_area.top() - scroll_offset.y.within(0.0, max_scroll_offset.y);
         let unit = best_time_unit(offset_range_nanos.0.abs().max(offset_range_nanos.1.abs()));
         Self {
             chart,
@@ -78,7 +78,7 @@ impl<'a> ClockOffsetChartLayout<'a> {
             offset_range_nanos,
             unit,
             clock_reading_names,
-            max_scroll,
+            max_scroll_offset,
         }
     }
 
@@ -116,7 +116,7 @@ impl<'a> ClockOffsetChartLayout<'a> {
         format!("{sign}{} {}", format_number((nanos / self.unit.1 * 1e6).round() / 1e6), self.unit.0)
     }
 
-    fn clock_reading_index(&self, name: &str) -> usize {
+    fn reading_name_index(&self, name: &str) -> usize {
         self.clock_reading_names.iter().position(|known| *known == name).unwrap_or(0)
     }
 }
@@ -134,7 +134,7 @@ fn compute_offset_range(scale: &ClockOffsetChart) -> (f64, f64) {
 
 impl super::Placed for ClockOffsetChartLayout<'_> {
     fn max_scroll(&self) -> Vec2 {
-        self.max_scroll
+        self.max_scroll_offset
     }
 
     fn room(&self) -> Rect {
@@ -187,7 +187,7 @@ impl super::Placed for ClockOffsetChartLayout<'_> {
         }
         paint.flush_shapes();
         paint.painter = outer;
-        if self.rows_area.top() - self.first_row_y < self.max_scroll.y - 0.5 {
+        if self.rows_area.top() - self.first_row_y < self.max_scroll_offset.y - 0.5 {
             super::paint_scroll_hint(
                 paint,
                 pos2(self.row_names_right_x + 6.0, self.rows_area.bottom() + 2.0),
@@ -257,7 +257,7 @@ impl ClockOffsetChartLayout<'_> {
             paint.stroke_rect(bar, 2, Stroke::new(width, line));
         }
         for reading in &row.marks {
-            let number = self.clock_reading_index(&reading.name);
+            let number = self.reading_name_index(&reading.name);
             let at = pos2(self.offset_to_x(reading.at as f64), centre_y);
             let colour = paint.text_colour(reading.tone);
             let points = marker_vertices(number, at, 5.0);
@@ -304,13 +304,13 @@ mod tests {
     use super::super::formatting::describe_clock_offset;
     use super::*;
     use crate::canvas::sample::strips;
-    use sim::view::{ClockReading, Strip, StripBody};
+    use sim::view::{ClockReading, StatePanel, StatePanelBody};
     use smallvec::smallvec;
 
     const RECT: Rect = Rect { min: pos2(0.0, 30.0), max: pos2(703.0, 150.0) };
 
-    fn scale(strip: &Strip) -> &ClockOffsetChart {
-        let StripBody::Scale(scale) = &strip.body else { panic!("a scale") };
+    fn scale(strip: &StatePanel) -> &ClockOffsetChart {
+        let StatePanelBody::Scale(scale) = &strip.body else { panic!("a scale") };
         scale
     }
 

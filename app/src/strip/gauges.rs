@@ -19,7 +19,7 @@ use crate::within::Within;
 pub const PREFERRED_HEIGHT: f32 = 90.0;
 /// The minimum and maximum width of a gauge.
 const GAUGE_WIDTH_RANGE: [f32; 2] = [186.0, 300.0];
-const CARD_HEIGHT: f32 = 84.0;
+const GAUGE_CARD_HEIGHT: f32 = 84.0;
 /// The horizontal gap between two gauges.
 const GAUGE_GAP: f32 = 26.0;
 
@@ -29,7 +29,7 @@ pub(super) struct GaugesLayout<'a> {
     gauges: &'a [Gauge],
     area: Rect,
     card_rects: Vec<Rect>,
-    max_scroll: Vec2,
+    max_scroll_offset: Vec2,
 }
 
 impl<'a> GaugesLayout<'a> {
@@ -41,16 +41,16 @@ impl<'a> GaugesLayout<'a> {
         let card =
             ((width - GAUGE_GAP * (across - 1) as f32) / across as f32).within(60.0, GAUGE_WIDTH_RANGE[1]);
         let lines = gauges.len().div_ceil(across).max(1);
-        let max_scroll = vec2(0.0, (lines as f32 * CARD_HEIGHT - area.height()).max(0.0));
-        let top = area.top() - scroll_offset.y.within(0.0, max_scroll.y);
+        let max_scroll_offset = vec2(0.0, (lines as f32 * GAUGE_CARD_HEIGHT - area.height()).max(0.0));
+        let top = area.top() - scroll_offset.y.within(0.0, max_scroll_offset.y);
         let place = |at: usize| {
             let corner = pos2(
                 area.left() + (card + GAUGE_GAP) * (at % across) as f32,
-                top + CARD_HEIGHT * (at / across) as f32,
+                top + GAUGE_CARD_HEIGHT * (at / across) as f32,
             );
-            Rect::from_min_size(corner, vec2(card, CARD_HEIGHT - 8.0))
+            Rect::from_min_size(corner, vec2(card, GAUGE_CARD_HEIGHT - 8.0))
         };
-        Self { gauges, area, card_rects: (0..gauges.len()).map(place).collect(), max_scroll }
+        Self { gauges, area, card_rects: (0..gauges.len()).map(place).collect(), max_scroll_offset }
     }
 }
 
@@ -70,7 +70,7 @@ fn value_and_expected_fractions(gauge: &Gauge) -> (f32, Option<f32>) {
 
 impl super::Placed for GaugesLayout<'_> {
     fn max_scroll(&self) -> Vec2 {
-        self.max_scroll
+        self.max_scroll_offset
     }
 
     fn room(&self) -> Rect {
@@ -195,10 +195,10 @@ crate::deprecated::aliases!(strip::gauges);
 mod tests {
     use super::*;
     use crate::canvas::sample::strips;
-    use sim::view::{Strip, StripBody};
+    use sim::view::{StatePanel, StatePanelBody};
 
-    fn gauges(strip: &Strip) -> &[Gauge] {
-        let StripBody::Gauges(gauges) = &strip.body else { panic!("gauges") };
+    fn gauges(strip: &StatePanel) -> &[Gauge] {
+        let StatePanelBody::Gauges(gauges) = &strip.body else { panic!("gauges") };
         gauges
     }
 
@@ -213,9 +213,9 @@ mod tests {
              in accounts 980 coins at 249 30 wide 206: \n\
              fees 12.5 coins at 480 30 wide 206: as expected\n"
         );
-        assert_eq!(wide.max_scroll, Vec2::ZERO);
+        assert_eq!(wide.max_scroll_offset, Vec2::ZERO);
         let narrow = GaugesLayout::new(rect(320.0), gauges(&strip), vec2(0.0, 1e9));
-        assert_eq!(narrow.max_scroll.y, 3.0 * CARD_HEIGHT - PREFERRED_HEIGHT);
+        assert_eq!(narrow.max_scroll_offset.y, 3.0 * GAUGE_CARD_HEIGHT - PREFERRED_HEIGHT);
         assert!(narrow.card_rects[2].bottom() <= 30.0 + PREFERRED_HEIGHT);
     }
 

@@ -4,9 +4,9 @@ use eframe::egui::{
     CornerRadius, CursorIcon, Id, Rect, Response, Role, Sense, StrokeKind, Tooltip, Ui, WidgetInfo,
 };
 use sim::ActorId;
-use sim::kit::join_with_and;
+use sim::kit::join_and;
 use sim::names::DisplayNames;
-use sim::view::{Bar, ClockOffsetRow, Emphasis, Gauge, RingKey, RingToken, TableEntry, TableRow};
+use sim::view::{Bar, ClockOffsetRow, Emphasis, Gauge, HashRingKey, HashRingToken, TableEntry, TableRow};
 
 use super::{LabViewPanelInputs, formatting};
 use crate::action::{Selection, UiAction};
@@ -38,9 +38,9 @@ pub(crate) enum LabViewElement<'a> {
         is_up: bool,
     },
     /// A token on a hash ring, with its node's share of the ring.
-    RingToken(&'a RingToken, f64),
+    RingTokenWithShare(&'a HashRingToken, f64),
     /// A key on a hash ring.
-    RingKey(&'a RingKey),
+    RingKey(&'a HashRingKey),
     /// A bar, with the chart's unit.
     Bar(&'a Bar, &'a str),
     Gauge(&'a Gauge),
@@ -51,7 +51,7 @@ pub(crate) enum LabViewElement<'a> {
 impl LabViewElement<'_> {
     /// Whether the element takes keyboard focus. Table entries are announced with their row, and tokens with their node.
     fn is_focusable(&self) -> bool {
-        !matches!(self, LabViewElement::TableEntry(..) | LabViewElement::RingToken(..))
+        !matches!(self, LabViewElement::TableEntry(..) | LabViewElement::RingTokenWithShare(..))
     }
 
     /// The element's accessible name, such as `Keys, row n1` or `Key milk`.
@@ -62,7 +62,7 @@ impl LabViewElement<'_> {
                 format!("{}, {column}: {}", row.name, describe_table_entry(entry))
             }
             LabViewElement::RingNode { actor, .. } => format!("{actor} on the ring"),
-            LabViewElement::RingToken(point, _) => format!("Ring position of {}", point.actor),
+            LabViewElement::RingTokenWithShare(point, _) => format!("Ring position of {}", point.actor),
             LabViewElement::RingKey(key) => format!("Key {}", key.name),
             LabViewElement::Bar(bar, unit) => {
                 format!("{}: {}", bar.name, format_with_unit(bar_total(bar), unit))
@@ -95,7 +95,7 @@ impl LabViewElement<'_> {
                     ring_fraction * 100.0
                 )
             }
-            LabViewElement::RingToken(point, ring_fraction) => {
+            LabViewElement::RingTokenWithShare(point, ring_fraction) => {
                 let down = if point.up { "" } else { " (down)" };
                 format!(
                     "{}{down} owns the range that ends here, and {:.0} % of the ring in total",
@@ -106,11 +106,11 @@ impl LabViewElement<'_> {
             LabViewElement::RingKey(key) => {
                 let kept = match key.owners.as_slice() {
                     [] => "is not stored on any node".to_owned(),
-                    owners => format!("is stored on {}", join_with_and(owners)),
+                    owners => format!("is stored on {}", join_and(owners)),
                 };
                 let strays = match key.strays.as_slice() {
                     [] => String::new(),
-                    strays => format!("; missing or misplaced on {}", join_with_and(strays)),
+                    strays => format!("; missing or misplaced on {}", join_and(strays)),
                 };
                 format!("Key {} {kept}{strays}", key.name)
             }
@@ -173,7 +173,7 @@ pub(super) struct ElementInteractionState {
 
 impl ElementInteractionState {
     /// Registers the visible `hits` as widgets, and appends the actions for clicks to `actions`.
-    pub fn register_visible_targets(
+    pub fn register_hover_targets(
         &mut self,
         ui: &mut Ui,
         clip_area: Rect,
@@ -187,7 +187,7 @@ impl ElementInteractionState {
             if !rect.is_positive() {
                 continue;
             }
-            let response = self.register_target(ui, index, rect, hit, inputs, actions);
+            let response = self.register_hover_target(ui, index, rect, hit, inputs, actions);
             if response.clicked() {
                 tapped = Some(index);
             }
@@ -203,7 +203,7 @@ impl ElementInteractionState {
         }
     }
 
-    fn register_target(
+    fn register_hover_target(
         &self,
         ui: &mut Ui,
         index: usize,

@@ -34,14 +34,14 @@ use eframe::egui::{
     WidgetInfo, pos2, vec2,
 };
 use sim::names::DisplayNames;
-use sim::view::{Strip, StripBody};
+use sim::view::{StatePanel, StatePanelBody};
 
 use crate::action::{Selection, UiAction};
 use crate::canvas::labels::LabelCache;
 use crate::chart_painter::ChartPainter;
 use crate::theme::{self, spacing};
 use crate::within::Within;
-use cells::LogCellRowsView;
+use cells::LogGridView;
 use hit_targets::{ElementInteractionState, HoverableElement};
 pub(crate) use tabs::ViewTabs;
 use tabs::tab_title;
@@ -50,7 +50,7 @@ use tabs::tab_title;
 #[derive(Clone, Copy)]
 pub struct LabViewPanelInputs<'a> {
     /// The strip to draw.
-    pub strip: &'a Strip,
+    pub strip: &'a StatePanel,
     /// The IDs of all views that can be shown here, if there are several.
     pub tabs: &'a [&'a str],
     /// The selection. A selected actor's row name is drawn in the accent colour.
@@ -61,7 +61,7 @@ pub struct LabViewPanelInputs<'a> {
 
 impl<'a> LabViewPanelInputs<'a> {
     /// Creates the inputs for a single strip without tabs.
-    pub fn without_tabs(strip: &'a Strip, selection: &'a Selection, version_word: &'a str) -> Self {
+    pub fn without_tabs(strip: &'a StatePanel, selection: &'a Selection, version_word: &'a str) -> Self {
         Self { strip, tabs: &[], selection, version_word }
     }
 }
@@ -71,7 +71,7 @@ impl<'a> LabViewPanelInputs<'a> {
 pub struct LabViewPanel {
     /// The ID of the strip that this state belongs to. The state is reset when it changes.
     lab_view_id: &'static str,
-    cell_rows: LogCellRowsView,
+    cell_rows: LogGridView,
     /// The scroll offset for every form except cells.
     scroll_offset: Vec2,
     element_interaction: ElementInteractionState,
@@ -85,15 +85,15 @@ pub const HEADER_HEIGHT: f32 = 30.0;
 const ARROW_KEY_SCROLL_POINTS: f32 = 48.0;
 
 /// A strip's preferred height including its header, in points.
-pub fn preferred_height(strip: &Strip) -> f32 {
+pub fn preferred_height(strip: &StatePanel) -> f32 {
     HEADER_HEIGHT
         + match &strip.body {
-            StripBody::Cells(rows) => cells::preferred_height(rows),
-            StripBody::Table(table) => table::preferred_height(table),
-            StripBody::Ring(ring) => ring::preferred_height(ring),
-            StripBody::Bars(_) => bars::PREFERRED_HEIGHT,
-            StripBody::Gauges(_) => gauges::PREFERRED_HEIGHT,
-            StripBody::Scale(scale) => clock_offsets::preferred_height(scale),
+            StatePanelBody::Cells(rows) => cells::preferred_height(rows),
+            StatePanelBody::Table(table) => table::preferred_height(table),
+            StatePanelBody::Ring(ring) => ring::preferred_height(ring),
+            StatePanelBody::Bars(_) => bars::PREFERRED_HEIGHT,
+            StatePanelBody::Gauges(_) => gauges::PREFERRED_HEIGHT,
+            StatePanelBody::Scale(scale) => clock_offsets::preferred_height(scale),
         }
 }
 
@@ -129,7 +129,7 @@ impl LabViewPanel {
 
     /// Scrolls back to the newest columns.
     pub fn scroll_to_newest(&mut self) {
-        self.cell_rows = LogCellRowsView::default();
+        self.cell_rows = LogGridView::default();
     }
 
     /// Paints the strip and returns the actions that the user requested. Clicking a row selects its node, and clicking a tab
@@ -158,7 +158,7 @@ impl LabViewPanel {
         let tabs =
             ViewTabs { lab_names: self.lab_names, view_ids: inputs.tabs, active_view_id: inputs.strip.title };
         tabs.show(ui, &mut self.label_cache, header_rect, inputs.strip.legend, &mut actions);
-        if let StripBody::Cells(rows) = &inputs.strip.body {
+        if let StatePanelBody::Cells(rows) = &inputs.strip.body {
             self.cell_rows.lab_names = self.lab_names;
             self.cell_rows.show(ui, &mut self.label_cache, body, &response, rows, &inputs, &mut actions);
         } else {
@@ -186,16 +186,16 @@ impl LabViewPanel {
     ) {
         let is_touch = theme::is_touch_mode(ui);
         let layout: Box<dyn Placed + '_> = match &inputs.strip.body {
-            StripBody::Cells(_) => return,
-            StripBody::Table(table) => {
+            StatePanelBody::Cells(_) => return,
+            StatePanelBody::Table(table) => {
                 Box::new(table::TableLayout::new(rect, table, self.scroll_offset, is_touch))
             }
-            StripBody::Ring(ring) => Box::new(ring::HashRingLayout::new(rect, ring, self.scroll_offset)),
-            StripBody::Bars(bars) => Box::new(bars::BarChartLayout::new(rect, bars, self.scroll_offset)),
-            StripBody::Gauges(gauges) => {
+            StatePanelBody::Ring(ring) => Box::new(ring::HashRingLayout::new(rect, ring, self.scroll_offset)),
+            StatePanelBody::Bars(bars) => Box::new(bars::BarChartLayout::new(rect, bars, self.scroll_offset)),
+            StatePanelBody::Gauges(gauges) => {
                 Box::new(gauges::GaugesLayout::new(rect, gauges, self.scroll_offset))
             }
-            StripBody::Scale(scale) => {
+            StatePanelBody::Scale(scale) => {
                 Box::new(clock_offsets::ClockOffsetChartLayout::new(rect, scale, self.scroll_offset))
             }
         };
@@ -204,7 +204,7 @@ impl LabViewPanel {
         layout.paint(&mut paint, inputs.selection);
         paint.flush_shapes();
         self.element_interaction.lab_names = self.lab_names;
-        self.element_interaction.register_visible_targets(ui, layout.room(), &layout.hits(), inputs, actions);
+        self.element_interaction.register_hover_targets(ui, layout.room(), &layout.hits(), inputs, actions);
     }
 
     /// Scrolls in response to drags, the wheel and arrow keys.

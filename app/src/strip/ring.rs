@@ -10,7 +10,7 @@ use std::fmt;
 
 use eframe::egui::{Align2, Color32, Pos2, Rect, Shape, Stroke, Vec2, pos2, vec2};
 use sim::ActorId;
-use sim::view::{HashRingView, RingKey};
+use sim::view::{HashRingKey, HashRingView};
 
 use super::hit_targets::{HoverableElement, LabViewElement};
 use crate::action::Selection;
@@ -28,7 +28,7 @@ const NODE_NAME_MARGIN: f32 = 25.0;
 /// The stroke width of the circle.
 const RING_STROKE_WIDTH: f32 = 7.0;
 /// The maximum diameter of the circle.
-const MAX_DIAMETER: f32 = 300.0;
+const MAX_RING_DIAMETER: f32 = 300.0;
 /// With more tokens than this, their names would overlap, so only the legend shows them.
 const MAX_LABELLED_TOKENS: usize = 24;
 /// The width of one character in a key's name.
@@ -38,9 +38,9 @@ const REPLICA_LABEL_WIDTH: f32 = 32.0;
 /// The width of a node's legend line.
 const NODE_LEGEND_WIDTH: f32 = 152.0;
 /// The gap between a key's owners and its stray nodes.
-const OWNERS_TO_STRAY_NODES_GAP: f32 = 12.0;
+const STRAY_NODES_GAP: f32 = 12.0;
 /// The gap between two columns of keys.
-const COLUMN_GAP: f32 = 22.0;
+const LEGEND_COLUMN_GAP: f32 = 22.0;
 
 /// A ring's preferred height without the strip's header, in points.
 pub fn preferred_height(ring: &HashRingView) -> f32 {
@@ -68,7 +68,7 @@ pub(crate) struct HashRingLayout<'a> {
     legend_area: Rect,
     /// The legend's lines: first the owners, then the keys.
     legend_line_rects: Vec<Rect>,
-    max_scroll: Vec2,
+    max_scroll_offset: Vec2,
 }
 
 /// The unit vector at the fraction `turn_fraction` of a turn, clockwise from the top.
@@ -114,7 +114,8 @@ fn ring_owners(ring: &HashRingView) -> Vec<RingOwner> {
 impl<'a> HashRingLayout<'a> {
     pub fn new(rect: Rect, ring: &'a HashRingView, scroll_offset: Vec2) -> Self {
         let part = if rect.width() < 480.0 { 0.4 } else { 0.46 };
-        let side = rect.height().min(rect.width() * part).within(1.0, MAX_DIAMETER + 2.0 * NODE_NAME_MARGIN);
+        let side =
+            rect.height().min(rect.width() * part).within(1.0, MAX_RING_DIAMETER + 2.0 * NODE_NAME_MARGIN);
         let radius = (side / 2.0 - NODE_NAME_MARGIN).max(12.0);
         let centre = pos2(rect.left() + 12.0 + side / 2.0, rect.top() + (rect.height() / 2.0).max(radius));
         let legend_area = Rect::from_min_max(
@@ -122,9 +123,9 @@ impl<'a> HashRingLayout<'a> {
             pos2((rect.right() - 12.0).max(centre.x), (rect.bottom() - 4.0).max(rect.top() + 2.0)),
         );
         let owner_legend_entries = ring_owners(ring);
-        let (legend_line_rects, max_scroll) =
+        let (legend_line_rects, max_scroll_offset) =
             layout_legend(ring, &owner_legend_entries, legend_area, scroll_offset);
-        Self { ring, centre, radius, owner_legend_entries, legend_area, legend_line_rects, max_scroll }
+        Self { ring, centre, radius, owner_legend_entries, legend_area, legend_line_rects, max_scroll_offset }
     }
 
     fn point_for_hash(&self, hash: u32, radius: f32) -> Pos2 {
@@ -144,13 +145,13 @@ impl<'a> HashRingLayout<'a> {
 
     /// Whether a legend line is shown. A column that does not fit completely stays hidden until it is scrolled to.
     fn is_legend_line_visible(&self, line: &Rect) -> bool {
-        let whole = line.right() - COLUMN_GAP <= self.legend_area.right()
+        let whole = line.right() - LEGEND_COLUMN_GAP <= self.legend_area.right()
             && line.left() >= self.legend_area.left() - 1.0;
         line.intersects(self.legend_area) && (whole || line.width() > self.legend_area.width())
     }
 
     /// The key on this line of the legend, if the line is a key's.
-    fn key_on_legend_line(&self, line_index: usize) -> Option<&'a RingKey> {
+    fn key_on_legend_line(&self, line_index: usize) -> Option<&'a HashRingKey> {
         self.ring.keys.get(line_index.checked_sub(self.owner_legend_entries.len())?)
     }
 }
@@ -165,9 +166,8 @@ fn layout_legend(
 ) -> (Vec<Rect>, Vec2) {
     let name = ring.keys.iter().map(|key| key.name.chars().count()).max().unwrap_or(0).min(14) as f32;
     let replicas = ring.keys.iter().map(|key| key.owners.len() + key.strays.len()).max().unwrap_or(0) as f32;
-    let apart =
-        if ring.keys.iter().any(|key| !key.strays.is_empty()) { OWNERS_TO_STRAY_NODES_GAP } else { 0.0 };
-    let key = name * CHAR_WIDTH + 12.0 + replicas * REPLICA_LABEL_WIDTH + apart + COLUMN_GAP;
+    let apart = if ring.keys.iter().any(|key| !key.strays.is_empty()) { STRAY_NODES_GAP } else { 0.0 };
+    let key = name * CHAR_WIDTH + 12.0 + replicas * REPLICA_LABEL_WIDTH + apart + LEGEND_COLUMN_GAP;
     let tall = ((legend_area.height() / LEGEND_LINE_HEIGHT).floor() as usize).max(1);
     let single = legend_area.width() < NODE_LEGEND_WIDTH + key;
     let (all, kinds) =
@@ -178,7 +178,7 @@ fn layout_legend(
         let line = |at: usize| {
             Rect::from_min_size(
                 pos2(legend_area.left(), top + LEGEND_LINE_HEIGHT * at as f32),
-                vec2(legend_area.width() + COLUMN_GAP, LEGEND_LINE_HEIGHT),
+                vec2(legend_area.width() + LEGEND_COLUMN_GAP, LEGEND_LINE_HEIGHT),
             )
         };
         return ((0..all).map(line).collect(), max_scroll);
@@ -208,7 +208,7 @@ fn node_colour(palette: &Palette, actor: ActorId) -> Color32 {
 
 impl super::Placed for HashRingLayout<'_> {
     fn max_scroll(&self) -> Vec2 {
-        self.max_scroll
+        self.max_scroll_offset
     }
 
     fn room(&self) -> Rect {
@@ -235,7 +235,7 @@ impl super::Placed for HashRingLayout<'_> {
         paint.flush_shapes();
         paint.painter = outer;
         if self.legend_area.left() - self.legend_line_rects.first().map_or(0.0, |line| line.left())
-            < self.max_scroll.x - 0.5
+            < self.max_scroll_offset.x - 0.5
         {
             let tip = pos2(self.legend_area.right() + 7.0, self.legend_area.center().y);
             let line = vec![tip + vec2(-4.0, -4.0), tip, tip + vec2(-4.0, 4.0)];
@@ -272,7 +272,7 @@ impl super::Placed for HashRingLayout<'_> {
                 continue;
             };
             let at = self.point_for_hash(point.at, self.radius);
-            let element = LabViewElement::RingToken(point, owner.ring_fraction);
+            let element = LabViewElement::RingTokenWithShare(point, owner.ring_fraction);
             hits.push(HoverableElement {
                 rect: primitives::centred_rect(at, 14.0, 14.0),
                 actor: Some(point.actor),
@@ -442,13 +442,13 @@ fn paint_colour_swatch(paint: &mut ChartPainter<'_>, centre: Pos2, actor: ActorI
     }
 }
 
-fn paint_key_legend_line(paint: &mut ChartPainter<'_>, line: Rect, key: &RingKey) {
+fn paint_key_legend_line(paint: &mut ChartPainter<'_>, line: Rect, key: &HashRingKey) {
     let palette = paint.palette;
     let middle = line.center().y;
     let values = LabelStyle::monospace(TextSize::Label);
     let replicas = (key.owners.len() + key.strays.len()) as f32 * REPLICA_LABEL_WIDTH;
-    let apart = if key.strays.is_empty() { 0.0 } else { OWNERS_TO_STRAY_NODES_GAP };
-    let mut left = (line.right() - COLUMN_GAP - replicas - apart).max(line.left() + 24.0);
+    let apart = if key.strays.is_empty() { 0.0 } else { STRAY_NODES_GAP };
+    let mut left = (line.right() - LEGEND_COLUMN_GAP - replicas - apart).max(line.left() + 24.0);
     let width = left - line.left() - 4.0;
     paint.draw_truncated_text(
         pos2(line.left(), middle),
@@ -508,10 +508,10 @@ crate::deprecated::aliases!(strip::ring);
 mod tests {
     use super::*;
     use crate::canvas::sample::strips;
-    use sim::view::{RingToken, Strip, StripBody};
+    use sim::view::{HashRingToken, StatePanel, StatePanelBody};
 
-    fn ring(strip: &Strip) -> &HashRingView {
-        let StripBody::Ring(ring) = &strip.body else { panic!("a ring") };
+    fn ring(strip: &StatePanel) -> &HashRingView {
+        let StatePanelBody::Ring(ring) = &strip.body else { panic!("a ring") };
         ring
     }
 
@@ -521,7 +521,7 @@ mod tests {
 
     #[test]
     fn shares_are_the_arcs_that_end_at_a_node_s_points() {
-        let point = |at: u32, number| RingToken { at, actor: ActorId::node(number), up: true };
+        let point = |at: u32, number| HashRingToken { at, actor: ActorId::node(number), up: true };
         let quarter = 1 << 30;
         let ring = HashRingView {
             points: vec![point(0, 1), point(quarter, 2), point(2 * quarter, 1)],
@@ -550,7 +550,7 @@ mod tests {
         assert!(told.starts_with("circle at 87 105 radius 50\nn1 "), "{told}");
         assert!(told.contains("list at ") && told.lines().count() == 1 + 5 + 8, "{told}");
         let narrow = HashRingLayout::new(rect(358.0, 150.0), ring(&strip), vec2(0.0, 1e9));
-        assert_eq!(narrow.max_scroll.y, 13.0 * LEGEND_LINE_HEIGHT - narrow.legend_area.height());
+        assert_eq!(narrow.max_scroll_offset.y, 13.0 * LEGEND_LINE_HEIGHT - narrow.legend_area.height());
         assert!(
             narrow.legend_line_rects[12].bottom() <= narrow.legend_area.bottom() + 0.5,
             "the last key is in sight"

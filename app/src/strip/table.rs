@@ -42,7 +42,7 @@ pub fn preferred_height(table: &Table) -> f32 {
 /// The layout of one column.
 #[derive(Debug, Clone, Copy, PartialEq)]
 struct ColumnLayout {
-    left: f32,
+    left_x: f32,
     width: f32,
     /// Whether the entries are numbers, which are right-aligned.
     is_numeric: bool,
@@ -61,8 +61,8 @@ pub(super) struct TableLayout<'a> {
     row_height: f32,
     columns: Vec<ColumnLayout>,
     /// The top left corner of the first entry, after scrolling.
-    scrolled_top_left: Vec2,
-    max_scroll: Vec2,
+    first_entry_origin: Vec2,
+    max_scroll_offset: Vec2,
 }
 
 /// The number of characters in an entry, including its version.
@@ -111,21 +111,21 @@ impl<'a> TableLayout<'a> {
         let taken: f32 = wanted.iter().map(|wanted| wanted.min(COLUMN_WIDTH_RANGE[1]) + COLUMN_GAP).sum();
         let mut spare = (entries_area.width() - taken).max(0.0);
         let mut columns = Vec::with_capacity(wanted.len());
-        let mut left = 0.0;
+        let mut left_x = 0.0;
         for (at, wanted) in wanted.into_iter().enumerate() {
             let width = wanted.min(COLUMN_WIDTH_RANGE[1] + spare);
             spare -= (width - COLUMN_WIDTH_RANGE[1]).max(0.0);
             let is_numeric =
                 entries(at).all(|entry| is_number(&entry.text)) && entries(at).any(|e| !e.text.is_empty());
-            columns.push(ColumnLayout { left, width, is_numeric });
-            left += width + COLUMN_GAP;
+            columns.push(ColumnLayout { left_x, width, is_numeric });
+            left_x += width + COLUMN_GAP;
         }
-        let max_scroll = vec2(
-            (left - COLUMN_GAP - entries_area.width()).max(0.0),
+        let max_scroll_offset = vec2(
+            (left_x - COLUMN_GAP - entries_area.width()).max(0.0),
             (rows * row_height - entries_area.height()).max(0.0),
         );
         let scroll_offset = vec2(scroll_offset.x, (scroll_offset.y / row_height).round() * row_height)
-            .within(Vec2::ZERO, max_scroll);
+            .within(Vec2::ZERO, max_scroll_offset);
         Self {
             table,
             entries_area,
@@ -133,26 +133,26 @@ impl<'a> TableLayout<'a> {
             row_names_right_x,
             row_height,
             columns,
-            scrolled_top_left: entries_area.min.to_vec2() - scroll_offset,
-            max_scroll,
+            first_entry_origin: entries_area.min.to_vec2() - scroll_offset,
+            max_scroll_offset,
         }
     }
 
     fn row_centre_y(&self, row: usize) -> f32 {
-        self.scrolled_top_left.y + self.row_height * (row as f32 + 0.5)
+        self.first_entry_origin.y + self.row_height * (row as f32 + 0.5)
     }
 
     fn entry_rect(&self, row: usize, column: &ColumnLayout) -> Rect {
         let corner = pos2(
-            self.scrolled_top_left.x + column.left,
-            self.scrolled_top_left.y + self.row_height * row as f32 + 1.0,
+            self.first_entry_origin.x + column.left_x,
+            self.first_entry_origin.y + self.row_height * row as f32 + 1.0,
         );
         Rect::from_min_size(corner, vec2(column.width, self.row_height - 2.0))
     }
 
     /// The visible rows, with their indices.
     fn visible_rows(&self) -> impl Iterator<Item = (usize, &'a TableRow)> {
-        let first = ((self.entries_area.top() - self.scrolled_top_left.y) / self.row_height).floor().max(0.0)
+        let first = ((self.entries_area.top() - self.first_entry_origin.y) / self.row_height).floor().max(0.0)
             as usize;
         let count = (self.entries_area.height() / self.row_height).ceil() as usize + 1;
         self.table.rows.iter().enumerate().skip(first).take(count)
@@ -163,7 +163,7 @@ impl<'a> TableLayout<'a> {
         let names = self.table.columns.iter().map(|name| &**name);
         let all = self.columns.iter().zip(names).enumerate();
         all.map(|(at, (column, name))| (at, column, name)).filter(|(_, column, _)| {
-            let left = self.scrolled_top_left.x + column.left;
+            let left = self.first_entry_origin.x + column.left_x;
             left + column.width > self.entries_area.left() && left < self.entries_area.right()
         })
     }
@@ -181,7 +181,7 @@ impl<'a> TableLayout<'a> {
 
 impl super::Placed for TableLayout<'_> {
     fn max_scroll(&self) -> Vec2 {
-        self.max_scroll
+        self.max_scroll_offset
     }
 
     fn room(&self) -> Rect {
@@ -196,7 +196,7 @@ impl super::Placed for TableLayout<'_> {
         paint.clip_to(Rect::from_x_y_ranges(self.entries_area.x_range(), outer.clip_rect().y_range()));
         let style = LabelStyle::monospace(TextSize::Label);
         for (_, column, name) in self.visible_columns() {
-            let left = self.scrolled_top_left.x + column.left;
+            let left = self.first_entry_origin.x + column.left_x;
             let width = column.width - 2.0 * ENTRY_PADDING + 4.0;
             let (at, anchor) = if column.is_numeric {
                 (pos2(left + column.width - ENTRY_PADDING, self.header_centre_y), Align2::RIGHT_CENTER)
@@ -266,14 +266,14 @@ impl super::Placed for TableLayout<'_> {
 impl TableLayout<'_> {
     /// Paints a chevron at each edge where there is more to scroll to.
     fn paint_scroll_hints(&self, paint: &mut ChartPainter<'_>) {
-        if self.entries_area.left() - self.scrolled_top_left.x < self.max_scroll.x - 0.5 {
+        if self.entries_area.left() - self.first_entry_origin.x < self.max_scroll_offset.x - 0.5 {
             super::paint_scroll_hint(
                 paint,
                 pos2(self.entries_area.right() + 6.0, self.header_centre_y),
                 Vec2::RIGHT,
             );
         }
-        if self.entries_area.top() - self.scrolled_top_left.y < self.max_scroll.y - 0.5 {
+        if self.entries_area.top() - self.first_entry_origin.y < self.max_scroll_offset.y - 0.5 {
             super::paint_scroll_hint(
                 paint,
                 pos2(self.row_names_right_x - 6.0, self.entries_area.bottom() + 2.0),
@@ -288,7 +288,7 @@ fn paint_entry(paint: &mut ChartPainter<'_>, rect: Rect, entry: &TableEntry, is_
     let palette = paint.palette;
     let mut ink = paint.text_colour(entry.tone);
     if let Some(version) = entry.version {
-        let tint = palette.term_number_fill_colour(version);
+        let tint = palette.term_fill_colour(version);
         match entry.tone {
             Emphasis::Faint => {
                 paint.stroke_rect(
@@ -296,7 +296,7 @@ fn paint_entry(paint: &mut ChartPainter<'_>, rect: Rect, entry: &TableEntry, is_
                     3,
                     Stroke::new(
                         spacing::HAIRLINE_WIDTH,
-                        blend_colours(palette.term_number_outline_colour(version), palette.canvas, 90),
+                        blend_colours(palette.term_outline_colour(version), palette.canvas, 90),
                     ),
                 );
                 ink = palette.soft;
@@ -355,14 +355,14 @@ impl fmt::Display for TableLayout<'_> {
             writeln!(
                 f,
                 "column {name} at {:.0} wide {:.0}{numbers}",
-                self.scrolled_top_left.x + column.left,
+                self.first_entry_origin.x + column.left_x,
                 column.width
             )?;
         }
         for (at, row) in self.visible_rows() {
             writeln!(f, "row {} at {:.0}", row.name, self.row_centre_y(at))?;
         }
-        writeln!(f, "more {:.0} {:.0}", self.max_scroll.x, self.max_scroll.y)
+        writeln!(f, "more {:.0} {:.0}", self.max_scroll_offset.x, self.max_scroll_offset.y)
     }
 }
 
@@ -372,12 +372,12 @@ crate::deprecated::aliases!(strip::table);
 mod tests {
     use super::*;
     use crate::canvas::sample::strips;
-    use sim::view::{Strip, StripBody};
+    use sim::view::{StatePanel, StatePanelBody};
 
     const RECT: Rect = Rect { min: pos2(0.0, 30.0), max: pos2(703.0, 150.0) };
 
-    fn table(strip: &Strip) -> &Table {
-        let StripBody::Table(table) = &strip.body else { panic!("a table") };
+    fn table(strip: &StatePanel) -> &Table {
+        let StatePanelBody::Table(table) = &strip.body else { panic!("a table") };
         table
     }
 
@@ -398,7 +398,7 @@ mod tests {
         let whole = 60.0 * CHAR_WIDTH + 2.0 * ENTRY_PADDING;
         let widths = |width: f32| {
             let grid = TableLayout::new(RECT.with_max_x(width), &table, Vec2::ZERO, false);
-            (grid.columns[0].width, grid.columns[1].width, grid.max_scroll.x > 0.0)
+            (grid.columns[0].width, grid.columns[1].width, grid.max_scroll_offset.x > 0.0)
         };
         assert_eq!(widths(1_200.0), (whole, whole, false));
         assert_eq!(widths(390.0), (COLUMN_WIDTH_RANGE[1], COLUMN_WIDTH_RANGE[1], true));
@@ -418,7 +418,11 @@ mod tests {
         let strip = strips::wide_table(30, 40);
         let at = |x: f32, y: f32| TableLayout::new(RECT, table(&strip), vec2(x, y), false);
         let first = at(0.0, 0.0);
-        assert!(first.max_scroll.x > 1_000.0 && first.max_scroll.y > 400.0, "{:?}", first.max_scroll);
+        assert!(
+            first.max_scroll_offset.x > 1_000.0 && first.max_scroll_offset.y > 400.0,
+            "{:?}",
+            first.max_scroll_offset
+        );
         let told = at(1e9, 1e9).to_string();
         assert!(
             told.contains("column key 39 ") && told.contains("row n30 ") && !told.contains("row n1 "),

@@ -54,7 +54,7 @@ impl ViewTabs<'_> {
         let ids = if several { self.view_ids } else { std::slice::from_ref(&self.active_view_id) };
         let titles: Vec<_> = ids.iter().map(|id| tab_title(self.lab_names, id)).collect();
         let widths: Vec<f32> = titles.iter().map(|title| paint.text_width(style, title)).collect();
-        let limit = widgets::tab_width_cap_to_fit(
+        let limit = widgets::max_tab_width_to_fit(
             &widths,
             header_rect.width()
                 - TAB_BAR_SIDE_MARGINS[0]

@@ -2,7 +2,7 @@
 
 use eframe::egui::{Color32, ColorImage, Key, Theme, accesskit, vec2};
 use egui_kittest::{Harness, kittest::NodeT, kittest::Queryable};
-use sim::view::{LogCellState, Strip, StripBody};
+use sim::view::{LogCellState, StatePanel, StatePanelBody};
 
 use super::{LabViewPanel, LabViewPanelInputs, preferred_height};
 use crate::action::{Selection, UiAction};
@@ -12,13 +12,13 @@ use crate::theme::{self, Palette};
 
 struct Window {
     panel: LabViewPanel,
-    strip: Strip,
+    strip: StatePanel,
     tabs: Vec<&'static str>,
     actions: Vec<UiAction>,
     theme_applied: bool,
 }
 
-fn window(strip: Strip, tabs: &[&'static str], size: [f32; 2]) -> Harness<'static, Window> {
+fn window(strip: StatePanel, tabs: &[&'static str], size: [f32; 2]) -> Harness<'static, Window> {
     let state = Window {
         panel: LabViewPanel::default(),
         strip,
@@ -66,7 +66,7 @@ fn a_row_selects_its_node() {
 
 #[test]
 fn every_element_has_an_accessible_description() {
-    let description = |strip: Strip, name: &str| {
+    let description = |strip: StatePanel, name: &str| {
         let h = window(strip, &[], [703.0, 240.0]);
         let node = h.get_by_label(name);
         node.accesskit_node().description().unwrap_or_default()
@@ -178,7 +178,7 @@ fn an_idle_strip_does_not_repaint_or_repeat_layout() {
     }
 }
 
-fn painted(size: [f32; 2], theme: Theme, strip: &Strip, tabs: &[&str]) -> ColorImage {
+fn painted(size: [f32; 2], theme: Theme, strip: &StatePanel, tabs: &[&str]) -> ColorImage {
     let mut panel = LabViewPanel::default();
     let shot = ScreenshotOptions { size: vec2(size[0], size[1]), theme, ..ScreenshotOptions::default() };
     take_screenshot(shot, |ui| {
@@ -195,7 +195,7 @@ fn painted(size: [f32; 2], theme: Theme, strip: &Strip, tabs: &[&str]) -> ColorI
 fn pictures() {
     let palette = Palette::for_theme(true);
     let desk = painted([703.0, 140.0], Theme::Dark, &sample::desk().0.strips.remove(0), &[]);
-    for colour in [palette.term_number_fill_colour(1), palette.term_number_fill_colour(2), palette.term_ink] {
+    for colour in [palette.term_fill_colour(1), palette.term_fill_colour(2), palette.term_ink] {
         assert!(desk.pixels.contains(&colour));
     }
     assert_matches_snapshot("strip-desk", &desk);
@@ -208,7 +208,7 @@ fn pictures() {
         LogCellState::Written,
         LogCellState::Volatile,
     ];
-    let StripBody::Cells(rows) = &mut fresh.body else { panic!("a strip of cells") };
+    let StatePanelBody::Cells(rows) = &mut fresh.body else { panic!("a strip of cells") };
     for (cell, state) in rows[0].cells.iter_mut().zip(states) {
         cell.state = state;
     }

@@ -219,13 +219,13 @@ impl Palette {
     }
 
     /// The fill for a term or version number. Text on it uses [`Palette::term_ink`].
-    pub const fn term_number_fill_colour(&self, number: u64) -> Color32 {
+    pub const fn term_fill_colour(&self, number: u64) -> Color32 {
         self.terms[(number % self.terms.len() as u64) as usize]
     }
 
     /// The outline for a term or version number: its fill, darkened if needed to be visible as a line.
-    pub const fn term_number_outline_colour(&self, number: u64) -> Color32 {
-        let tint = self.term_number_fill_colour(number);
+    pub const fn term_outline_colour(&self, number: u64) -> Color32 {
+        let tint = self.term_fill_colour(number);
         if self.dark { tint } else { blend_colours(tint, self.term_ink, 82) }
     }
 
@@ -339,7 +339,7 @@ mod tests {
                 pairs.push(("term in a node", p.soft, p.role_fill_colour(role)));
             }
             for term in 0..5 {
-                pairs.push(("ink on a term", p.term_ink, p.term_number_fill_colour(term)));
+                pairs.push(("ink on a term", p.term_ink, p.term_fill_colour(term)));
             }
             for rest in [p.raised, p.panel] {
                 pairs.push(("hovered", p.text, p.hovered_colour(rest)));
@@ -364,7 +364,7 @@ mod tests {
                 pairs.push(("ring on its disc", p.role_colour(role), p.role_fill_colour(role)));
             }
             for term in 0..5 {
-                pairs.push(("term's outline", p.term_number_outline_colour(term), p.canvas));
+                pairs.push(("term's outline", p.term_outline_colour(term), p.canvas));
             }
             for number in 0..p.series.len() {
                 pairs.push(("curve", p.series_colour(number), p.canvas));
@@ -377,12 +377,9 @@ mod tests {
 
     #[test]
     fn term_colours_cycle() {
-        assert_eq!(DARK_PALETTE.term_number_fill_colour(1), DARK_PALETTE.terms[1]);
-        assert_eq!(DARK_PALETTE.term_number_fill_colour(5), DARK_PALETTE.terms[0]);
-        assert_ne!(
-            DARK_PALETTE.term_number_fill_colour(u64::MAX),
-            DARK_PALETTE.term_number_fill_colour(u64::MAX - 1)
-        );
+        assert_eq!(DARK_PALETTE.term_fill_colour(1), DARK_PALETTE.terms[1]);
+        assert_eq!(DARK_PALETTE.term_fill_colour(5), DARK_PALETTE.terms[0]);
+        assert_ne!(DARK_PALETTE.term_fill_colour(u64::MAX), DARK_PALETTE.term_fill_colour(u64::MAX - 1));
     }
 
     #[test]

@@ -30,9 +30,9 @@ pub struct VisibleRange {
 }
 
 /// During playback, the playhead is kept at this fraction of the width.
-const PLAYHEAD_FOLLOW_WIDTH_FRACTION: f64 = 0.8;
+const PLAYHEAD_ANCHOR_FRACTION: f64 = 0.8;
 /// The smallest span of a window: `[seconds, messages]`.
-const MIN_SPAN_SECONDS_AND_MESSAGES: [f64; 2] = [1e-4, 0.5];
+const MIN_VISIBLE_SPANS: [f64; 2] = [1e-4, 0.5];
 
 /// Converts between times, positions and screen x coordinates.
 #[derive(Clone, Copy)]
@@ -49,16 +49,17 @@ pub struct TimeAxis<'a> {
 
 impl TimeAxis<'_> {
     /// Converts a time to a position.
-    pub fn time_to_position(&self, time: Time) -> f64 {
+    pub fn time_to_axis_position(&self, time: Time) -> f64 {
         match self.spacing {
             AxisSpacing::ByTime => time.seconds(),
-            AxisSpacing::ByEvent => self
-                .position_when_spaced_by_event(self.arrows.partition_point(|arrow| arrow.sent <= time), time),
+            AxisSpacing::ByEvent => {
+                self.event_spaced_position(self.arrows.partition_point(|arrow| arrow.sent <= time), time)
+            }
         }
     }
 
     /// The event-spaced position of `time`, given that exactly `sent_count` messages had been sent by then.
-    fn position_when_spaced_by_event(&self, sent_count: usize, time: Time) -> f64 {
+    fn event_spaced_position(&self, sent_count: usize, time: Time) -> f64 {
         let from = sent_count
             .checked_sub(1)
             .and_then(|at| self.arrows.get(at))
@@ -72,7 +73,7 @@ impl TimeAxis<'_> {
     }
 
     /// Converts a position to a time.
-    pub fn position_to_time(&self, position: f64) -> Time {
+    pub fn axis_position_to_time(&self, position: f64) -> Time {
         let position = position.max(0.0);
         match self.spacing {
             AxisSpacing::ByTime => Time((position * 1e9).min(9e18) as u64),
@@ -94,11 +95,11 @@ impl TimeAxis<'_> {
 
     /// Converts a time to an x coordinate.
     pub fn time_to_x(&self, time: Time) -> f32 {
-        self.position_to_x(self.time_to_position(time))
+        self.axis_position_to_x(self.time_to_axis_position(time))
     }
 
     /// Converts a position to an x coordinate. Distant positions are clamped so that the result is finite.
-    pub fn position_to_x(&self, position: f64) -> f32 {
+    pub fn axis_position_to_x(&self, position: f64) -> f32 {
         let fraction = (position - self.window.from) / self.window.span.max(1e-12);
         self.across.min + (fraction.within(-1e4, 1e4) as f32) * self.across.span()
     }
@@ -106,12 +107,15 @@ impl TimeAxis<'_> {
     /// Converts an x coordinate to a time.
     pub fn x_to_time(&self, x: f32) -> Time {
         let fraction = f64::from((x - self.across.min) / self.across.span().max(1.0));
-        self.position_to_time(self.window.from + fraction * self.window.span)
+        self.axis_position_to_time(self.window.from + fraction * self.window.span)
     }
 
     /// The first and last visible time.
     pub fn visible_time_range(&self) -> (Time, Time) {
-        (self.position_to_time(self.window.from), self.position_to_time(self.window.from + self.window.span))
+        (
+            self.axis_position_to_time(self.window.from),
+            self.axis_position_to_time(self.window.from + self.window.span),
+        )
     }
 
     /// Returns the tick marks as (x, label), about `spacing_points` points apart.
@@ -136,7 +140,7 @@ impl TimeAxis<'_> {
                 break;
             }
             if index > 0 {
-                ticks.push((self.position_to_x(position), format!("{position:.digits$} s")));
+                ticks.push((self.axis_position_to_x(position), format!("{position:.digits$} s")));
             }
         }
         ticks
@@ -146,7 +150,7 @@ impl TimeAxis<'_> {
 impl VisibleRange {
     /// The automatic window: all of a short run, or the seconds around the current moment of a long one.
     pub fn auto_fit(axis: TimeAxis<'_>, playhead: Time, end: Time) -> Self {
-        let (end, playhead) = (axis.time_to_position(end), axis.time_to_position(playhead));
+        let (end, playhead) = (axis.time_to_axis_position(end), axis.time_to_axis_position(playhead));
         let max_span = if axis.spacing == AxisSpacing::ByTime { 8.0 } else { 80.0 };
         let steps: &[f64] = match axis.spacing {
             AxisSpacing::ByTime => &[1.0, 1.5, 2.0, 2.5, 3.0, 4.0, 5.0, 6.0],
@@ -154,8 +158,8 @@ impl VisibleRange {
         };
         let wanted = end * 1.15;
         let span = steps.iter().copied().find(|step| *step >= wanted).unwrap_or(max_span);
-        let from = if playhead > PLAYHEAD_FOLLOW_WIDTH_FRACTION * span {
-            playhead - PLAYHEAD_FOLLOW_WIDTH_FRACTION * span
+        let from = if playhead > PLAYHEAD_ANCHOR_FRACTION * span {
+            playhead - PLAYHEAD_ANCHOR_FRACTION * span
         } else {
             0.0
         };
@@ -190,7 +194,7 @@ impl VisibleRange {
         if !factor.is_finite() || factor <= 0.0 {
             return;
         }
-        let min_span = MIN_SPAN_SECONDS_AND_MESSAGES[usize::from(spacing == AxisSpacing::ByEvent)];
+        let min_span = MIN_VISIBLE_SPANS[usize::from(spacing == AxisSpacing::ByEvent)];
         let fixed = self.from + anchor_fraction * self.span;
         self.span = (self.span / factor).within(min_span, (run_end * 1.2).max(min_span * 10.0));
         self.from = fixed - anchor_fraction * self.span;
@@ -205,7 +209,7 @@ impl VisibleRange {
 
     /// Whether a position is in the last fifth of the window, or beyond it.
     pub fn is_near_right_edge(&self, position: f64) -> bool {
-        position > self.from + PLAYHEAD_FOLLOW_WIDTH_FRACTION * self.span
+        position > self.from + PLAYHEAD_ANCHOR_FRACTION * self.span
     }
 
     /// Returns the window shifted to keep the playhead visible as it moves from `previous_playhead` to `playhead`. A playhead that advances
@@ -219,9 +223,9 @@ impl VisibleRange {
     ) -> Self {
         let end = self.from + self.span;
         if playhead < self.from {
-            self.from = playhead - (1.0 - PLAYHEAD_FOLLOW_WIDTH_FRACTION) * self.span;
+            self.from = playhead - (1.0 - PLAYHEAD_ANCHOR_FRACTION) * self.span;
         } else if self.is_near_right_edge(playhead) {
-            let wanted = playhead - PLAYHEAD_FOLLOW_WIDTH_FRACTION * self.span;
+            let wanted = playhead - PLAYHEAD_ANCHOR_FRACTION * self.span;
             let goes_on = playhead > previous_playhead && (self.from..=end).contains(&previous_playhead);
             self.from = match (goes_on, playhead > end) {
                 (true, _) => wanted.min(self.from + playhead - previous_playhead),
@@ -258,10 +262,10 @@ mod tests {
             let mut before = f64::MIN;
             for ms in 0..3000 {
                 let time = Time::millis(ms);
-                let position = axis.time_to_position(time);
+                let position = axis.time_to_axis_position(time);
                 assert!(position >= before, "{spacing:?} {ms}");
                 before = position;
-                let back = axis.position_to_time(position);
+                let back = axis.axis_position_to_time(position);
                 assert!(back.0.abs_diff(time.0) < 2_000_000, "{spacing:?} {time} {back}");
             }
         }
@@ -289,7 +293,7 @@ mod tests {
         window.zoom(1e-9, 0.5, AxisSpacing::ByTime, 30.0);
         assert_eq!(window.span, 36.0);
         window.zoom(1e99, 0.0, AxisSpacing::ByTime, 30.0);
-        assert_eq!(window.span, MIN_SPAN_SECONDS_AND_MESSAGES[0]);
+        assert_eq!(window.span, MIN_VISIBLE_SPANS[0]);
         window.zoom(f64::NAN, 0.0, AxisSpacing::ByTime, 30.0);
         window.pan(-1e99, 30.0);
         assert_eq!(window.from, 0.0);

@@ -3,7 +3,7 @@
 use eframe::egui::{self, Pos2, Rect, Role, Sense, Ui, WidgetInfo};
 use sim::kit::capitalized;
 use sim::names::DisplayNames;
-use sim::timeline_data::{ActorTimelineState, ExecutedCommand, OperationOutcome, OperationRecord};
+use sim::timeline_data::{ExecutedCommand, OperationOutcome, OperationRecord, TimelineState};
 use sim::{EventId, MessageId, OperationId, Time, TimelineData};
 
 use super::TimelineInputs;
@@ -37,7 +37,7 @@ pub(super) struct TimelineHitAreas {
     pub(super) operation_rects: Vec<(Rect, OperationId)>,
     pub(super) command_flag_rects: Vec<(Rect, usize)>,
     /// The diamonds, each with the index of its fact.
-    pub(super) milestone_rects_and_fact_indexes: Vec<(Rect, usize)>,
+    pub(super) milestone_rects: Vec<(Rect, usize)>,
 }
 
 impl TimelineHitAreas {
@@ -100,7 +100,7 @@ pub(super) fn add_accessible_names(
         let selected = *inputs.selection == Selection::Operation(*id);
         response.widget_info(|| {
             let hidden = !inputs.future && operation.completed.is_some_and(|at| at > inputs.moment.at);
-            let words = if hidden { operation.label.to_string() } else { operation.label_with_result() };
+            let words = if hidden { operation.label.to_string() } else { operation.result_label() };
             let name = format!("Operation by {}: {words}", operation.client);
             WidgetInfo::selected(Role::Button, true, selected, name)
         });
@@ -150,22 +150,18 @@ fn command_tooltip_details(names: DisplayNames, mark: &ExecutedCommand) -> Strin
 }
 
 /// A lane's state, as words that follow "n1 is".
-fn describe_band_state(
-    inputs: &TimelineInputs<'_>,
-    names: DisplayNames,
-    state: ActorTimelineState,
-) -> String {
+fn describe_band_state(inputs: &TimelineInputs<'_>, names: DisplayNames, state: TimelineState) -> String {
     match state {
-        ActorTimelineState::Role(role) => {
+        TimelineState::Role(role) => {
             let noun = role_with_article(names, role);
             match inputs.version_word {
                 "" => noun,
                 word => format!("{noun} ({word} {})", role.version),
             }
         }
-        ActorTimelineState::Up => "up".to_owned(),
-        ActorTimelineState::Down => "down".to_owned(),
-        ActorTimelineState::Paused => "paused".to_owned(),
+        TimelineState::Up => "up".to_owned(),
+        TimelineState::Down => "down".to_owned(),
+        TimelineState::Paused => "paused".to_owned(),
     }
 }
 
@@ -217,7 +213,7 @@ pub(super) fn tooltip_heading_and_body(
                 }
                 (_, None) => "is no longer waiting".to_owned(),
             };
-            Some((operation.label_with_result(), format!("{asked} and {then}.")))
+            Some((operation.result_label(), format!("{asked} and {then}.")))
         }
         HoverTarget::CommandFlag(index) => {
             let mark = story.marks.get(index)?;

@@ -15,7 +15,7 @@ pub struct LaneLayout {
     /// The distance between the lines of adjacent nodes.
     pub step: f32,
     /// Whether the clients' lanes lack room for labels above their boxes.
-    pub(super) lacks_label_room: bool,
+    pub(super) client_lanes_cramped: bool,
     /// The nodes whose lanes are too thin for a heading of their own.
     pub(super) folded_nodes: Vec<ActorId>,
     /// The y offset of each lane's bottom edge.
@@ -110,9 +110,13 @@ impl LaneLayout {
         [node_height, client_height, folded_height]: [f32; 3],
         folded: &[ActorId],
     ) -> Self {
-        let lacks_label_room = client_height < MIN_CLIENT_LANE_HEIGHT - 4.0;
-        let mut rows =
-            Self { step: node_height, lacks_label_room, folded_nodes: folded.to_vec(), ..Self::default() };
+        let client_lanes_cramped = client_height < MIN_CLIENT_LANE_HEIGHT - 4.0;
+        let mut rows = Self {
+            step: node_height,
+            client_lanes_cramped,
+            folded_nodes: folded.to_vec(),
+            ..Self::default()
+        };
         let mut y = 0.0;
         for lane in &story.lanes {
             let height = if lane.actor.is_client() {
@@ -142,7 +146,7 @@ impl LaneLayout {
 
     /// Snaps the viewport to whole lanes. Given a scroll offset and the available height, returns the top of the first
     /// visible lane and the total height of the lanes that fit completely.
-    pub fn whole_lane_top_and_height(&self, scroll: f32, available_height: f32) -> (f32, f32) {
+    pub fn snap_viewport_to_lanes(&self, scroll: f32, available_height: f32) -> (f32, f32) {
         // Lanes that fill the space exactly may exceed it by a rounding error.
         if self.height <= available_height + 0.5 {
             return (0.0, available_height);
@@ -191,7 +195,7 @@ mod tests {
         for (actor, y) in &rows.lanes {
             for scroll in [0.0, rows.height - 50.0] {
                 let (first, height) =
-                    rows.whole_lane_top_and_height(rows.scroll_offset_to_reveal(*actor, scroll, 50.0), 50.0);
+                    rows.snap_viewport_to_lanes(rows.scroll_offset_to_reveal(*actor, scroll, 50.0), 50.0);
                 assert!((first..first + height).contains(y), "{actor}");
             }
         }
@@ -211,11 +215,11 @@ mod tests {
         assert!(narrow.height > 120.0 && narrow.step == NODE_LANE_HEIGHT_RANGE[0]);
         // When lanes overflow, none is clipped and the last one can be reached.
         let (node, client) = (NODE_LANE_HEIGHT_RANGE[0], MIN_CLIENT_LANE_HEIGHT);
-        assert_eq!(narrow.whole_lane_top_and_height(0.0, 50.0), (0.0, 2.0 * node));
-        assert_eq!(narrow.whole_lane_top_and_height(3.0, 50.0), (node, 2.0 * node));
-        let (first, height) = narrow.whole_lane_top_and_height(narrow.height - 50.0, 50.0);
+        assert_eq!(narrow.snap_viewport_to_lanes(0.0, 50.0), (0.0, 2.0 * node));
+        assert_eq!(narrow.snap_viewport_to_lanes(3.0, 50.0), (node, 2.0 * node));
+        let (first, height) = narrow.snap_viewport_to_lanes(narrow.height - 50.0, 50.0);
         assert_eq!((first + height, height), (narrow.height, client));
-        assert_eq!(wide.whole_lane_top_and_height(0.0, 200.0), (0.0, 200.0));
+        assert_eq!(wide.snap_viewport_to_lanes(0.0, 200.0), (0.0, 200.0));
         assert_eq!(LaneLayout::new(&TimelineData::default(), 100.0).height, 0.0);
     }
 }

@@ -20,7 +20,7 @@ use crate::theme::{FontWeight, TextSize};
 /// A kind of fact gets markers only while at most this many facts of that kind are in view.
 const MAX_MARKERS_PER_FACT_KIND: usize = 6;
 /// A kind of fact that occurs this often in a run is routine, and is never marked.
-const MIN_OCCURRENCES_OF_ROUTINE_FACT: usize = 2_000;
+const ROUTINE_FACT_THRESHOLD: usize = 2_000;
 /// Half the width of a diamond.
 const MILESTONE_DIAMOND_RADIUS: f32 = 4.5;
 
@@ -35,7 +35,7 @@ struct Milestone {
 
 /// The milestones of a run, by the ID of their fact.
 #[derive(Default)]
-pub(super) struct Milestones {
+pub(super) struct MilestoneIndex {
     milestones_by_fact_id: Vec<(&'static str, Vec<Milestone>)>,
     /// The number of the trace's facts that have been scanned for milestones.
     scanned_fact_count: usize,
@@ -43,7 +43,7 @@ pub(super) struct Milestones {
     trace_fingerprint: (u64, Option<Time>),
 }
 
-impl Milestones {
+impl MilestoneIndex {
     /// Reads the facts that were added since the last call.
     pub(super) fn scan_new_facts(&mut self, playback: &Playback) {
         let facts = &playback.trace().facts;
@@ -64,7 +64,7 @@ impl Milestones {
             let milestone =
                 Milestone { occurred_at: fact.at, event: fact.event, actor: fact.actor, fact_index };
             match self.milestones_by_fact_id.iter_mut().find(|(name, _)| *name == fact.name) {
-                Some((_, all)) if all.len() < MIN_OCCURRENCES_OF_ROUTINE_FACT => all.push(milestone),
+                Some((_, all)) if all.len() < ROUTINE_FACT_THRESHOLD => all.push(milestone),
                 Some(_) => {}
                 None => self.milestones_by_fact_id.push((fact.name, vec![milestone])),
             }
@@ -76,7 +76,7 @@ impl Milestones {
     fn rare_milestones_between(&self, first: Time, last: Time) -> Vec<(&'static str, &[Milestone])> {
         let mut rare: Vec<(&'static str, &[Milestone])> = Vec::new();
         for (name, all) in
-            self.milestones_by_fact_id.iter().filter(|(_, all)| all.len() < MIN_OCCURRENCES_OF_ROUTINE_FACT)
+            self.milestones_by_fact_id.iter().filter(|(_, all)| all.len() < ROUTINE_FACT_THRESHOLD)
         {
             let all = &all[..all.partition_point(|milestone| milestone.occurred_at <= last)];
             let seen = &all[all.partition_point(|milestone| milestone.occurred_at < first)..];
@@ -98,7 +98,7 @@ impl Milestones {
                 let light = painter
                     .sight
                     .lens
-                    .map_or(CausalVisibility::Normal, |lens| lens.event_highlight(milestone.event));
+                    .map_or(CausalVisibility::Normal, |lens| lens.event_visibility(milestone.event));
                 let Some(y) =
                     painter.sight.rows.lane_y(milestone.actor).filter(|_| light != CausalVisibility::Hidden)
                 else {
@@ -145,7 +145,7 @@ impl Milestones {
                 titled = name;
                 let ground = rect.expand2(vec2(2.0, -1.0));
                 painter.shapes.push(Shape::rect_filled(ground, CornerRadius::same(3), palette.canvas));
-                painter.paint_text_unless_overlapping(
+                painter.paint_text_if_clear(
                     PaintedElementKind::EventLabel,
                     (rect.center(), Align2::CENTER_CENTER),
                     style,
@@ -195,7 +195,7 @@ mod tests {
     #[test]
     fn a_rebalance_is_marked_and_routine_facts_are_not() {
         let mut playback = Playback::new(Run::new(catalog::lab("log").unwrap()));
-        let (mut milestones, end) = (Milestones::default(), Time::millis(8_000));
+        let (mut milestones, end) = (MilestoneIndex::default(), Time::millis(8_000));
         for moment in [Time::millis(100), end] {
             playback.jump_to(RunPosition::end_of(moment));
             milestones.scan_new_facts(&playback);

@@ -59,8 +59,8 @@ use hit_testing::{
 };
 use lane_layout::LaneLayout;
 use message_rate::MessageRateChart;
-use milestones::Milestones;
-use paint::{Scrubber, TimelinePainter};
+use milestones::MilestoneIndex;
+use paint::{RunScrubber, TimelinePainter};
 use viewport::TimelineViewport;
 
 /// The inputs for one frame of the timeline.
@@ -142,13 +142,13 @@ pub struct Timeline {
     causal_chain_cache_key: (Option<MessageId>, usize),
     previous_playhead: Time,
     /// Where the user dropped the playhead. The window does not move while the playhead stays there.
-    user_dropped_playhead_at: Option<Time>,
+    playhead_drop_time: Option<Time>,
     visible_time_range: Option<(Time, Time)>,
     context_menu_position: Option<Pos2>,
     lab_names: DisplayNames,
     /// The part of each lane's actor. Empty if the lanes show only their names.
     actor_kind_per_lane: Vec<ActorKind>,
-    milestones: Milestones,
+    milestones: MilestoneIndex,
     auto_fit_target: TimelineAutoFitTarget,
     /// The time range of the key events to which the window was last fitted.
     last_auto_fit_range: Option<(Time, Time)>,
@@ -157,7 +157,7 @@ pub struct Timeline {
     /// A range that a link asks for, until it is applied.
     requested_range: Option<(Time, Time)>,
     /// The actors that were last scrolled into view, and the height that was available to the lanes then.
-    last_revealed_actors_and_height: (Vec<ActorId>, f32),
+    lane_reveal_cache_key: (Vec<ActorId>, f32),
 }
 
 /// What a drag is doing: moving the playhead or, on a touch screen, scrolling lanes that overflow.
@@ -165,7 +165,7 @@ pub struct Timeline {
 enum DragMode {
     /// There is no drag, or its direction is not yet clear.
     #[default]
-    Undecided,
+    DirectionUnknown,
     Seeking,
     Scrolling,
 }
@@ -179,7 +179,7 @@ const COMMAND_FLAG_ROW_Y: f32 = 33.0;
 /// The height of the scrubber, including its padding.
 const FOOTER_HEIGHT: f32 = 26.0;
 /// How close to an arrow the pointer must be to hit it, in points: `[mouse, touch]`.
-const HIT_DISTANCE_MOUSE_AND_TOUCH: [f32; 2] = [5.0, 14.0];
+const MOUSE_AND_TOUCH_HIT_RADII: [f32; 2] = [5.0, 14.0];
 /// The maximum length of the selected message's causal chain.
 const MAX_CAUSAL_CHAIN_LENGTH: usize = 24;
 /// An arrow key seeks by this fraction of the visible range.
@@ -243,14 +243,14 @@ impl Timeline {
     pub fn zoom_to_whole_run(&mut self, inputs: &TimelineInputs<'_>) {
         let axis = self.time_axis(Rect::NOTHING, inputs, VisibleRange { from: 0.0, span: 1.0 });
         let window =
-            VisibleRange { from: 0.0, span: axis.time_to_position(axis_end_time(inputs)).max(0.001) };
+            VisibleRange { from: 0.0, span: axis.time_to_axis_position(axis_end_time(inputs)).max(0.001) };
         self.set_user_chosen_range(window, inputs);
     }
 
     /// Zooms to the time range from `from` to `to`.
     pub fn zoom_to_range(&mut self, inputs: &TimelineInputs<'_>, from: Time, to: Time) {
         let axis = self.time_axis(Rect::NOTHING, inputs, VisibleRange { from: 0.0, span: 1.0 });
-        let (from, to) = (axis.time_to_position(from), axis.time_to_position(to));
+        let (from, to) = (axis.time_to_axis_position(from), axis.time_to_axis_position(to));
         let window = VisibleRange { from, span: (to - from).max(1e-4) };
         self.set_user_chosen_range(window, inputs);
     }
@@ -304,7 +304,7 @@ impl Timeline {
         self.scroll_lanes_into_view(&inputs, areas.lanes_area.height());
         let window = self.update_viewport(ui, &inputs, areas.lanes_area, &response);
         let (scroll, height) =
-            self.lane_layout.whole_lane_top_and_height(self.lane_scroll_offset, areas.lanes_area.height());
+            self.lane_layout.snap_viewport_to_lanes(self.lane_scroll_offset, areas.lanes_area.height());
         areas.lanes_area.set_height(height);
         let lanes = areas.lanes_area;
         let axis = self.time_axis(lanes, &inputs, window);
@@ -346,7 +346,7 @@ impl Timeline {
                     inputs.story,
                     &hits.arrow_filter,
                     at,
-                    HIT_DISTANCE_MOUSE_AND_TOUCH[touch],
+                    MOUSE_AND_TOUCH_HIT_RADII[touch],
                 );
                 found.map(HoverTarget::Message).or_else(|| state_band_at(&brush, inputs.story, at))
             })
@@ -357,12 +357,7 @@ impl Timeline {
         self.handle_keys(ui, &inputs, &response, &axis, &mut actions);
         add_accessible_names(ui, &inputs, self.lab_names, &hits, &mut actions);
         if let Some(playback) = playback {
-            milestones::add_milestone_buttons(
-                ui,
-                playback,
-                &hits.milestone_rects_and_fact_indexes,
-                &mut actions,
-            );
+            milestones::add_milestone_buttons(ui, playback, &hits.milestone_rects, &mut actions);
         }
         if !inputs.bare {
             self.show_scrubber(ui, &inputs, areas, &axis, &mut actions);
@@ -416,13 +411,15 @@ impl Timeline {
         }
         self.drag_mode = match response.total_drag_delta() {
             Some(way) if max_scroll > 0.0 && theme::is_touch_mode(ui) => match self.drag_mode {
-                DragMode::Undecided if way.length() < DRAG_DIRECTION_THRESHOLD => DragMode::Undecided,
-                DragMode::Undecided if way.y.abs() > way.x.abs() => DragMode::Scrolling,
-                DragMode::Undecided => DragMode::Seeking,
+                DragMode::DirectionUnknown if way.length() < DRAG_DIRECTION_THRESHOLD => {
+                    DragMode::DirectionUnknown
+                }
+                DragMode::DirectionUnknown if way.y.abs() > way.x.abs() => DragMode::Scrolling,
+                DragMode::DirectionUnknown => DragMode::Seeking,
                 decided => decided,
             },
             Some(_) => DragMode::Seeking,
-            None => DragMode::Undecided,
+            None => DragMode::DirectionUnknown,
         };
         if self.drag_mode == DragMode::Scrolling {
             self.lane_scroll_offset -= response.drag_delta().y;
@@ -441,14 +438,14 @@ impl Timeline {
         wheel_zooms: bool,
     ) -> VisibleRange {
         let unit_axis = self.time_axis(lanes, inputs, VisibleRange { from: 0.0, span: 1.0 });
-        let run_end = unit_axis.time_to_position(axis_end_time(inputs));
+        let run_end = unit_axis.time_to_axis_position(axis_end_time(inputs));
         let mut window =
             self.next_visible_range(inputs, unit_axis, ui.input(|input| input.pointer.any_down()));
         if self.previous_playhead != inputs.moment.at
-            && self.user_dropped_playhead_at != Some(inputs.moment.at)
+            && self.playhead_drop_time != Some(inputs.moment.at)
             && inputs.going_to.is_none()
         {
-            self.user_dropped_playhead_at = None;
+            self.playhead_drop_time = None;
         }
         self.previous_playhead = inputs.moment.at;
         let at = ui.input(|input| input.pointer.hover_pos()).filter(|_| response.contains_pointer());
@@ -482,10 +479,10 @@ impl Timeline {
         unit_axis: TimeAxis<'_>,
         is_pressed: bool,
     ) -> VisibleRange {
-        let run_end = unit_axis.time_to_position(axis_end_time(inputs));
+        let run_end = unit_axis.time_to_axis_position(axis_end_time(inputs));
         let (before, now) = (
-            unit_axis.time_to_position(self.previous_playhead),
-            unit_axis.time_to_position(inputs.moment.at),
+            unit_axis.time_to_axis_position(self.previous_playhead),
+            unit_axis.time_to_axis_position(inputs.moment.at),
         );
         let usual = VisibleRange::auto_fit(unit_axis, inputs.moment.at, inputs.story.end);
         // A story that has become shorter is a new one, so only a range that the user chose is kept.
@@ -499,9 +496,9 @@ impl Timeline {
         if inputs.going_to.is_none() && !is_pressed {
             if let Some((from, to)) = self.requested_range.take() {
                 self.is_range_user_chosen = true;
-                let from = unit_axis.time_to_position(from);
+                let from = unit_axis.time_to_axis_position(from);
                 let mut window =
-                    VisibleRange { from, span: (unit_axis.time_to_position(to) - from).max(1e-4) };
+                    VisibleRange { from, span: (unit_axis.time_to_axis_position(to) - from).max(1e-4) };
                 window.pan(0.0, run_end);
                 return window;
             }
@@ -515,8 +512,8 @@ impl Timeline {
         }
         // Keep the window still during a drag, and while the playhead stays where it was dropped.
         let stays_still = self.previous_playhead == inputs.moment.at
-            || self.user_dropped_playhead_at == Some(inputs.moment.at)
-            || self.user_dropped_playhead_at.is_some() && is_pressed;
+            || self.playhead_drop_time == Some(inputs.moment.at)
+            || self.playhead_drop_time.is_some() && is_pressed;
         match previous_range {
             None => usual,
             Some(window) if stays_still => window,
@@ -627,7 +624,7 @@ impl Timeline {
         let time = time.min(axis_end_time(inputs));
         // The scrubber can move the playhead out of view, in which case the window follows it.
         let in_sight = self.visible_time_range.is_some_and(|(first, last)| (first..=last).contains(&time));
-        self.user_dropped_playhead_at = in_sight.then_some(time);
+        self.playhead_drop_time = in_sight.then_some(time);
         if time != inputs.going_to.unwrap_or(inputs.moment.at) {
             actions.push(UiAction::Seek(RunPosition::end_of(time)));
         }
@@ -649,12 +646,12 @@ impl Timeline {
         let arrows = EventFilter { horizontal_arrows: true, ..EventFilter::default() };
         ui.memory_mut(|memory| memory.set_focus_lock_filter(response.id, arrows));
         let step = axis.window.span * ARROW_KEY_SEEK_FRACTION;
-        let now = axis.time_to_position(inputs.moment.at);
+        let now = axis.time_to_axis_position(inputs.moment.at);
         let to = ui.input(|input| {
             let pressed = |key| input.key_pressed(key);
             let moves = [
-                (Key::ArrowLeft, axis.position_to_time(now - step)),
-                (Key::ArrowRight, axis.position_to_time(now + step)),
+                (Key::ArrowLeft, axis.axis_position_to_time(now - step)),
+                (Key::ArrowRight, axis.axis_position_to_time(now + step)),
                 (Key::Home, Time::ZERO),
                 (Key::End, inputs.story.end),
             ];
@@ -680,7 +677,7 @@ impl Timeline {
         axis: &TimeAxis<'_>,
         actions: &mut Vec<UiAction>,
     ) {
-        let scrubber = Scrubber {
+        let scrubber = RunScrubber {
             rail: areas.scrubber_track,
             whole: axis_end_time(inputs),
             known: last_drawn_time(inputs),
@@ -731,7 +728,7 @@ impl Timeline {
         }
         let Some(at) = self.context_menu_position else { return };
         let mut open = true;
-        let mut chosen: Option<TimelineMenuChoice> = None;
+        let mut chosen: Option<TimelineMenuAction> = None;
         egui::Popup::new(ui.scope_id().with("menu"), ui.ctx().clone(), at, ui.layer_id())
             .kind(egui::PopupKind::Menu)
             .open_bool(&mut open)
@@ -739,21 +736,21 @@ impl Timeline {
             .show(|ui| {
                 let by_time = self.axis_spacing == AxisSpacing::ByTime;
                 for (label, selected, choice) in [
-                    ("Scale by time", by_time, TimelineMenuChoice::SetSpacing(AxisSpacing::ByTime)),
-                    ("Space events evenly", !by_time, TimelineMenuChoice::SetSpacing(AxisSpacing::ByEvent)),
-                    ("Show the whole run", false, TimelineMenuChoice::ShowWholeRun),
+                    ("Scale by time", by_time, TimelineMenuAction::SetSpacing(AxisSpacing::ByTime)),
+                    ("Space events evenly", !by_time, TimelineMenuAction::SetSpacing(AxisSpacing::ByEvent)),
+                    ("Show the whole run", false, TimelineMenuAction::ShowWholeRun),
                     (
                         "Follow the playhead",
                         !self.is_range_user_chosen && !self.is_range_auto_fitted,
-                        TimelineMenuChoice::FollowPlayhead,
+                        TimelineMenuAction::FollowPlayhead,
                     ),
                     (
                         "Fit to the key events",
                         !self.is_range_user_chosen && self.is_range_auto_fitted,
-                        TimelineMenuChoice::FitToKeyEvents,
+                        TimelineMenuAction::FitToKeyEvents,
                     ),
                 ] {
-                    if matches!(choice, TimelineMenuChoice::FitToKeyEvents)
+                    if matches!(choice, TimelineMenuAction::FitToKeyEvents)
                         && self.auto_fit_target.range.is_none()
                     {
                         continue;
@@ -766,10 +763,10 @@ impl Timeline {
                 }
             });
         match chosen {
-            Some(TimelineMenuChoice::SetSpacing(spacing)) => self.set_axis_spacing(spacing),
-            Some(TimelineMenuChoice::ShowWholeRun) => self.zoom_to_whole_run(inputs),
-            Some(TimelineMenuChoice::FollowPlayhead) => self.follow_playhead(),
-            Some(TimelineMenuChoice::FitToKeyEvents) => {
+            Some(TimelineMenuAction::SetSpacing(spacing)) => self.set_axis_spacing(spacing),
+            Some(TimelineMenuAction::ShowWholeRun) => self.zoom_to_whole_run(inputs),
+            Some(TimelineMenuAction::FollowPlayhead) => self.follow_playhead(),
+            Some(TimelineMenuAction::FitToKeyEvents) => {
                 (self.axis_spacing, self.is_range_user_chosen, self.last_auto_fit_range) =
                     (AxisSpacing::ByTime, false, None)
             }
@@ -782,7 +779,7 @@ impl Timeline {
 }
 
 #[derive(Clone, Copy)]
-enum TimelineMenuChoice {
+enum TimelineMenuAction {
     SetSpacing(AxisSpacing),
     ShowWholeRun,
     FollowPlayhead,
@@ -795,7 +792,7 @@ struct TimelineOverlays<'a> {
     /// The selected message and its causes.
     causal_chain: &'a [MessageId],
     actor_kind_per_lane: &'a [ActorKind],
-    milestones: &'a Milestones,
+    milestones: &'a MilestoneIndex,
 }
 
 /// The end of the time axis: the latest of the run's planned length, the story's end and the current moment.
@@ -822,7 +819,7 @@ fn paint_timeline(
     let label = LabelStyle::proportional(TextSize::Small, FontWeight::Regular);
     let foot = pos2(areas.lane_names_right_x + 4.0, areas.scrubber_track.center().y);
     if !inputs.bare {
-        painter.paint_text_unless_overlapping(
+        painter.paint_text_if_clear(
             PaintedElementKind::SectionTitle,
             (foot, Align2::RIGHT_CENTER),
             label,
@@ -844,11 +841,7 @@ fn paint_timeline(
     // The most important labels claim their space first.
     let broken_at = inputs.broken_at.filter(|at| *at <= last_drawn_time(inputs));
     let marker = inputs.going_to.unwrap_or(inputs.moment.at);
-    let broken = painter.reserve_playhead_and_violation_space(
-        rect.top() + 22.0,
-        (!inputs.bare).then_some(marker),
-        broken_at,
-    );
+    let broken = painter.reserve_marker_space(rect.top() + 22.0, (!inputs.bare).then_some(marker), broken_at);
     // Lines go under all text.
     if let (Some(at), Some(sign)) = (broken_at, broken) {
         painter.paint_violation_marker(at, sign, bottom);
@@ -857,13 +850,7 @@ fn paint_timeline(
     // On a narrow timeline, the playhead at the very start takes the title's place.
     let title = LabelStyle::proportional(TextSize::Body, FontWeight::Semibold);
     let place = (rect.min + vec2(17.0, 15.0), Align2::LEFT_CENTER);
-    painter.paint_text_unless_overlapping(
-        PaintedElementKind::SectionTitle,
-        place,
-        title,
-        "Timeline",
-        palette.text,
-    );
+    painter.paint_text_if_clear(PaintedElementKind::SectionTitle, place, title, "Timeline", palette.text);
     let flags = painter.paint_command_flags(&story.marks, rect.top() + COMMAND_FLAG_ROW_Y, nodes_end);
     painter.paint_time_ticks(rect.top() + 16.0, bottom);
     if peak > 0.0 {
@@ -899,12 +886,7 @@ fn paint_timeline(
     if !inputs.bare {
         painter.paint_playhead(marker, rect.top() + 22.0, bottom + 4.0);
     }
-    TimelineHitAreas {
-        arrow_filter: drawn,
-        operation_rects,
-        command_flag_rects,
-        milestone_rects_and_fact_indexes: diamonds,
-    }
+    TimelineHitAreas { arrow_filter: drawn, operation_rects, command_flag_rects, milestone_rects: diamonds }
 }
 
 /// Paints the lanes' headings, and an arrow above or below them if there are more lanes to scroll to.
@@ -957,7 +939,7 @@ fn paint_message_rate_labels(painter: &mut TimelinePainter<'_>, row: Rect, right
     let (style, colour) =
         (LabelStyle::proportional(TextSize::Small, FontWeight::Regular), painter.sight.palette.soft);
     let heading = (pos2(right_x + 5.0, row.center().y), Align2::RIGHT_CENTER);
-    painter.paint_text_unless_overlapping(PaintedElementKind::SectionTitle, heading, style, "load", colour);
+    painter.paint_text_if_clear(PaintedElementKind::SectionTitle, heading, style, "load", colour);
     let hint = if row.width() > 700.0 { "; zoom in to see each message" } else { "" };
     let text = format!("up to {}{hint}", format_with_unit(peak_rate.round(), "messages per second"));
     let size = painter.labels.cached_galley(painter.painter, style, &text).size();
@@ -969,7 +951,7 @@ fn paint_message_rate_labels(painter: &mut TimelinePainter<'_>, row: Rect, right
             3.0,
             painter.sight.palette.canvas,
         ));
-        painter.paint_text_unless_overlapping(
+        painter.paint_text_if_clear(
             PaintedElementKind::EventLabel,
             (rect.center(), Align2::CENTER_CENTER),
             style,

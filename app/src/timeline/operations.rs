@@ -15,7 +15,7 @@ use crate::theme::{TextSize, blend_colours, spacing};
 use crate::within::Within;
 
 /// Successful operations narrower than this are drawn as part of a band.
-const MIN_BOX_WIDTH: f32 = 7.0;
+const MIN_OPERATION_BOX_WIDTH: f32 = 7.0;
 /// Bars in a band that are closer than this are merged.
 const OPERATION_BAR_MERGE_GAP: f32 = 2.5;
 /// If there is less width per operation than this, only the notable operations are labelled.
@@ -30,7 +30,7 @@ impl TimelinePainter<'_> {
     pub fn operation_rect(&self, operation: &OperationRecord, end: Time) -> Option<Rect> {
         let now = self.sight.shown;
         if !self.sight.future && operation.invoked > now
-            || self.operation_highlight(operation) == CausalVisibility::Hidden
+            || self.operation_visibility(operation) == CausalVisibility::Hidden
         {
             return None;
         }
@@ -43,8 +43,8 @@ impl TimelinePainter<'_> {
         (rect.right() >= self.room.left() && rect.left() <= self.room.right()).then_some(rect)
     }
 
-    fn operation_highlight(&self, operation: &OperationRecord) -> CausalVisibility {
-        self.sight.lens.map_or(CausalVisibility::Normal, |lens| lens.operation_highlight(operation))
+    fn operation_visibility(&self, operation: &OperationRecord) -> CausalVisibility {
+        self.sight.lens.map_or(CausalVisibility::Normal, |lens| lens.operation_visibility(operation))
     }
 
     /// Paints the operations on the clients' lanes. Returns the rectangles of the visible ones, for hit testing.
@@ -68,7 +68,7 @@ impl TimelinePainter<'_> {
         for (rect, operation) in &seen {
             let plain =
                 operation.outcome == OperationOutcome::Ok && !in_proof(operation) && !is_selected(operation);
-            if !plain || rect.width() >= MIN_BOX_WIDTH || self.is_result_hidden(operation) {
+            if !plain || rect.width() >= MIN_OPERATION_BOX_WIDTH || self.is_result_hidden(operation) {
                 boxes.push((*rect, *operation));
                 continue;
             }
@@ -148,7 +148,7 @@ impl TimelinePainter<'_> {
         let palette = self.palette();
         let colour =
             if in_proof { palette.broken } else { self.faded_if_future(palette.soft, operation.invoked) };
-        let colour = self.dimmed_colour(colour, self.operation_highlight(operation));
+        let colour = self.dimmed_colour(colour, self.operation_visibility(operation));
         let stroke =
             Stroke::new(if in_proof { spacing::LINE_WIDTH + 0.3 } else { spacing::LINE_WIDTH }, colour);
         let round = CornerRadius::same(4);
@@ -190,7 +190,7 @@ impl TimelinePainter<'_> {
 
     /// Whether an operation's result must be hidden, because it is in the hidden future or unknown through the lens.
     fn is_result_hidden(&self, operation: &OperationRecord) -> bool {
-        let begun = self.operation_highlight(operation) == CausalVisibility::OutcomeUnknown;
+        let begun = self.operation_visibility(operation) == CausalVisibility::OutcomeUnknown;
         begun || !self.sight.future && operation.completed.is_some_and(|at| at > self.sight.shown)
     }
 
@@ -207,20 +207,20 @@ impl TimelinePainter<'_> {
         let text = if self.is_result_hidden(operation) {
             operation.label.to_string()
         } else {
-            operation.label_with_result()
+            operation.result_label()
         };
         let style = LabelStyle::monospace(TextSize::Small);
         let size = self.labels.cached_galley(self.painter, style, &text).size();
         let colour =
             if in_proof { palette.broken } else { self.faded_if_future(palette.text, operation.invoked) };
-        let colour = self.dimmed_colour(colour, self.operation_highlight(operation));
+        let colour = self.dimmed_colour(colour, self.operation_visibility(operation));
         let visible = rect.intersect(self.room);
         if visible.width() >= size.x + 12.0 {
             let at = visible.left_center() + vec2(6.0, 0.0);
             // A crown may cover the box's left end.
             let indent = (visible.width() - size.x - 12.0).min(28.0);
             let _ = [at, at + vec2(indent, 0.0)].into_iter().any(|at| {
-                self.paint_text_unless_overlapping(
+                self.paint_text_if_clear(
                     PaintedElementKind::OperationLabel,
                     (at, Align2::LEFT_CENTER),
                     style,
@@ -230,7 +230,7 @@ impl TimelinePainter<'_> {
             });
             return;
         }
-        if self.sight.rows.lacks_label_room {
+        if self.sight.rows.client_lanes_cramped {
             // Above the box is another lane, so the label goes beside it, if the operation is worth one.
             let beside = [
                 (rect.right_center() + vec2(4.0, 0.0), Align2::LEFT_CENTER),
@@ -240,13 +240,7 @@ impl TimelinePainter<'_> {
                 let ground = place.1.anchor_size(place.0, size);
                 if self.room.contains_rect(ground) && self.is_area_free(ground) {
                     self.shapes.push(Shape::rect_filled(ground, CornerRadius::same(3), palette.canvas));
-                    self.paint_text_unless_overlapping(
-                        PaintedElementKind::OperationLabel,
-                        place,
-                        style,
-                        &text,
-                        colour,
-                    );
+                    self.paint_text_if_clear(PaintedElementKind::OperationLabel, place, style, &text, colour);
                     break;
                 }
             }
@@ -273,7 +267,7 @@ impl TimelinePainter<'_> {
         if self.is_area_free(ground) {
             self.shapes.push(Shape::rect_filled(ground, CornerRadius::same(3), palette.canvas));
         }
-        self.paint_text_unless_overlapping(PaintedElementKind::OperationLabel, place, style, &text, colour);
+        self.paint_text_if_clear(PaintedElementKind::OperationLabel, place, style, &text, colour);
     }
 }
 

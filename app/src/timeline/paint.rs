@@ -5,7 +5,7 @@ use eframe::egui::{
     vec2,
 };
 use sim::names::DisplayNames;
-use sim::timeline_data::{ActorStatePeriod, ActorTimelineState, ExecutedCommand, RoleCategory, TimelineLane};
+use sim::timeline_data::{ActorStatePeriod, ExecutedCommand, RoleCategory, TimelineLane, TimelineState};
 use sim::{Time, TimelineData};
 
 use super::arrows::DIMMED_ARROW_FADE_AMOUNT;
@@ -21,7 +21,7 @@ use crate::within::Within;
 /// The thickness of the band for a leader, a candidate or a paused node.
 const STATE_BAND_THICKNESS: f32 = 7.5;
 /// The playhead's handle: `[half-width, extent up, extent down]`.
-const PLAYHEAD_HANDLE_SIDE_UP_DOWN: [f32; 3] = [6.5, 4.0, 10.0];
+const PLAYHEAD_HANDLE_EXTENTS: [f32; 3] = [6.5, 4.0, 10.0];
 /// The minimum distance between two crowns on a lane.
 const MIN_LEADER_ICON_SPACING: f32 = 15.0;
 /// The minimum horizontal gap between labels.
@@ -72,7 +72,7 @@ impl<'a> TimelinePainter<'a> {
     pub fn flush_shapes_and_icons(&mut self) {
         self.painter.extend(std::mem::take(&mut self.shapes));
         for (icon, at, size, colour) in self.queued_icons.drain(..) {
-            icons::paint_on_background(self.painter, icon, at, size, colour, self.sight.palette.canvas);
+            icons::paint_icon_on_background(self.painter, icon, at, size, colour, self.sight.palette.canvas);
         }
     }
 
@@ -116,7 +116,7 @@ impl<'a> TimelinePainter<'a> {
     }
 
     /// Paints `text` unless it would overlap something. Returns whether it was painted.
-    pub fn paint_text_unless_overlapping(
+    pub fn paint_text_if_clear(
         &mut self,
         kind: PaintedElementKind,
         (at, anchor): (Pos2, Align2),
@@ -160,7 +160,7 @@ impl<'a> TimelinePainter<'a> {
             );
             let x = x.min(self.room.right() + 8.0);
             let place = (pos2(x, y), Align2::CENTER_CENTER);
-            self.paint_text_unless_overlapping(
+            self.paint_text_if_clear(
                 PaintedElementKind::AxisLabel,
                 place,
                 LabelStyle::monospace(TextSize::Small),
@@ -218,7 +218,7 @@ impl<'a> TimelinePainter<'a> {
         }
         let thickness =
             if self.sight.rows.folded_nodes.contains(&lane.actor) { 2.5 } else { STATE_BAND_THICKNESS };
-        let bands = self.state_periods_visible_through_filter(lane);
+        let bands = self.known_state_periods(lane);
         let (first, last) = self.sight.axis.visible_time_range();
         let start = bands.partition_point(|band| band.from <= first).saturating_sub(1);
         let mut crown_after = f32::MIN;
@@ -230,13 +230,10 @@ impl<'a> TimelinePainter<'a> {
             let until = bands.get(index + 1).map_or(end, |next| next.from.min(end));
             let left = self.sight.axis.time_to_x(band.from).max(self.room.left());
             let right = self.sight.axis.time_to_x(until).min(self.room.right());
-            if !lane.actor.is_client()
-                || !matches!(band.state, ActorTimelineState::Up | ActorTimelineState::Role(_))
-            {
+            if !lane.actor.is_client() || !matches!(band.state, TimelineState::Up | TimelineState::Role(_)) {
                 self.paint_state_band(band, (y, thickness), left, right);
             }
-            let leads =
-                matches!(band.state, ActorTimelineState::Role(role) if role.rank == RoleCategory::Leader);
+            let leads = matches!(band.state, TimelineState::Role(role) if role.rank == RoleCategory::Leader);
             if leads && band.from >= first && left > crown_after {
                 let veiled = self.sight.lens.is_some_and(|lens| lens.is_dimmed_at(lane.actor, band.from));
                 let highlight = if veiled { CausalVisibility::Dimmed } else { CausalVisibility::Normal };
@@ -261,13 +258,13 @@ impl<'a> TimelinePainter<'a> {
 
     /// The state bands of a lane that the observing node knows about under a knowledge lens. The last known state is assumed
     /// to continue. Without a lens, returns all bands.
-    fn state_periods_visible_through_filter<'l>(&self, lane: &'l TimelineLane) -> &'l [ActorStatePeriod] {
+    fn known_state_periods<'l>(&self, lane: &'l TimelineLane) -> &'l [ActorStatePeriod] {
         match self.sight.lens {
             Some(lens) if lens.dimmed_lane_interval(lane.actor).is_some() => {
                 let known = lane
                     .bands
                     .iter()
-                    .rposition(|band| lens.event_highlight(band.event) != CausalVisibility::Hidden);
+                    .rposition(|band| lens.event_visibility(band.event) != CausalVisibility::Hidden);
                 &lane.bands[..known.map_or(0, |last| last + 1)]
             }
             _ => &lane.bands,
@@ -342,7 +339,7 @@ impl<'a> TimelinePainter<'a> {
             let shade = |colour| if pale { blend_colours(colour, palette.canvas, 170) } else { colour };
             let thin = |width| Stroke::new(width, shade(palette.follower));
             match band.state {
-                ActorTimelineState::Role(role) => match role.rank {
+                TimelineState::Role(role) => match role.rank {
                     RoleCategory::Leader | RoleCategory::Candidate => {
                         let rect = Rect::from_min_max(
                             pos2(from, y - thickness / 2.0),
@@ -360,11 +357,11 @@ impl<'a> TimelinePainter<'a> {
                         self.shapes.push(Shape::hline(from..=to, y, thin(spacing::LINE_WIDTH)));
                     }
                 },
-                ActorTimelineState::Up => {
+                TimelineState::Up => {
                     self.shapes.push(Shape::hline(from..=to, y, thin(spacing::HAIRLINE_WIDTH)))
                 }
-                ActorTimelineState::Down => self.paint_crash_mark(y, from, to, left, shade(palette.down)),
-                ActorTimelineState::Paused => self.paint_paused_band(y, from, to, shade(palette.down)),
+                TimelineState::Down => self.paint_crash_mark(y, from, to, left, shade(palette.down)),
+                TimelineState::Paused => self.paint_paused_band(y, from, to, shade(palette.down)),
             }
         }
     }
@@ -421,7 +418,7 @@ impl<'a> TimelinePainter<'a> {
         let shown = marks.get(start..end).unwrap_or_default();
         for mark in shown.iter().filter(|mark| !mark.is_client_request()) {
             let highlight =
-                self.sight.lens.map_or(CausalVisibility::Normal, |lens| lens.event_highlight(mark.event));
+                self.sight.lens.map_or(CausalVisibility::Normal, |lens| lens.event_visibility(mark.event));
             if highlight == CausalVisibility::Hidden {
                 continue;
             }
@@ -433,7 +430,7 @@ impl<'a> TimelinePainter<'a> {
             let word = self.lab_names.display_command_word(&mark.word);
             let size = self.labels.cached_galley(self.painter, style, word).size() + vec2(14.0, 4.0);
             // Centre the label on its pole, or else put it beside the pole: the playhead is often at the latest command.
-            let beside = PLAYHEAD_HANDLE_SIDE_UP_DOWN[0] + 3.0;
+            let beside = PLAYHEAD_HANDLE_EXTENTS[0] + 3.0;
             let places = [x - size.x / 2.0, x + beside, x - beside - size.x].map(|left| {
                 let left = left.within(self.room.left(), self.room.right() + 8.0 - size.x);
                 Rect::from_min_size(pos2(left, y - size.y / 2.0), size)
@@ -463,7 +460,7 @@ impl<'a> TimelinePainter<'a> {
             let colour = self.faded_if_future(if quiet { palette.soft } else { palette.text }, mark.at);
             let colour = self.dimmed_colour(colour, highlight);
             self.paint_text(rect.center(), Align2::CENTER_CENTER, style, word, colour);
-            self.things.push(PaintedElement::from_rect(PaintedElementKind::TimelineCommandMarker, rect));
+            self.things.push(PaintedElement::from_rect(PaintedElementKind::CommandFlag, rect));
             flags.push((rect, mark));
         }
         flags
@@ -471,13 +468,13 @@ impl<'a> TimelinePainter<'a> {
 
     /// Reserves space for the playhead's handle and the violation icon, so that labels avoid them. Returns the icon's
     /// position, if it is visible.
-    pub fn reserve_playhead_and_violation_space(
+    pub fn reserve_marker_space(
         &mut self,
         top: f32,
         playhead: Option<Time>,
         violated_at: Option<Time>,
     ) -> Option<Pos2> {
-        let [half, up, down] = PLAYHEAD_HANDLE_SIDE_UP_DOWN;
+        let [half, up, down] = PLAYHEAD_HANDLE_EXTENTS;
         let x = playhead.map_or(f32::NAN, |playhead| self.sight.axis.time_to_x(playhead));
         if self.room.expand(6.0).x_range().contains(x) {
             let rect = Rect::from_min_max(pos2(x - half, top - up), pos2(x + half, top + down));
@@ -513,7 +510,7 @@ impl<'a> TimelinePainter<'a> {
             return;
         }
         self.shapes.push(Shape::vline(x, top..=bottom, Stroke::new(2.0, act)));
-        let [half, up, down] = PLAYHEAD_HANDLE_SIDE_UP_DOWN;
+        let [half, up, down] = PLAYHEAD_HANDLE_EXTENTS;
         let handle = vec![
             pos2(x - half, top - up),
             pos2(x + half, top - up),
@@ -566,7 +563,7 @@ impl<'a> TimelinePainter<'a> {
 }
 
 /// The slider under the lanes, which spans the whole run.
-pub struct Scrubber<'a> {
+pub struct RunScrubber<'a> {
     /// The slider's track, in screen coordinates.
     pub rail: Rect,
     /// The length of the run.
@@ -585,7 +582,7 @@ pub struct Scrubber<'a> {
     pub broken_at: Option<Time>,
 }
 
-impl Scrubber<'_> {
+impl RunScrubber<'_> {
     /// Converts a time to an x coordinate on the track.
     pub fn time_to_x(&self, at: Time) -> f32 {
         let part = at.seconds() / self.whole.seconds().max(1e-9);

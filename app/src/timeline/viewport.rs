@@ -12,7 +12,7 @@ use crate::theme::Palette;
 use crate::within::Within;
 
 /// A lost message's arrow stops this fraction of a lane's height short of its receiver.
-const LOST_ARROW_GAP_FRACTION: f32 = 0.45;
+const LOST_ARROW_GAP_IN_LANES: f32 = 0.45;
 /// The flight time that is assumed when the real one is unknown, in nanoseconds.
 const ASSUMED_MESSAGE_LATENCY_NANOS: u64 = 60_000_000;
 
@@ -43,8 +43,8 @@ impl TimelineViewport<'_> {
         let from = self.top + self.rows.lane_y(arrow.from)?;
         let to = self.top + self.rows.lane_y(arrow.to)?;
         // A lost message ends between two lanes, near its receiver. On a line, it would seem to have reached that actor.
-        let short = self.rows.step * LOST_ARROW_GAP_FRACTION * (to - from).signum();
-        let (until, y) = match self.arrow_highlight(arrow) {
+        let short = self.rows.step * LOST_ARROW_GAP_IN_LANES * (to - from).signum();
+        let (until, y) = match self.arrow_visibility(arrow) {
             CausalVisibility::Hidden => return None,
             // The observer does not know whether the message arrived.
             CausalVisibility::OutcomeUnknown => {
@@ -74,8 +74,8 @@ impl TimelineViewport<'_> {
     }
 
     /// The lens's highlight level for an arrow.
-    pub(super) fn arrow_highlight(&self, arrow: &MessageArrow) -> CausalVisibility {
-        self.lens.map_or(CausalVisibility::Normal, |lens| lens.message_highlight(arrow))
+    pub(super) fn arrow_visibility(&self, arrow: &MessageArrow) -> CausalVisibility {
+        self.lens.map_or(CausalVisibility::Normal, |lens| lens.message_visibility(arrow))
     }
 
     fn expected_arrival(&self, index: usize, arrow: &MessageArrow) -> Time {

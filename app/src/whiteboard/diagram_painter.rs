@@ -61,7 +61,7 @@ pub(super) struct DiagramPainter<'p, 'a> {
     /// The rectangles of the text drawn so far.
     pub text_rects: Vec<Rect>,
     /// Other areas that labels must avoid.
-    pub rects_labels_must_avoid: Vec<Rect>,
+    pub label_obstacles: Vec<Rect>,
     /// The items that can be hovered or clicked. Later ones are on top.
     pub interactive_item_rects: Vec<(Rect, &'a DiagramItem)>,
 }
@@ -71,7 +71,7 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
         Self {
             painter,
             text_rects: Vec::new(),
-            rects_labels_must_avoid: Vec::new(),
+            label_obstacles: Vec::new(),
             interactive_item_rects: Vec::new(),
         }
     }
@@ -217,11 +217,8 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
                 let shift = (bounds.left() - rect.left()).max(0.0) + (bounds.right() - rect.right()).min(0.0);
                 let rect = rect.translate(vec2(shift, 0.0));
                 let padded = rect.expand2(vec2(2.0, -0.5));
-                let collides = self
-                    .text_rects
-                    .iter()
-                    .chain(&self.rects_labels_must_avoid)
-                    .any(|other| other.intersects(padded));
+                let collides =
+                    self.text_rects.iter().chain(&self.label_obstacles).any(|other| other.intersects(padded));
                 (!collides && rect.top() >= bounds.top() - 1.0 && rect.bottom() <= bounds.bottom() + 1.0)
                     .then_some(rect)
             });

@@ -72,7 +72,7 @@ pub(super) fn size_hint(pen: &mut DiagramPainter<'_, '_>, graph: &Graph, width: 
             (size(columns, card_count.div_ceil(columns)), columns)
         }
         GraphLayout::FixedGrid => (size(columns, rows), columns),
-        GraphLayout::GridClippedLeft => (size(columns.min(MIN_VISIBLE_COLUMNS), rows), columns.max(8)),
+        GraphLayout::GridKeepRightmost => (size(columns.min(MIN_VISIBLE_COLUMNS), rows), columns.max(8)),
         GraphLayout::Ring => {
             let (columns, rows) = ring_grid_dimensions(card_count);
             (vec2(columns.into(), rows.into()) * (card + vec2(18.0, 16.0)), columns)
@@ -136,7 +136,7 @@ fn card_rects(graph: &Graph, rect: Rect, card_size: Vec2, gap: Vec2) -> Vec<Opti
     let flows = graph.layout == GraphLayout::WrappingFlow;
     let (columns, rows) =
         if flows { (fit.min(card_count), card_count.div_ceil(fit)) } else { columns_and_rows_used(graph) };
-    let hidden = if graph.layout == GraphLayout::GridClippedLeft { columns.saturating_sub(fit) } else { 0 };
+    let hidden = if graph.layout == GraphLayout::GridKeepRightmost { columns.saturating_sub(fit) } else { 0 };
     let between = vec2((columns - hidden - 1).max(1).into(), (rows - 1).max(1).into());
     let step =
         ((rect.size() - card_size) / between).min(card_size + gap + vec2(36.0, 26.0)).max(card_size + gap);
@@ -198,7 +198,7 @@ pub(super) fn draw_graph<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, graph
 }
 
 fn draw_card<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, card: &'a GraphCard) {
-    pen.rects_labels_must_avoid.push(rect);
+    pen.label_obstacles.push(rect);
     if card.lines.is_empty() {
         return pen.draw_labelled_box(rect, &card.heading);
     }
@@ -236,7 +236,7 @@ fn draw_card<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, card: &'a GraphCa
             pen.draw_box(place, line.style);
         }
         let is_button = line.style == ItemStyle::Plain
-            && matches!(line.click_action, ClickAction::RunCommand(_) | ClickAction::PromptThenRun(_));
+            && matches!(line.click_action, ClickAction::RunCommand(_) | ClickAction::PromptForCommand(_));
         let ink = if is_button { pen.painter.palette.act } else { pen.text_colour_in_box(line.style) };
         pen.draw_text(
             at + vec2(1.0, 0.0),

@@ -170,7 +170,7 @@ fn draw_row_markers<'a>(
             _ => Vec2::UP,
         };
         pen.draw_triangle(pos2(x, y) + direction * 4.0, direction, pen.line_colour(item.style));
-        pen.rects_labels_must_avoid.push(Rect::from_center_size(pos2(x, y), vec2(7.0, 7.0)));
+        pen.label_obstacles.push(Rect::from_center_size(pos2(x, y), vec2(7.0, 7.0)));
         let places = [(pos2(x + 7.0, y), Align2::LEFT_CENTER), (pos2(x - 7.0, y), Align2::RIGHT_CENTER)];
         pen.try_draw_label(&places, item, below);
     }

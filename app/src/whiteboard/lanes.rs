@@ -1,8 +1,8 @@
-//! Draws [`LaneDiagram`]: intervals, instants and arrows on a time axis.
+//! Draws [`Swimlanes`]: intervals, instants and arrows on a time axis.
 
 use eframe::egui::{Align2, Pos2, Rangef, Rect, Shape, pos2, vec2};
 use sim::Time;
-use sim::whiteboard::{DiagramItem, IntervalBar, ItemStyle, Lane, LaneDiagram};
+use sim::whiteboard::{DiagramItem, IntervalBar, ItemStyle, Lane, Swimlanes};
 
 use super::DiagramSizeHint;
 use super::diagram_painter::{self, DiagramPainter, LABEL_LINE_HEIGHT};
@@ -17,7 +17,7 @@ const MAX_BAR_STACK_LEVELS: usize = 3;
 const AXIS_HEIGHT: f32 = 16.0;
 
 /// The bars of a lane that are in view, each with its level. Earlier bars in the list take the upper levels.
-fn visible_bars_with_levels<'a>(lane: &'a Lane, lanes: &LaneDiagram) -> Vec<(&'a IntervalBar, usize)> {
+fn visible_bars_with_levels<'a>(lane: &'a Lane, lanes: &Swimlanes) -> Vec<(&'a IntervalBar, usize)> {
     let mut placed: Vec<(&IntervalBar, usize)> = Vec::new();
     for bar in lane.bars.iter().filter(|bar| bar.to >= lanes.start_time && bar.from <= lanes.end_time) {
         let is_free = |level: &usize| {
@@ -28,23 +28,22 @@ fn visible_bars_with_levels<'a>(lane: &'a Lane, lanes: &LaneDiagram) -> Vec<(&'a
     placed
 }
 
-fn bar_stack_level_count(bars: &[(&IntervalBar, usize)]) -> f32 {
+fn bar_stack_depth(bars: &[(&IntervalBar, usize)]) -> f32 {
     bars.iter().map(|(_, level)| level + 1).max().unwrap_or(0) as f32
 }
 
 /// The minimum height of a lane: its bars, and a line for its points.
 fn lane_height(lane: &Lane, bars: &[(&IntervalBar, usize)]) -> f32 {
     let heading = if lane.heading.text.contains('\n') { 30.0 } else { BAR_HEIGHT + 3.0 };
-    (bar_stack_level_count(bars) * BAR_HEIGHT
-        + if lane.points.is_empty() { 3.0 } else { LABEL_LINE_HEIGHT + 4.0 })
-    .max(heading)
+    (bar_stack_depth(bars) * BAR_HEIGHT + if lane.points.is_empty() { 3.0 } else { LABEL_LINE_HEIGHT + 4.0 })
+        .max(heading)
 }
 
-fn markers_height(lanes: &LaneDiagram) -> f32 {
+fn markers_height(lanes: &Swimlanes) -> f32 {
     lanes.time_markers.len().min(2) as f32 * LABEL_LINE_HEIGHT + 2.0
 }
 
-pub(super) fn size_hint(lanes: &LaneDiagram) -> DiagramSizeHint {
+pub(super) fn size_hint(lanes: &Swimlanes) -> DiagramSizeHint {
     let height: f32 =
         lanes.lanes.iter().map(|lane| lane_height(lane, &visible_bars_with_levels(lane, lanes))).sum();
     DiagramSizeHint {
@@ -53,7 +52,7 @@ pub(super) fn size_hint(lanes: &LaneDiagram) -> DiagramSizeHint {
     }
 }
 
-pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes: &'a LaneDiagram) {
+pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes: &'a Swimlanes) {
     let heading = pen.heading_column_width(&mut lanes.lanes.iter().map(|lane| &lane.heading), rect.width());
     let spare =
         ((rect.height() - size_hint(lanes).min_size.y) / lanes.lanes.len().max(1) as f32).within(0.0, 26.0);
@@ -85,7 +84,7 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
         let line = if bars.is_empty() {
             band.center().y
         } else {
-            first + bar_stack_level_count(&bars) * BAR_HEIGHT + LABEL_LINE_HEIGHT / 2.0
+            first + bar_stack_depth(&bars) * BAR_HEIGHT + LABEL_LINE_HEIGHT / 2.0
         };
         for (time, item) in lane.points.iter().filter(|(time, _)| in_view(time)) {
             labels.push((draw_instant_marker(pen, pos2(x(*time), line), item), item));
@@ -136,7 +135,7 @@ fn draw_bar<'a>(
     let is_covered = pen.text_rects.iter().any(|text| text.intersects(bar_rect.shrink(1.0)));
     let fits = !is_covered
         && (pen.item_width(diagram_painter::label_font(), item) + 4.0).min(110.0) <= bar_rect.width();
-    pen.rects_labels_must_avoid.push(bar_rect);
+    pen.label_obstacles.push(bar_rect);
     if fits {
         pen.draw_labelled_box(bar_rect, item);
         return None;
@@ -164,7 +163,7 @@ fn draw_instant_marker<'a>(
     let dot = Rect::from_center_size(centre, vec2(6.0, 6.0));
     pen.interactive_item_rects.push((dot.expand(3.0), item));
     if item.style != ItemStyle::Faint {
-        pen.rects_labels_must_avoid.push(dot);
+        pen.label_obstacles.push(dot);
     }
     let mut places = label_positions_beside(dot).to_vec();
     places.push((dot.center_bottom() + vec2(0.0, 1.0), Align2::CENTER_TOP));

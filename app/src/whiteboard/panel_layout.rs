@@ -149,7 +149,7 @@ fn lay_out_panel<'a>(
         .iter()
         .map(|(rect, _)| rect)
         .chain(&pen.text_rects)
-        .chain(&pen.rects_labels_must_avoid);
+        .chain(&pen.label_obstacles);
     let end =
         drawn.map(|rect| rect.bottom() + 6.0).reduce(f32::max).unwrap_or(diagram_size.y).min(diagram_size.y);
     let mut caption_layer = CachedShapeLayer::default();

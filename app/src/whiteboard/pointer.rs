@@ -11,8 +11,8 @@ use crate::action::{Selection, UiAction};
 use crate::theme;
 use crate::widgets;
 
-/// The popup in which the user types the argument of a [`ClickAction::PromptThenRun`] command.
-struct CommandPrompt {
+/// The popup in which the user types the argument of a [`ClickAction::PromptForCommand`] command.
+struct CommandArgumentPrompt {
     command_template: String,
     question: String,
     anchor_rect: Rect,
@@ -25,7 +25,7 @@ struct CommandPrompt {
 /// The state of the user's interaction with a picture.
 #[derive(Default)]
 pub(super) struct WhiteboardInteraction {
-    prompt: Option<CommandPrompt>,
+    prompt: Option<CommandArgumentPrompt>,
 }
 
 /// An item's label on one line.
@@ -54,7 +54,7 @@ impl WhiteboardInteraction {
     ) {
         let hits = || hits.iter().map(|(rect, item)| (rect.translate(panel.rect.min.to_vec2()), item));
         let is_button = |item: &DiagramItem| {
-            matches!(item.click_action, ClickAction::RunCommand(_) | ClickAction::PromptThenRun(_))
+            matches!(item.click_action, ClickAction::RunCommand(_) | ClickAction::PromptForCommand(_))
         };
         for (index, (rect, item)) in hits().filter(|(_, item)| is_button(item)).enumerate() {
             let button = ui.interact(rect, panel.id.with(index), Sense::click());
@@ -101,9 +101,9 @@ impl WhiteboardInteraction {
             ClickAction::RunCommand(command_template) => {
                 actions.push(parse_command_action(playback, command_template).unwrap_or_else(UiAction::Say))
             }
-            ClickAction::PromptThenRun(command_template) => {
+            ClickAction::PromptForCommand(command_template) => {
                 let (command_template, question) = (command_template.clone(), item.tooltip.clone());
-                self.prompt = Some(CommandPrompt {
+                self.prompt = Some(CommandArgumentPrompt {
                     command_template,
                     question,
                     anchor_rect,

@@ -133,7 +133,7 @@ impl<'a> Button<'a> {
             };
             if let Some(icon) = self.icon {
                 let centre = rect.left_center() + vec2(left - rect.left() + spacing::ICON_SIZE / 2.0, 0.0);
-                icons::paint_on_background(ui.painter(), icon, centre, spacing::ICON_SIZE, ink, fill);
+                icons::paint_icon_on_background(ui.painter(), icon, centre, spacing::ICON_SIZE, ink, fill);
                 left += icon_width;
             }
             paint_text_left_aligned(ui, rect, left, label);
@@ -218,7 +218,7 @@ pub fn icon_button(ui: &mut Ui, icon: Icon, name: &str, shortcut: &str) -> Respo
         paint_focus_ring(ui, &response, rect, spacing::CONTROL_CORNER_RADIUS);
         let ink = if busy { palette.text } else { palette.soft };
         let size = if theme::is_touch_mode(ui) { spacing::LARGE_ICON_SIZE } else { spacing::ICON_SIZE };
-        icons::paint_on_background(ui.painter(), icon, rect.center(), size, ink, ground);
+        icons::paint_icon_on_background(ui.painter(), icon, rect.center(), size, ink, ground);
     }
     with_tooltip(response, name, shortcut).on_hover_cursor(CursorIcon::PointingHand)
 }

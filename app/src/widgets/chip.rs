@@ -110,7 +110,7 @@ pub fn width_limited_verdict_badge(ui: &mut Ui, verdict: Verdict, text: &str, ma
         ui.painter().rect_filled(pill, CornerRadius::same((spacing::ROW_HEIGHT / 2.0) as u8), ground);
         paint_focus_ring(ui, &response, pill, (spacing::ROW_HEIGHT / 2.0) as u8);
         let centre = pill.left_center() + vec2(6.0 + spacing::ICON_SIZE / 2.0, 0.0);
-        icons::paint_on_background(
+        icons::paint_icon_on_background(
             ui.painter(),
             verdict_icon(verdict),
             centre,

@@ -87,7 +87,7 @@ fn row_with_check_mark(
 }
 
 /// The width to which the widest tabs must shrink so that all tabs fit into `available_width`. Infinite if they already fit.
-pub(crate) fn tab_width_cap_to_fit(widths: &[f32], mut available_width: f32) -> f32 {
+pub(crate) fn max_tab_width_to_fit(widths: &[f32], mut available_width: f32) -> f32 {
     let mut sorted = widths.to_vec();
     sorted.sort_by(f32::total_cmp);
     for (index, width) in sorted.iter().enumerate() {
@@ -111,7 +111,7 @@ pub fn tab_bar(ui: &mut Ui, labels: &[&str], active_index: usize) -> Option<usiz
     let room = |gap: f32| ui.available_width() - (gap + 6.0) * labels.len() as f32 + gap;
     // Crowded tabs move closer together before any of them is elided.
     let gap = if widths.iter().sum::<f32>() <= room(20.0) { 20.0 } else { 10.0 };
-    let limit = tab_width_cap_to_fit(&widths, room(gap));
+    let limit = max_tab_width_to_fit(&widths, room(gap));
     ui.horizontal(|ui| {
         ui.spacing_mut().item_spacing.x = gap;
         for (index, name) in labels.iter().enumerate() {
@@ -213,7 +213,7 @@ pub fn segmented_control(ui: &mut Ui, labels: &[&str], selected_index: usize) ->
 
 /// Shows a lesson's progress as one dot per step, followed by "Step 3 of 6". `current` counts from zero.
 pub fn step_progress_dots(ui: &mut Ui, current: usize, total: usize) -> Response {
-    const DOT_SPACING: f32 = 18.0;
+    const PROGRESS_DOT_SPACING: f32 = 18.0;
     let palette = theme::palette(ui);
     let progress_text = format!("Step {} of {total}", (current + 1).min(total));
     let words = layout_single_line(
@@ -225,14 +225,14 @@ pub fn step_progress_dots(ui: &mut Ui, current: usize, total: usize) -> Response
     );
     // If the dots do not fit, show only the text.
     let room = ui.available_width() - words.size().x - spacing::WIDE_GAP;
-    let dots = if total as f32 * DOT_SPACING <= room { total } else { 0 };
-    let words_left = if dots == 0 { 0.0 } else { dots as f32 * DOT_SPACING + 14.0 };
+    let dots = if total as f32 * PROGRESS_DOT_SPACING <= room { total } else { 0 };
+    let words_left = if dots == 0 { 0.0 } else { dots as f32 * PROGRESS_DOT_SPACING + 14.0 };
     let size = vec2(words_left + words.size().x, 20.0);
     let (rect, response) = ui.allocate_exact_size(size, Sense::hover());
     let enabled = ui.is_enabled();
     response.widget_info(|| WidgetInfo::labeled(Role::ProgressIndicator, enabled, &progress_text));
     for index in 0..dots {
-        let centre = pos2(rect.left() + 6.0 + index as f32 * DOT_SPACING, rect.center().y);
+        let centre = pos2(rect.left() + 6.0 + index as f32 * PROGRESS_DOT_SPACING, rect.center().y);
         let colour = match index.cmp(&current) {
             std::cmp::Ordering::Less => palette.soft,
             std::cmp::Ordering::Equal => palette.act,

@@ -23,7 +23,7 @@ pub use chip::{
     width_limited_verdict_badge,
 };
 pub use choice::{checkbox_row, radio_row, segmented_control, step_progress_dots, tab_bar};
-pub(crate) use choice::{segmented_control_or_radio_rows, tab_width_cap_to_fit};
+pub(crate) use choice::{max_tab_width_to_fit, segmented_control_or_radio_rows};
 pub use code::{CodeEditor, fixed_height_code_editor};
 pub(crate) use code::{highlight_rhai, token_format};
 pub use field::{slider, text_field};

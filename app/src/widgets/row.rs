@@ -220,7 +220,7 @@ fn verdict_heading_from_galley(ui: &mut Ui, verdict: Verdict, text: &str, galley
     let (rect, response) = ui.allocate_exact_size(size, Sense::hover());
     set_accessible_name(ui, &response, Role::Label, text);
     let centre = rect.left_center() + vec2(spacing::ICON_SIZE / 2.0, 0.0);
-    icons::paint_on_background(
+    icons::paint_icon_on_background(
         ui.painter(),
         verdict_icon(verdict),
         centre,
@@ -251,7 +251,7 @@ pub fn guarantee_status_row(ui: &mut Ui, verdict: Verdict, text: &str) -> Respon
         paint_focus_ring(ui, &response, rect, 4);
         let centre = rect.left_center() + vec2(spacing::ICON_SIZE / 2.0, 0.0);
         let colour = palette.verdict_colour(verdict);
-        icons::paint_on_background(
+        icons::paint_icon_on_background(
             ui.painter(),
             verdict_icon(verdict),
             centre,

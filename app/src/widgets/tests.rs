@@ -136,9 +136,9 @@ fn tabs_and_segments_return_the_clicked_index() {
 
 #[test]
 fn only_the_widest_tabs_shrink() {
-    assert_eq!(tab_width_cap_to_fit(&[40.0, 100.0], 140.0), f32::INFINITY);
-    assert_eq!(tab_width_cap_to_fit(&[100.0, 40.0, 120.0], 200.0), 80.0);
-    assert_eq!(tab_width_cap_to_fit(&[100.0], -5.0), 0.0);
+    assert_eq!(max_tab_width_to_fit(&[40.0, 100.0], 140.0), f32::INFINITY);
+    assert_eq!(max_tab_width_to_fit(&[100.0, 40.0, 120.0], 200.0), 80.0);
+    assert_eq!(max_tab_width_to_fit(&[100.0], -5.0), 0.0);
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 /// A program to run in virtual time.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Launch {
+pub struct LaunchConfig {
     /// A path, or a name without a slash to look up in `PATH`.
     pub program: PathBuf,
     pub args: Vec<OsString>,
@@ -16,10 +16,10 @@ pub struct Launch {
     pub inherits_env: bool,
     /// Determines the program's random bytes, process IDs and thread order. Give each node and each restart its own seed.
     pub seed: u64,
-    pub limits: Limits,
+    pub limits: ProcessLimits,
 }
 
-impl Launch {
+impl LaunchConfig {
     /// A launch with no arguments, no extra environment and the default limits.
     pub fn new(program: impl Into<PathBuf>, seed: u64) -> Self {
         Self {
@@ -28,37 +28,37 @@ impl Launch {
             env: Vec::new(),
             inherits_env: true,
             seed,
-            limits: Limits::default(),
+            limits: ProcessLimits::default(),
         }
     }
 }
 
 /// Bounds on a program's work. Exceeding one kills the program, and the step returns an [`Error`](crate::Error).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Limits {
+pub struct ProcessLimits {
     /// The CPU time that a thread may use between two intercepted system calls.
-    pub spin_time: Duration,
+    pub max_spin_time: Duration,
     /// The number of intercepted system calls in one step.
-    pub syscalls_per_step: u64,
+    pub max_syscalls_per_step: u64,
     /// The bytes written in one step, to standard output and standard error together.
-    pub output_bytes_per_step: usize,
+    pub max_bytes_per_step: usize,
     /// The lines written in one step, to standard output and standard error together.
-    pub output_lines_per_step: usize,
+    pub max_lines_per_step: usize,
     /// The number of live threads, in all of the program's processes together.
-    pub threads: usize,
+    pub max_threads: usize,
     /// The resident memory of one process. It is sampled only during long steps, to stop a runaway loop.
-    pub memory_bytes: u64,
+    pub max_memory_bytes: u64,
 }
 
-impl Default for Limits {
+impl Default for ProcessLimits {
     fn default() -> Self {
         Self {
-            spin_time: Duration::from_secs(3),
-            syscalls_per_step: 500_000,
-            output_bytes_per_step: 16 << 20,
-            output_lines_per_step: 50_000,
-            threads: 2_000,
-            memory_bytes: 2 << 30,
+            max_spin_time: Duration::from_secs(3),
+            max_syscalls_per_step: 500_000,
+            max_bytes_per_step: 16 << 20,
+            max_lines_per_step: 50_000,
+            max_threads: 2_000,
+            max_memory_bytes: 2 << 30,
         }
     }
 }

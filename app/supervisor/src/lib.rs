@@ -2,7 +2,7 @@
 //!
 //! [`Process::spawn`] starts the program, and each [`Process::step`] sets its clocks, gives it at most one line of input and
 //! runs it until every thread is blocked. The supervisor needs Linux on x86-64; on other systems the crate compiles and
-//! [`availability`] returns an error. It is not a sandbox. README.md describes the mechanism and its limits.
+//! [`check_platform_support`] returns an error. It is not a sandbox. README.md describes the mechanism and its limits.
 
 mod error;
 mod launch;
@@ -18,12 +18,12 @@ use linux as platform;
 use unsupported as platform;
 
 pub use error::Error;
-pub use launch::{Launch, Limits};
-pub use step::{Clocks, Exit, Step};
+pub use launch::{LaunchConfig, ProcessLimits};
+pub use step::{ClockReadings, ProcessExit, StepOutput};
 
 /// Checks that this system can run programs in virtual time: Linux on x86-64, with ptrace and seccomp allowed.
-pub fn availability() -> Result<(), Error> {
-    platform::availability()
+pub fn check_platform_support() -> Result<(), Error> {
+    platform::check_platform_support()
 }
 
 /// A supervised program, with all of its threads and child processes. Dropping it kills them all.
@@ -32,7 +32,7 @@ pub struct Process(platform::Process);
 
 impl Process {
     /// Loads the program and stops it before its first instruction. It starts to run in the first [`Process::step`].
-    pub fn spawn(launch: &Launch) -> Result<Self, Error> {
+    pub fn spawn(launch: &LaunchConfig) -> Result<Self, Error> {
         platform::Process::spawn(launch).map(Self)
     }
 
@@ -40,7 +40,7 @@ impl Process {
     ///
     /// After an error, the program has been killed and every later step returns the same error. After the program has exited,
     /// every later step reports the same exit and no output.
-    pub fn step(&mut self, clocks: Clocks, input: Option<&str>) -> Result<Step, Error> {
+    pub fn step(&mut self, clocks: ClockReadings, input: Option<&str>) -> Result<StepOutput, Error> {
         self.0.step(clocks, input)
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
-use supervisor::{Clocks, Launch, Process};
+use supervisor::{ClockReadings, LaunchConfig, Process};
 
 pub const MILLISECOND: u64 = 1_000_000;
 pub const SECOND: u64 = 1_000 * MILLISECOND;
@@ -12,8 +12,8 @@ pub const EPOCH: u64 = 1_700_000_000 * SECOND;
 const REQUEST_INTERVAL: u64 = 100 * MILLISECOND;
 const RECOVERY_TIME: u64 = 2 * SECOND;
 
-pub fn clocks(time: u64) -> Clocks {
-    Clocks { monotonic_ns: time, wall_ns: EPOCH + time }
+pub fn clocks(time: u64) -> ClockReadings {
+    ClockReadings { monotonic_ns: time, wall_ns: EPOCH + time }
 }
 
 #[derive(Debug, PartialEq)]
@@ -45,7 +45,7 @@ impl Network {
 
 /// Sends ten requests per second for `seconds`, with n0 isolated for the first half, and then reads from every node. Only the
 /// programs depend on the seed.
-pub fn run(launch: &Launch, nodes: usize, seconds: u64) -> Run {
+pub fn run(launch: &LaunchConfig, nodes: usize, seconds: u64) -> Run {
     let ids: Vec<String> = (0..nodes).map(|node| format!("n{node}")).collect();
     let neighbours = |node: usize| json!([ids[(node + 1) % nodes], ids[(node + nodes - 1) % nodes]]);
     let topology: BTreeMap<_, _> = (0..nodes).map(|node| (&ids[node], neighbours(node))).collect();
@@ -68,8 +68,9 @@ pub fn run(launch: &Launch, nodes: usize, seconds: u64) -> Run {
         network.request(start + index as u64 * REQUEST_INTERVAL, index % nodes, body);
     }
 
-    let spawn =
-        |node| Process::spawn(&Launch { seed: launch.seed * 100 + node as u64, ..launch.clone() }).unwrap();
+    let spawn = |node| {
+        Process::spawn(&LaunchConfig { seed: launch.seed * 100 + node as u64, ..launch.clone() }).unwrap()
+    };
     let mut processes: Vec<Process> = (0..nodes).map(spawn).collect();
     let mut alarms: Vec<Option<u64>> = vec![None; nodes];
     let mut run = Run { transcript: Vec::new(), missing: Vec::new() };
@@ -88,7 +89,7 @@ pub fn run(launch: &Launch, nodes: usize, seconds: u64) -> Run {
         assert!(step.next_alarm_ns.is_none_or(|alarm| alarm > time));
         alarms[node] = step.next_alarm_ns;
         run.transcript.push(format!("{time} n{node} {step:?}"));
-        for line in step.lines {
+        for line in step.stdout_lines {
             let message: Value = serde_json::from_str(&line).unwrap();
             match ids.iter().position(|id| message["dest"] == **id) {
                 Some(dest) if time < start + duration / 2 && (node == 0 || dest == 0) => {}

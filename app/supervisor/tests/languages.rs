@@ -3,16 +3,16 @@
 use std::collections::BTreeSet;
 use std::os::unix::fs::PermissionsExt;
 
-use supervisor::Launch;
+use supervisor::LaunchConfig;
 
 use crate::{cluster, toolchains};
 
 const NODES: usize = 3;
 
-fn assert_repeatable(launch: &Launch, seeds: u64) {
+fn assert_repeatable(launch: &LaunchConfig, seeds: u64) {
     let mut transcripts = BTreeSet::new();
     for seed in 0..seeds {
-        let launch = Launch { seed, ..launch.clone() };
+        let launch = LaunchConfig { seed, ..launch.clone() };
         let [first, second] = [(); 2].map(|()| cluster::run(&launch, NODES, 2));
         for (first, second) in first.transcript.iter().zip(&second.transcript) {
             assert_eq!(first, second, "seed {seed}");
@@ -26,7 +26,7 @@ fn assert_repeatable(launch: &Launch, seeds: u64) {
 #[test]
 fn go_is_repeatable() {
     if testkit::is_deep_test_run() {
-        assert_repeatable(&Launch::new(toolchains::go_broadcast("reliable"), 0), 20);
+        assert_repeatable(&LaunchConfig::new(toolchains::go_broadcast("reliable"), 0), 20);
     }
 }
 
@@ -35,7 +35,10 @@ fn go_is_repeatable_with_several_processors_or_constant_garbage_collection() {
     if testkit::is_deep_test_run() {
         for (name, value) in [("GOMAXPROCS", "4"), ("GOGC", "1")] {
             let env = vec![(name.into(), value.into())];
-            assert_repeatable(&Launch { env, ..Launch::new(toolchains::go_broadcast("reliable"), 0) }, 3);
+            assert_repeatable(
+                &LaunchConfig { env, ..LaunchConfig::new(toolchains::go_broadcast("reliable"), 0) },
+                3,
+            );
         }
     }
 }
@@ -44,7 +47,7 @@ fn go_is_repeatable_with_several_processors_or_constant_garbage_collection() {
 fn five_go_nodes_lose_values_only_without_acknowledgements() {
     if testkit::is_deep_test_run() {
         let missing = |variant, seconds| {
-            cluster::run(&Launch::new(toolchains::go_broadcast(variant), 1), 5, seconds).missing
+            cluster::run(&LaunchConfig::new(toolchains::go_broadcast(variant), 1), 5, seconds).missing
         };
         assert_eq!(missing("reliable", 30), [0; 5]);
         assert!(missing("lossy", 2).iter().any(|&count| count > 0));
@@ -54,28 +57,34 @@ fn five_go_nodes_lose_values_only_without_acknowledgements() {
 #[test]
 fn tokio_is_repeatable() {
     if testkit::is_deep_test_run() {
-        assert_repeatable(&Launch::new(toolchains::rust_broadcast(), 0), 20);
+        assert_repeatable(&LaunchConfig::new(toolchains::rust_broadcast(), 0), 20);
     }
 }
 
 #[test]
 fn python_threads_are_repeatable() {
     if testkit::is_deep_test_run() {
-        assert_repeatable(&Launch::new(toolchains::sample("python-broadcast/with_threads.py"), 0), seeds());
+        assert_repeatable(
+            &LaunchConfig::new(toolchains::sample("python-broadcast/with_threads.py"), 0),
+            seeds(),
+        );
     }
 }
 
 #[test]
 fn python_asyncio_is_repeatable() {
     if testkit::is_deep_test_run() {
-        assert_repeatable(&Launch::new(toolchains::sample("python-broadcast/with_asyncio.py"), 0), seeds());
+        assert_repeatable(
+            &LaunchConfig::new(toolchains::sample("python-broadcast/with_asyncio.py"), 0),
+            seeds(),
+        );
     }
 }
 
 #[test]
 fn node_is_repeatable() {
     if testkit::is_deep_test_run() {
-        assert_repeatable(&Launch::new(toolchains::sample("node-broadcast/broadcast.js"), 0), seeds());
+        assert_repeatable(&LaunchConfig::new(toolchains::sample("node-broadcast/broadcast.js"), 0), seeds());
     }
 }
 
@@ -83,7 +92,7 @@ fn node_is_repeatable() {
 fn java_is_repeatable() {
     if testkit::is_deep_test_run() {
         let args = vec!["-cp".into(), toolchains::java_broadcast().into(), "Broadcast".into()];
-        assert_repeatable(&Launch { args, ..Launch::new("java", 0) }, seeds());
+        assert_repeatable(&LaunchConfig { args, ..LaunchConfig::new("java", 0) }, seeds());
     }
 }
 
@@ -97,7 +106,7 @@ fn a_wrapper_script_with_a_pipeline_is_repeatable() {
         std::fs::write(&script, text).unwrap();
         std::fs::set_permissions(&script, std::fs::Permissions::from_mode(0o755)).unwrap();
         let args = vec![toolchains::go_broadcast("reliable").into()];
-        assert_repeatable(&Launch { args, ..Launch::new(script, 0) }, 3);
+        assert_repeatable(&LaunchConfig { args, ..LaunchConfig::new(script, 0) }, 3);
     }
 }
 

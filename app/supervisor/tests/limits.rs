@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use supervisor::{Error, Launch, Limits, Process};
+use supervisor::{Error, LaunchConfig, Process, ProcessLimits};
 
 use crate::cluster::clocks;
 use crate::syscalls::{probe, run};
@@ -16,13 +16,13 @@ fn each_limit_names_its_cause() {
     if !testkit::is_deep_test_run() {
         return;
     }
-    let limits = Limits {
-        spin_time: Duration::from_millis(200),
-        syscalls_per_step: 5_000,
-        output_bytes_per_step: 100_000,
-        output_lines_per_step: 100,
-        threads: 10,
-        ..Limits::default()
+    let limits = ProcessLimits {
+        max_spin_time: Duration::from_millis(200),
+        max_syscalls_per_step: 5_000,
+        max_bytes_per_step: 100_000,
+        max_lines_per_step: 100,
+        max_threads: 10,
+        ..ProcessLimits::default()
     };
     for (name, cause) in [
         ("spin", "is spinning: it used 200ms of CPU time"),
@@ -36,7 +36,7 @@ fn each_limit_names_its_cause() {
         ("use_io_uring", "uses io_uring"),
         ("use_priority_inheritance", "the system call `futex`"),
     ] {
-        let error = run(&Launch { limits, ..probe(name, 1) }, Some("milk")).unwrap_err().to_string();
+        let error = run(&LaunchConfig { limits, ..probe(name, 1) }, Some("milk")).unwrap_err().to_string();
         assert!(error.contains(cause), "{name}: {error}");
     }
 }
@@ -44,8 +44,8 @@ fn each_limit_names_its_cause() {
 #[test]
 fn runaway_memory_is_stopped() {
     if testkit::is_deep_test_run() {
-        let limits = Limits { memory_bytes: 16 << 20, ..Limits::default() };
-        let error = run(&Launch { limits, ..probe("hoard_memory", 1) }, None).unwrap_err().to_string();
+        let limits = ProcessLimits { max_memory_bytes: 16 << 20, ..ProcessLimits::default() };
+        let error = run(&LaunchConfig { limits, ..probe("hoard_memory", 1) }, None).unwrap_err().to_string();
         assert!(error.contains("more than 16 MiB of memory"), "{error}");
     }
 }
@@ -56,7 +56,7 @@ fn unread_input_is_bounded_and_the_error_persists() {
         let mut process = Process::spawn(&probe("daemonize", 1)).unwrap();
         let line = "x".repeat(8 << 20);
         let error = (0..10).find_map(|_| process.step(clocks(0), Some(&line)).err()).unwrap();
-        assert!(matches!(error, Error::UnreadInput { .. }), "{error}");
+        assert!(matches!(error, Error::StdinBacklogFull { .. }), "{error}");
         assert_eq!(process.step(clocks(0), None), Err(error));
     }
 }
@@ -66,7 +66,7 @@ fn a_program_that_cannot_start_says_why() {
     if !testkit::is_deep_test_run() {
         return;
     }
-    assert_eq!(supervisor::availability(), Ok(()));
+    assert_eq!(supervisor::check_platform_support(), Ok(()));
     let file = |name, text, mode| {
         let path = toolchains::scratch(name);
         std::fs::write(&path, text).unwrap();
@@ -82,7 +82,7 @@ fn a_program_that_cannot_start_says_why() {
         (file("windows-script", "#!/bin/sh\r\n", 0o755), "interpreter does not exist"),
         ("./nul\0".into(), "NUL byte"),
     ] {
-        let error = Process::spawn(&Launch::new(program, 1)).unwrap_err().to_string();
+        let error = Process::spawn(&LaunchConfig::new(program, 1)).unwrap_err().to_string();
         assert!(error.contains(cause), "{error}");
     }
 }
@@ -91,7 +91,7 @@ fn a_program_that_cannot_start_says_why() {
 #[test]
 fn a_refusal_of_ptrace_offers_real_time() {
     if std::env::var_os("REPORT_AVAILABILITY").is_some() {
-        eprintln!("{}", supervisor::availability().unwrap_err());
+        eprintln!("{}", supervisor::check_platform_support().unwrap_err());
     } else if testkit::is_deep_test_run() {
         let mut strace = Command::new("strace");
         strace.args(["-f", "-o", "/dev/null"]).arg(std::env::current_exe().unwrap());

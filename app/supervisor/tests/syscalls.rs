@@ -2,23 +2,26 @@
 
 use std::collections::BTreeSet;
 
-use supervisor::{Clocks, Error, Exit, Launch, Process, Step};
+use supervisor::{ClockReadings, Error, LaunchConfig, Process, ProcessExit, StepOutput};
 
 use crate::cluster::{SECOND, clocks};
 use crate::toolchains;
 
-pub fn probe(name: &str, seed: u64) -> Launch {
-    Launch { args: vec![name.into()], ..Launch::new(toolchains::probe(), seed) }
+pub fn probe(name: &str, seed: u64) -> LaunchConfig {
+    LaunchConfig { args: vec![name.into()], ..LaunchConfig::new(toolchains::probe(), seed) }
 }
 
 /// Gives the program `input`, follows its alarms until it has none, and returns all of its output as one step.
-pub fn run(launch: &Launch, mut input: Option<&str>) -> Result<Step, Error> {
+pub fn run(launch: &LaunchConfig, mut input: Option<&str>) -> Result<StepOutput, Error> {
     let mut process = Process::spawn(launch)?;
-    let mut total = Step { next_alarm_ns: Some(0), ..Step::default() };
+    let mut total = StepOutput { next_alarm_ns: Some(0), ..StepOutput::default() };
     while let Some(time) = total.next_alarm_ns {
         let step = process.step(clocks(time), input.take())?;
-        total =
-            Step { lines: [total.lines, step.lines].concat(), stderr: total.stderr + &step.stderr, ..step };
+        total = StepOutput {
+            stdout_lines: [total.stdout_lines, step.stdout_lines].concat(),
+            stderr: total.stderr + &step.stderr,
+            ..step
+        };
     }
     Ok(total)
 }
@@ -26,9 +29,9 @@ pub fn run(launch: &Launch, mut input: Option<&str>) -> Result<Step, Error> {
 /// Runs a probe twice, checks that it succeeds with the same output, and returns its lines.
 fn repeatable_output(name: &str, seed: u64) -> Vec<String> {
     let [first, second] = [(); 2].map(|()| run(&probe(name, seed), None).unwrap());
-    assert_eq!(first.exit, Some(Exit::Code(0)), "{name}, seed {seed}: {}", first.stderr);
+    assert_eq!(first.exit, Some(ProcessExit::Code(0)), "{name}, seed {seed}: {}", first.stderr);
     assert_eq!(first, second, "{name}, seed {seed}");
-    first.lines
+    first.stdout_lines
 }
 
 #[test]
@@ -73,7 +76,7 @@ fn reopened_and_duplicated_streams_carry_a_line_larger_than_a_pipe() {
     if testkit::is_deep_test_run() {
         let line = "milk, tea; ".repeat(30_000);
         let step = run(&probe("echo", 1), Some(&line)).unwrap();
-        assert!(step.lines == [line]);
+        assert!(step.stdout_lines == [line]);
         assert_eq!((step.stderr.as_str(), step.exit), ("started\n", None));
     }
 }
@@ -82,8 +85,9 @@ fn reopened_and_duplicated_streams_carry_a_line_larger_than_a_pipe() {
 fn the_wall_clock_follows_the_caller_from_any_thread() {
     if testkit::is_deep_test_run() {
         let mut process = Process::spawn(&probe("print_wall_clock", 1)).unwrap();
-        let mut read =
-            |monotonic_ns, wall_ns| process.step(Clocks { monotonic_ns, wall_ns }, Some("")).unwrap().lines;
+        let mut read = |monotonic_ns, wall_ns| {
+            process.step(ClockReadings { monotonic_ns, wall_ns }, Some("")).unwrap().stdout_lines
+        };
         assert_eq!(read(0, 900 * SECOND), ["900"]);
         assert_eq!(
             std::thread::scope(|scope| scope.spawn(|| read(SECOND, 500 * SECOND)).join().unwrap()),
@@ -111,7 +115,7 @@ fn a_crash_is_reported_by_every_later_step() {
     if testkit::is_deep_test_run() {
         let mut process = Process::spawn(&probe("crash", 1)).unwrap();
         for time in [0, SECOND] {
-            assert_eq!(process.step(clocks(time), Some("milk")).unwrap().exit, Some(Exit::Signal(11)));
+            assert_eq!(process.step(clocks(time), Some("milk")).unwrap().exit, Some(ProcessExit::Signal(11)));
         }
     }
 }

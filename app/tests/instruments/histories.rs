@@ -28,7 +28,7 @@ const STALE: &str = "{:process 0, :type :invoke, :f :write, :value 3, :time 1000
 fn opened() -> State {
     let mut state = lab("raft", 8, &[]);
     state.open_file("stale-read.edn", STALE.as_bytes());
-    state.history.as_mut().expect("it reads").finish_check();
+    state.history.as_mut().expect("it reads").run_check_to_completion();
     state
 }
 

@@ -78,7 +78,7 @@ fn a_document_can_be_edited_in_the_picture() {
     let items = state.playback.whiteboard().unwrap().items();
     let prompt = items
         .iter()
-        .find(|item| matches!(item.click_action, ClickAction::PromptThenRun(_)))
+        .find(|item| matches!(item.click_action, ClickAction::PromptForCommand(_)))
         .unwrap()
         .tooltip
         .clone();

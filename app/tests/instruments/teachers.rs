@@ -8,7 +8,7 @@ use egui_kittest::kittest::Queryable;
 use potholes::App;
 use potholes::action::{AppPage, UiAction, WindowLayoutMode};
 use potholes::state::State;
-use potholes::state::gallery::{self, ObservableFailureSymptom};
+use potholes::state::gallery::{self, FailureSymptom};
 use potholes::state::saved_state::SavedState;
 use sim::{RunPosition, Time};
 
@@ -138,9 +138,7 @@ fn an_assignment_is_created_shared_solved_and_submitted() {
 fn a_failure_of_the_gallery_plays_to_where_it_breaks() {
     let failure =
         gallery::all_failures().find(|failure| failure.title.starts_with("Data residency")).unwrap();
-    let ObservableFailureSymptom::Breaks(broken) = failure.outcome else {
-        panic!("it should violate a guarantee")
-    };
+    let FailureSymptom::Breaks(broken) = failure.outcome else { panic!("it should violate a guarantee") };
     let mut state = lab("pbft", 8, &[]);
     state.apply_action(UiAction::Open(Some(AppPage::FailureGallery)));
     state.apply_action(UiAction::Pace(16.0));

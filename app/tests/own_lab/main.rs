@@ -192,9 +192,8 @@ fn window(_: &Path) {
     ];
     let strips = state.view_tab_ids().into_iter().map(|strip| UiAction::ShowStrip(strip.to_owned()));
     let actors = [ActorId::node(1), ActorId::client(1)].map(|id| UiAction::Select(Selection::Actor(id)));
-    let pages =
-        [AppPage::CausedFailuresList, AppPage::Glossary, AppPage::Figures, AppPage::ConsistencyModels]
-            .map(|page| UiAction::Open(Some(page)));
+    let pages = [AppPage::CausedFailures, AppPage::Glossary, AppPage::Figures, AppPage::ConsistencyModels]
+        .map(|page| UiAction::Open(Some(page)));
     for action in actors.into_iter().chain(tabs.map(UiAction::ShowTab)).chain(strips).chain(pages) {
         window.state_mut().state_mut().apply_action(action);
         window.run_steps(2);

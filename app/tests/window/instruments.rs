@@ -2,8 +2,8 @@
 
 use eframe::egui::Theme;
 use run::export::{ExportFormat, ExportSelection, ExportSource};
-use sim::timeline_data::ActorTimelineState;
 use sim::timeline_data::RoleCategory;
+use sim::timeline_data::TimelineState;
 
 use super::*;
 use crate::instruments::snapshot;
@@ -25,7 +25,7 @@ fn broken(millis: u64, commands: &[&str]) -> State {
 fn election(state: &State) -> (ActorId, sim::EventId) {
     let lanes = state.playback.timeline().lanes.iter();
     let bands = lanes.flat_map(|lane| lane.bands.iter().map(move |band| (lane.actor, band)));
-    let leads = |state: ActorTimelineState| matches!(state, ActorTimelineState::Role(role) if role.rank == RoleCategory::Leader);
+    let leads = |state: TimelineState| matches!(state, TimelineState::Role(role) if role.rank == RoleCategory::Leader);
     let last = bands.filter(|(_, band)| leads(band.state)).max_by_key(|(_, band)| band.event);
     last.map(|(actor, band)| (actor, band.event)).expect("somebody leads")
 }
@@ -183,10 +183,7 @@ fn the_point_of_no_return_is_computed_in_the_background() {
     window.state_mut().state_mut().apply_action(UiAction::ShowTab(SidePanelTab::Verdict));
     window.run();
     window.get_by_label("Find the point of no return");
-    window
-        .state_mut()
-        .state_mut()
-        .apply_action(UiAction::Futures(ForecastOrBranchComparisonAction::Begin(15)));
+    window.state_mut().state_mut().apply_action(UiAction::Futures(AlternativeRunsAction::Begin(15)));
     for _ in 0..6_000 {
         pass(&mut window, 1);
         if window.state().state().failure_forecast().is_some_and(|futures| !futures.is_running()) {
@@ -196,7 +193,7 @@ fn the_point_of_no_return_is_computed_in_the_background() {
     }
     window.run(); // fails while anything still asks to be repainted
     let state = window.state().state();
-    let fate = state.failure_forecast().expect("it was asked for").forecast();
+    let fate = state.failure_forecast().expect("it was asked for").estimator();
     assert!(fate.is_done() && fate.finished_future_count() == fate.plan().future_count());
     assert!(fate.plan().first_violation_time() == broken && fate.plan().fork_points().len() > 10);
     assert!(state.forecast_matches_current_run());
@@ -204,7 +201,7 @@ fn the_point_of_no_return_is_computed_in_the_background() {
     // A replay that avoids the failure opens as a playable branch.
     let escaped = fate.estimates().iter().rposition(|point| point.escapes.is_some()).expect("some escape");
     let at = fate.plan().fork_points()[escaped].at;
-    let ask = ForecastOrBranchComparisonAction::Open { step: escaped, breaks: false };
+    let ask = AlternativeRunsAction::Open { step: escaped, breaks: false };
     window.state_mut().state_mut().apply_action(UiAction::Futures(ask));
     window.run();
     let state = window.state().state();
@@ -214,7 +211,7 @@ fn the_point_of_no_return_is_computed_in_the_background() {
     window
         .state_mut()
         .state_mut()
-        .apply_action(UiAction::Futures(ForecastOrBranchComparisonAction::ReturnToOriginalRun));
+        .apply_action(UiAction::Futures(AlternativeRunsAction::ReturnToOriginalRun));
     window.run();
     assert!(window.state().state().forecast_matches_current_run());
     window.state_mut().state_mut().apply_action(UiAction::ShowTab(SidePanelTab::Verdict));

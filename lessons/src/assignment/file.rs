@@ -26,7 +26,7 @@
 //! ````
 
 use super::programs::StarterAndSolutionBlocks;
-use super::{Assignment, AssignmentStartingRun, Solution, resolve_id_or_alias};
+use super::{Assignment, AssignmentStartingRun, ReferenceSolution, resolve_id_or_alias};
 use crate::condition::{Condition, validation};
 use crate::file::{LessonFileError, MAX_FILE_BYTES};
 use crate::header::{ASSIGNMENT_HEADER_KEYS, LabHeaderLine, display_file_name};
@@ -299,11 +299,11 @@ fn parse_solution(
     header: &[(usize, String, &str)],
     given: &AssignmentStartingRun,
     program: Option<(usize, ProgramSource)>,
-) -> Result<Solution, (usize, String)> {
-    let mut solution = Solution { run: given.run.clone(), shown: None, line: 0 };
+) -> Result<ReferenceSolution, (usize, String)> {
+    let mut solution = ReferenceSolution { run: given.run.clone(), shown: None, line: 0 };
     for (line, _, value) in header.iter().filter(|(_, key, _)| key == "solution") {
         solution.line = if solution.line == 0 { *line } else { solution.line };
-        let Solution { run, shown, .. } = &mut solution;
+        let ReferenceSolution { run, shown, .. } = &mut solution;
         // A command contains spaces, and a link does not.
         if !value.contains(char::is_whitespace) {
             let link = run::pasted_link::extract_link(value).unwrap_or_else(|_| (*value).to_owned());

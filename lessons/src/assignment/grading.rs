@@ -1,6 +1,6 @@
 //! Grades a run against an assignment. The work is done in slices, so that the UI or a batch grader stays responsive.
 
-use super::{Assignment, Solution};
+use super::{Assignment, ReferenceSolution};
 use crate::condition::ConditionEventScope;
 use run::failure_search::{CandidateRunGenerator, GoalCheckedExecution, SearchGoal};
 use run::guarantee_status::GuaranteeOfferStatus;
@@ -13,7 +13,7 @@ use std::collections::VecDeque;
 /// The maximum number of work slices that the consistency checkers get at one point in a run. Later results count as undecided.
 const MAX_CHECKER_TIME_SLICES: u32 = 200;
 /// The maximum number of commands in a run that must be minimal. Testing each command takes another run.
-const MAX_COMMANDS_FOR_MINIMALITY_CHECK: usize = 30;
+const MAX_MINIMALITY_COMMANDS: usize = 30;
 /// A submitted run is stopped after this many events.
 const MAX_EVENTS_PER_RUN: u64 = 3_000_000;
 
@@ -51,13 +51,13 @@ enum GradingCheck {
     /// Check that the student's program violates no guarantee in the submitted run.
     SubmittedRunHasNoViolation,
     /// Check the student's program in the search run with this number.
-    ProgramSurvivesFaultSearchRun(u64),
+    SurvivesFaultSearchRun(u64),
 }
 
 enum RunningGradingCheck {
     MeetsRequirements(Box<RequirementsCheck>),
     SubmittedRunHasNoViolation(Box<GoalCheckedExecution>),
-    ProgramSurvivesFaultSearchRun(Box<GoalCheckedExecution>),
+    FaultSearchRun(Box<GoalCheckedExecution>),
 }
 
 /// A run that is played to the submitted moment and then, if necessary, to its end.
@@ -87,12 +87,10 @@ impl Grader {
             assignment.goal.is_some() || !assignment.breaks.is_empty() || !assignment.keeps.is_empty();
         if grade.why.is_empty() {
             pending_checks.extend(plays.then_some(GradingCheck::MeetsRequirements));
-            if assignment.smallest
-                && checked.student_command_indices.len() > MAX_COMMANDS_FOR_MINIMALITY_CHECK
-            {
+            if assignment.smallest && checked.student_command_indices.len() > MAX_MINIMALITY_COMMANDS {
                 let many = checked.student_command_indices.len();
                 grade.why.push(format!(
-                    "the run has {many} commands, but a minimal run can have at most {MAX_COMMANDS_FOR_MINIMALITY_CHECK}"
+                    "the run has {many} commands, but a minimal run can have at most {MAX_MINIMALITY_COMMANDS}"
                 ));
             } else if assignment.smallest {
                 pending_checks.extend(
@@ -102,7 +100,7 @@ impl Grader {
             if assignment.survives > 0 && assignment.breaks.is_empty() && assignment.goal.is_none() {
                 pending_checks.push_back(GradingCheck::SubmittedRunHasNoViolation);
             }
-            pending_checks.extend((0..assignment.survives).map(GradingCheck::ProgramSurvivesFaultSearchRun));
+            pending_checks.extend((0..assignment.survives).map(GradingCheck::SurvivesFaultSearchRun));
         }
         let submitted_at = submitted_at.min(RunPosition::end_of(checked.run.end));
         Self {
@@ -134,9 +132,9 @@ impl Grader {
                     ));
                 }
             }
-            Some(RunningGradingCheck::ProgramSurvivesFaultSearchRun(mut look)) => {
+            Some(RunningGradingCheck::FaultSearchRun(mut look)) => {
                 if !look.advance_and_check_done(event_budget) {
-                    self.running_check = Some(RunningGradingCheck::ProgramSurvivesFaultSearchRun(look));
+                    self.running_check = Some(RunningGradingCheck::FaultSearchRun(look));
                 } else if let Some(found) = look.violation() {
                     let told =
                         format!("another run of the same program violates a guarantee: {}", found.sentence);
@@ -160,12 +158,12 @@ impl Grader {
                 )));
                 false
             }
-            Some(GradingCheck::ProgramSurvivesFaultSearchRun(number)) => {
+            Some(GradingCheck::SurvivesFaultSearchRun(number)) => {
                 let mut base = self.run.clone();
                 base.commands.clear();
                 let candidate =
                     CandidateRunGenerator::new(&base, SearchGoal::AnyViolation).candidate_run(number);
-                self.running_check = Some(RunningGradingCheck::ProgramSurvivesFaultSearchRun(Box::new(
+                self.running_check = Some(RunningGradingCheck::FaultSearchRun(Box::new(
                     GoalCheckedExecution::new(candidate, SearchGoal::AnyViolation),
                 )));
                 false
@@ -373,7 +371,7 @@ impl Assignment {
 
     /// Grades the teacher's solution, if the file has one.
     pub fn grade_solution(&self) -> Option<Grade> {
-        let Solution { run, shown, .. } = self.solution.as_ref()?;
+        let ReferenceSolution { run, shown, .. } = self.solution.as_ref()?;
         // A student would have submitted as soon as the goal was met.
         let shown = shown.or_else(|| self.goal_reached_at(run)).unwrap_or(RunPosition::START);
         Some(Grader::new(self, run, shown).grade_to_completion())

@@ -9,7 +9,7 @@ mod programs;
 mod rules;
 pub mod similarity;
 
-pub use crate::header::REQUIREMENT_KEYS;
+pub use crate::header::GRADED_REQUIREMENT_KEYS;
 pub use grading::{Grade, Grader};
 pub use rules::fault_count;
 
@@ -18,7 +18,7 @@ use crate::prose::Paragraph;
 use crate::{closest_match, unknown_word_message};
 use run::Run;
 use sim::RunPosition;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::names::NameKind;
 
 /// The maximum length of a task embedded in a link, in characters.
@@ -54,14 +54,14 @@ pub struct Assignment {
     /// The starting run. `None` for older links, which contain only a task and a goal.
     pub given: Option<AssignmentStartingRun>,
     /// The teacher's solution, which is used to check the file.
-    pub solution: Option<Solution>,
+    pub solution: Option<ReferenceSolution>,
     /// The file's text without the solution. This is what students receive.
     pub text: String,
 }
 
 /// The teacher's solution to an assignment.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Solution {
+pub struct ReferenceSolution {
     /// The run that meets the requirements.
     pub run: Run,
     /// The moment at which it is submitted, if the solution is a link.
@@ -125,20 +125,15 @@ impl Assignment {
         match (self.faults, self.allowed_faults_text()) {
             (Some(0), _) => asks.push("Use no faults".to_owned()),
             (Some(limit), kinds) if kinds.is_empty() => {
-                asks.push(format!("Use at most {}", count_with_noun(limit.into(), "fault")));
+                asks.push(format!("Use at most {}", pluralize(limit.into(), "fault")));
             }
             (Some(limit), kinds) => {
-                asks.push(format!(
-                    "Use at most {}, chosen from: {kinds}",
-                    count_with_noun(limit.into(), "fault")
-                ));
+                asks.push(format!("Use at most {}, chosen from: {kinds}", pluralize(limit.into(), "fault")));
             }
             (None, kinds) if !kinds.is_empty() => asks.push(format!("Use only these faults: {kinds}")),
             _ => {}
         }
-        asks.extend(
-            self.commands.map(|limit| format!("Use at most {}", count_with_noun(limit as u64, "command"))),
-        );
+        asks.extend(self.commands.map(|limit| format!("Use at most {}", pluralize(limit as u64, "command"))));
         if self.smallest {
             asks.push("Every one of your commands must be necessary".to_owned());
         }
@@ -149,7 +144,7 @@ impl Assignment {
                 "mistakes" => "the potholes (planted bugs)".to_owned(),
                 id => format!("“{}”", names.title(NameKind::Setting, id)),
             };
-            asks.push(format!("You may change {}", sim::kit::join_with_and(given.change.iter().map(title))));
+            asks.push(format!("You may change {}", sim::kit::join_and(given.change.iter().map(title))));
         }
         asks
     }

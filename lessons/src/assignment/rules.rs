@@ -3,7 +3,7 @@
 use super::{Assignment, AssignmentStartingRun};
 use run::Run;
 use sim::command::ActorSelector;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::names::NameKind;
 use sim::{Command, Parameters, Span, TimedCommand};
 
@@ -67,7 +67,7 @@ fn is_change_allowed(run: &Run, id: &str, allowed_changes: &[String]) -> bool {
 }
 
 /// A submitted run, normalised for grading, and the rules that it breaks.
-pub(super) struct SubmissionRuleCheck {
+pub(super) struct SubmissionRuleReport {
     /// The run, with the length that the assignment specifies.
     pub run: Run,
     /// The indices of the commands that the student added.
@@ -111,12 +111,12 @@ impl Assignment {
     }
 
     /// Normalises a submitted run and checks it against the rules.
-    pub(super) fn check_submission_rules(&self, submitted: &Run) -> SubmissionRuleCheck {
+    pub(super) fn check_submission_rules(&self, submitted: &Run) -> SubmissionRuleReport {
         let mut run = submitted.clone();
         run.commands.retain(|timed| !timed.disabled);
         run.resolve_aliases();
         let student_command_indices = (0..run.commands.len()).collect();
-        let mut checked = SubmissionRuleCheck {
+        let mut checked = SubmissionRuleReport {
             student_command_indices,
             fault_count: 0,
             broken_rules: Vec::new(),
@@ -130,7 +130,7 @@ impl Assignment {
             }
             None => &[],
         };
-        let SubmissionRuleCheck { run, student_command_indices, broken_rules, fault_count, .. } =
+        let SubmissionRuleReport { run, student_command_indices, broken_rules, fault_count, .. } =
             &mut checked;
         let commands: Vec<&TimedCommand> =
             student_command_indices.iter().filter_map(|at| run.commands.get(*at)).collect();
@@ -138,14 +138,14 @@ impl Assignment {
         if let Some(limit) = self.faults.filter(|limit| *fault_count > *limit) {
             broken_rules.push(format!(
                 "the run has {fault_count}, but {at_most_n_are_allowed}",
-                fault_count = count_with_noun((*fault_count).into(), "fault"),
+                fault_count = pluralize((*fault_count).into(), "fault"),
                 at_most_n_are_allowed = describe_count_limit(limit as usize)
             ));
         }
         if let Some(limit) = self.commands.filter(|limit| commands.len() > *limit) {
             broken_rules.push(format!(
                 "the run has {command_count}, but {at_most_n_are_allowed}",
-                command_count = count_with_noun(commands.len() as u64, "command"),
+                command_count = pluralize(commands.len() as u64, "command"),
                 at_most_n_are_allowed = describe_count_limit(limit)
             ));
         }
@@ -163,10 +163,10 @@ impl Assignment {
     }
 }
 
-impl SubmissionRuleCheck {
+impl SubmissionRuleReport {
     /// Compares the run with the starting run, records forbidden changes and identifies the student's own commands.
     fn check_against_starting_run(&mut self, given: &AssignmentStartingRun) {
-        let SubmissionRuleCheck { run, student_command_indices, broken_rules, ignored_input_notes, .. } =
+        let SubmissionRuleReport { run, student_command_indices, broken_rules, ignored_input_notes, .. } =
             self;
         if run.lab_id() != given.run.lab_id() {
             broken_rules.push(format!(
@@ -182,7 +182,7 @@ impl SubmissionRuleCheck {
         run.commands.retain(|timed| timed.at.at <= given.run.end);
         let late = before - run.commands.len();
         if late > 0 {
-            let (late_commands, end) = (count_with_noun(late as u64, "command"), Span(given.run.end.0));
+            let (late_commands, end) = (pluralize(late as u64, "command"), Span(given.run.end.0));
             ignored_input_notes.push(format!("ignored {late_commands} issued after the time limit of {end}"));
         }
         let may = |word: &str| given.change.iter().any(|allowed| allowed == word);

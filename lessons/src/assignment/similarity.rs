@@ -7,7 +7,7 @@
 use super::Assignment;
 use run::Run;
 use serde::{Deserialize, Serialize};
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::ordered::SortedSet;
 use sim::{ActorId, Span, Time, TimedCommand};
 
@@ -21,7 +21,7 @@ const TIME_SHIFT_PENALTY_BITS: u32 = 4;
 /// The maximum number of commands compared per submission.
 const MAX_COMPARED_COMMANDS: usize = 300;
 /// The safety margin in bits, chosen so that about one class in sixteen has a false match.
-const CHANCE_MATCH_SAFETY_MARGIN_BITS: u32 = 4;
+const CHANCE_MATCH_MARGIN_BITS: u32 = 4;
 /// The minimum score to report, however small the class is.
 const MIN_REPORTED_IMPROBABILITY_BITS: u32 = 7;
 /// Programs are compared as sets of n-grams of this many tokens.
@@ -51,7 +51,8 @@ pub struct SubmissionFingerprint {
 /// The parts of a student's command that are compared.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct ComparedCommand {
-    at: Time,
+    #[serde(rename = "at")]
+    issued_at: Time,
     /// The command's first word.
     #[serde(rename = "verb")]
     command_name: String,
@@ -78,7 +79,7 @@ impl SubmissionFingerprint {
         let own = checked.student_command_indices.iter().filter_map(|at| checked.run.commands.get(*at));
         let mut commands: Vec<ComparedCommand> =
             own.take(MAX_COMPARED_COMMANDS).map(ComparedCommand::from_command).collect();
-        commands.sort_by_key(|command| command.at);
+        commands.sort_by_key(|command| command.issued_at);
         let program =
             |run: &Run| run.parameters.code().map(|code| hashed_ngrams(code.text())).unwrap_or_default();
         let mut own_program = program(submitted);
@@ -95,8 +96,7 @@ impl SubmissionFingerprint {
     /// and any similarity could be chance.
     pub fn similarity_to(&self, earlier: &Self, submission_count: usize) -> Option<SubmissionSimilarity> {
         let pairs = submission_count * submission_count.saturating_sub(1) / 2;
-        let needed =
-            (pairs.max(1).ilog2() + CHANCE_MATCH_SAFETY_MARGIN_BITS).max(MIN_REPORTED_IMPROBABILITY_BITS);
+        let needed = (pairs.max(1).ilog2() + CHANCE_MATCH_MARGIN_BITS).max(MIN_REPORTED_IMPROBABILITY_BITS);
         if self.commands.is_empty() && self.program_ngrams.is_empty() {
             // An empty submission cannot be a copy.
             return None;
@@ -121,7 +121,7 @@ impl SubmissionFingerprint {
         let how = if is_copied {
             format!("{share}% of the program is identical apart from renaming")
         } else {
-            let commands = count_with_noun(matched_count as u64, "command");
+            let commands = pluralize(matched_count as u64, "command");
             let (shift, earlier_or_later) =
                 (Span(time_shift_ns.unsigned_abs()), if time_shift_ns > 0 { "later" } else { "earlier" });
             match max_time_difference {
@@ -146,10 +146,11 @@ impl SubmissionFingerprint {
             .iter()
             .take(MAX_TIME_SHIFT_CANDIDATES)
             .filter(|theirs| first.is_same_action(theirs));
-        let moves = firsts.map(|theirs| first.at.0.cast_signed().wrapping_sub(theirs.at.0.cast_signed()));
+        let moves = firsts
+            .map(|theirs| first.issued_at.0.cast_signed().wrapping_sub(theirs.issued_at.0.cast_signed()));
         let moved = moves.filter(|by| by.unsigned_abs() > MAX_MATCHING_COMMAND_TIME_GAP.0).map(|by| {
             let later = |command: &ComparedCommand| ComparedCommand {
-                at: Time(command.at.0.saturating_add_signed(by)),
+                issued_at: Time(command.issued_at.0.saturating_add_signed(by)),
                 ..command.clone()
             };
             let theirs: Vec<ComparedCommand> = other.commands.iter().map(later).collect();
@@ -170,15 +171,17 @@ impl SubmissionFingerprint {
         let (mut matched_count, mut improbability_bits, mut max_difference) = (0, 0, Span::ZERO);
         let mut taken = vec![false; theirs.len()];
         for ours in &self.commands {
-            let apart = |theirs: &ComparedCommand| Span(ours.at.0.abs_diff(theirs.at.0));
-            let from = theirs.partition_point(|theirs| theirs.at + MAX_MATCHING_COMMAND_TIME_GAP < ours.at);
+            let apart = |theirs: &ComparedCommand| Span(ours.issued_at.0.abs_diff(theirs.issued_at.0));
+            let from = theirs
+                .partition_point(|theirs| theirs.issued_at + MAX_MATCHING_COMMAND_TIME_GAP < ours.issued_at);
             let near = theirs.iter().enumerate().skip(from);
-            let near = near.take_while(|(_, theirs)| theirs.at <= ours.at + MAX_MATCHING_COMMAND_TIME_GAP);
+            let near = near
+                .take_while(|(_, theirs)| theirs.issued_at <= ours.issued_at + MAX_MATCHING_COMMAND_TIME_GAP);
             let alike = near.filter(|(at, theirs)| !taken[*at] && ours.is_same_action(theirs));
             let Some((at, theirs)) = alike.min_by_key(|(_, theirs)| apart(theirs)) else { continue };
             taken[at] = true;
             matched_count += 1;
-            improbability_bits += match_improbability_bits(ours.at, apart(theirs));
+            improbability_bits += match_improbability_bits(ours.issued_at, apart(theirs));
             max_difference = max_difference.max(apart(theirs));
         }
         CommandSequenceMatch {
@@ -226,7 +229,7 @@ impl ComparedCommand {
             Ok(actor) => Some(Some(actor)),
             Err(_) => word.starts_with('@').then_some(None),
         };
-        Self { at: timed.at.at, command_name, actors: words.filter_map(who).collect() }
+        Self { issued_at: timed.at.at, command_name, actors: words.filter_map(who).collect() }
     }
 
     /// Whether both commands have the same verb and at least one actor in common. `cut n1` can also be written as `cut n2 n3`.

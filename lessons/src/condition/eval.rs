@@ -17,7 +17,7 @@ pub struct ConditionEventScope {
 
 /// The value of an expression.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Value {
+pub enum ConditionValue {
     /// A Boolean.
     Bool(bool),
     /// An integer.
@@ -32,44 +32,44 @@ pub enum Value {
     Missing,
 }
 
-impl Value {
+impl ConditionValue {
     /// Whether the value counts as true in a condition.
     pub fn is_truthy(&self) -> bool {
         match self {
-            Value::Bool(b) => *b,
-            Value::Happened(at) => at.is_some(),
-            Value::Number(n) => *n != 0,
-            Value::Span(_) | Value::Text(_) => true,
-            Value::Missing => false,
+            ConditionValue::Bool(b) => *b,
+            ConditionValue::Happened(at) => at.is_some(),
+            ConditionValue::Number(n) => *n != 0,
+            ConditionValue::Span(_) | ConditionValue::Text(_) => true,
+            ConditionValue::Missing => false,
         }
     }
 
     fn as_number(&self) -> Option<i64> {
         match self {
-            Value::Number(n) => Some(*n),
-            Value::Bool(b) => Some(i64::from(*b)),
-            Value::Span(span) => i64::try_from(span.0).ok(),
-            Value::Happened(at) => at.and_then(|at| i64::try_from(at.0).ok()),
-            Value::Text(text) => text.parse().ok(),
-            Value::Missing => None,
+            ConditionValue::Number(n) => Some(*n),
+            ConditionValue::Bool(b) => Some(i64::from(*b)),
+            ConditionValue::Span(span) => i64::try_from(span.0).ok(),
+            ConditionValue::Happened(at) => at.and_then(|at| i64::try_from(at.0).ok()),
+            ConditionValue::Text(text) => text.parse().ok(),
+            ConditionValue::Missing => None,
         }
     }
 
     fn is_time(&self) -> bool {
-        matches!(self, Value::Span(_) | Value::Happened(_))
+        matches!(self, ConditionValue::Span(_) | ConditionValue::Happened(_))
     }
 }
 
-impl fmt::Display for Value {
+impl fmt::Display for ConditionValue {
     /// Formats the value for a lesson's prose, with times rounded.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Value::Bool(b) => f.write_str(if *b { "yes" } else { "no" }),
-            Value::Number(n) => write!(f, "{n}"),
-            Value::Span(span) => write_duration(*span, f),
-            Value::Happened(Some(at)) => write_duration(Span(at.0), f),
-            Value::Happened(None) | Value::Missing => f.write_str("never"),
-            Value::Text(text) => f.write_str(text),
+            ConditionValue::Bool(b) => f.write_str(if *b { "yes" } else { "no" }),
+            ConditionValue::Number(n) => write!(f, "{n}"),
+            ConditionValue::Span(span) => write_duration(*span, f),
+            ConditionValue::Happened(Some(at)) => write_duration(Span(at.0), f),
+            ConditionValue::Happened(None) | ConditionValue::Missing => f.write_str("never"),
+            ConditionValue::Text(text) => f.write_str(text),
         }
     }
 }
@@ -84,34 +84,38 @@ fn write_duration(span: Span, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     }
 }
 
-pub(super) fn evaluate(node: &Expression, playback: &Playback, scope: ConditionEventScope) -> Value {
-    let of = |node: &Expression| evaluate(node, playback, scope);
+pub(super) fn evaluate_expression(
+    node: &Expression,
+    playback: &Playback,
+    scope: ConditionEventScope,
+) -> ConditionValue {
+    let of = |node: &Expression| evaluate_expression(node, playback, scope);
     match node {
-        Expression::And(a, b) => Value::Bool(of(a).is_truthy() && of(b).is_truthy()),
-        Expression::Or(a, b) => Value::Bool(of(a).is_truthy() || of(b).is_truthy()),
-        Expression::Not(a) => Value::Bool(!of(a).is_truthy()),
+        Expression::And(a, b) => ConditionValue::Bool(of(a).is_truthy() && of(b).is_truthy()),
+        Expression::Or(a, b) => ConditionValue::Bool(of(a).is_truthy() || of(b).is_truthy()),
+        Expression::Not(a) => ConditionValue::Bool(!of(a).is_truthy()),
         Expression::Compare(how, a, b) => {
             let (left, right) = (of(a), of(b));
-            let is_respelled = |expression, value: &Value, other: &Expression| match (value, other) {
-                (Value::Text(value), Expression::BareWords(words)) => {
+            let is_respelled = |expression, value: &ConditionValue, other: &Expression| match (value, other) {
+                (ConditionValue::Text(value), Expression::BareWords(words)) => {
                     spelling::is_alias_of_value(playback.lab().names(), expression, value, &words.join(" "))
                 }
                 _ => false,
             };
             let is_same = is_respelled(a, &left, b) || is_respelled(b, &right, a);
-            Value::Bool(compare(*how, &left, if is_same { &left } else { &right }))
+            ConditionValue::Bool(compare(*how, &left, if is_same { &left } else { &right }))
         }
         Expression::Add(a, b) => apply_arithmetic(&of(a), &of(b), i64::checked_add),
         Expression::Subtract(a, b) => apply_arithmetic(&of(a), &of(b), i64::checked_sub),
-        Expression::Number(n) => Value::Number(*n),
-        Expression::Span(span) => Value::Span(*span),
+        Expression::Number(n) => ConditionValue::Number(*n),
+        Expression::Span(span) => ConditionValue::Span(*span),
         Expression::BareWords(words) if words.len() == 1 && words[0] == "now" => {
-            Value::Happened(Some(playback.shown_moment().at))
+            ConditionValue::Happened(Some(playback.shown_moment().at))
         }
         Expression::BareWords(words) if words.first().is_some_and(|w| w == "param") && words.len() == 2 => {
             parameter_value(playback, &words[1])
         }
-        Expression::BareWords(words) => Value::Text(words.join(" ")),
+        Expression::BareWords(words) => ConditionValue::Text(words.join(" ")),
         Expression::Call(name, arguments) => {
             let lab_names = playback.lab().names();
             let resolved = |(position, argument)| {
@@ -136,8 +140,9 @@ fn parse_on_off(word: &str) -> Option<bool> {
     }
 }
 
-fn compare(comparison: Comparison, a: &Value, b: &Value) -> bool {
-    if let (Value::Bool(on), Value::Text(word)) | (Value::Text(word), Value::Bool(on)) = (a, b)
+fn compare(comparison: Comparison, a: &ConditionValue, b: &ConditionValue) -> bool {
+    if let (ConditionValue::Bool(on), ConditionValue::Text(word))
+    | (ConditionValue::Text(word), ConditionValue::Bool(on)) = (a, b)
         && let Some(wanted) = parse_on_off(word)
         && matches!(comparison, Comparison::Equal | Comparison::NotEqual)
     {
@@ -146,7 +151,7 @@ fn compare(comparison: Comparison, a: &Value, b: &Value) -> bool {
     let order = match (a.as_number(), b.as_number()) {
         (Some(a), Some(b)) => Some(a.cmp(&b)),
         _ => match (a, b) {
-            (Value::Text(a), Value::Text(b)) => Some(a.cmp(b)),
+            (ConditionValue::Text(a), ConditionValue::Text(b)) => Some(a.cmp(b)),
             _ => None,
         },
     };
@@ -161,25 +166,31 @@ fn compare(comparison: Comparison, a: &Value, b: &Value) -> bool {
     }
 }
 
-fn apply_arithmetic(a: &Value, b: &Value, operator: fn(i64, i64) -> Option<i64>) -> Value {
-    let (Some(x), Some(y)) = (a.as_number(), b.as_number()) else { return Value::Missing };
+fn apply_arithmetic(
+    a: &ConditionValue,
+    b: &ConditionValue,
+    operator: fn(i64, i64) -> Option<i64>,
+) -> ConditionValue {
+    let (Some(x), Some(y)) = (a.as_number(), b.as_number()) else { return ConditionValue::Missing };
     match operator(x, y) {
-        None => Value::Missing,
-        Some(result) if a.is_time() || b.is_time() => Value::Span(Span(result.max(0).unsigned_abs())),
-        Some(result) => Value::Number(result),
+        None => ConditionValue::Missing,
+        Some(result) if a.is_time() || b.is_time() => {
+            ConditionValue::Span(Span(result.max(0).unsigned_abs()))
+        }
+        Some(result) => ConditionValue::Number(result),
     }
 }
 
-fn parameter_value(playback: &Playback, id: &str) -> Value {
+fn parameter_value(playback: &Playback, id: &str) -> ConditionValue {
     use sim::ParameterValue as P;
     let parameters = playback.parameters();
     let id = playback.lab().names().id_for_alias(NameKind::Setting, id);
     match parameters.get(id) {
-        None => Value::Missing,
-        Some(P::Switch(on)) => Value::Bool(on),
-        Some(P::Count(n)) => Value::Number(n),
-        Some(P::Span(span)) => Value::Span(span),
-        Some(P::Choice(_)) => Value::Text(parameters.get_choice(id).to_owned()),
+        None => ConditionValue::Missing,
+        Some(P::Switch(on)) => ConditionValue::Bool(on),
+        Some(P::Count(n)) => ConditionValue::Number(n),
+        Some(P::Span(span)) => ConditionValue::Span(span),
+        Some(P::Choice(_)) => ConditionValue::Text(parameters.get_choice(id).to_owned()),
     }
 }
 
@@ -244,7 +255,7 @@ fn evaluate_to_words(argument: &Expression, playback: &Playback, scope: Conditio
         Expression::BareWords(words) => words.clone(),
         Expression::Number(n) => vec![n.to_string()],
         Expression::Span(span) => vec![span.to_command_syntax()],
-        other => vec![evaluate(other, playback, scope).to_string()],
+        other => vec![evaluate_expression(other, playback, scope).to_string()],
     }
 }
 
@@ -258,9 +269,9 @@ struct FunctionCall<'a> {
 }
 
 impl FunctionCall<'_> {
-    fn evaluate(&self, function: &str) -> Value {
+    fn evaluate(&self, function: &str) -> ConditionValue {
         match function {
-            "now" => Value::Happened(Some(self.playback.shown_moment().at)),
+            "now" => ConditionValue::Happened(Some(self.playback.shown_moment().at)),
             "up" => {
                 self.any_named_actor_satisfies(|a| matches!(a.status, ActorStatus::Up | ActorStatus::Paused))
             }
@@ -269,32 +280,38 @@ impl FunctionCall<'_> {
             "leads" => self
                 .any_named_actor_satisfies(|a| a.role.is_some_and(|role| role.rank == RoleCategory::Leader)),
             "role" => {
-                self.value_from_first_named_actor(|a| a.role.map(|role| Value::Text(role.label.to_owned())))
+                self.map_first_named_actor(|a| a.role.map(|role| ConditionValue::Text(role.label.to_owned())))
             }
-            "version" => self
-                .value_from_first_named_actor(|a| a.role.map(|role| saturating_value_from_u64(role.version))),
-            "reaches" => self.value_from_first_named_actor(|a| Some(Value::Number(i64::from(a.reaches)))),
-            "cut" => Value::Bool(self.is_partitioned()),
-            "field" => self.value_from_first_named_actor(|a| {
+            "version" => {
+                self.map_first_named_actor(|a| a.role.map(|role| saturating_value_from_u64(role.version)))
+            }
+            "reaches" => self.map_first_named_actor(|a| Some(ConditionValue::Number(i64::from(a.reaches)))),
+            "cut" => ConditionValue::Bool(self.is_partitioned()),
+            "field" => self.map_first_named_actor(|a| {
                 let id = self.argument_text(1);
                 let field = a.fields.iter().find(|field| field.id == id)?;
-                Some(field.value.parse().map_or_else(|_| Value::Text(field.value.clone()), Value::Number))
+                Some(
+                    field
+                        .value
+                        .parse()
+                        .map_or_else(|_| ConditionValue::Text(field.value.clone()), ConditionValue::Number),
+                )
             }),
-            "entry" => self.actor_table_cell_value(),
-            "in_log" => Value::Bool(self.has_log_entry(|_| true)),
+            "entry" => self.table_cell_value(),
+            "in_log" => ConditionValue::Bool(self.has_log_entry(|_| true)),
             "committed" => {
                 let known = |state| {
                     matches!(state, LogCellState::Committed | LogCellState::Applied | LogCellState::Snapshot)
                 };
-                Value::Bool(self.has_log_entry(known))
+                ConditionValue::Bool(self.has_log_entry(known))
             }
             "param" => parameter_value(self.playback, &self.argument_text(0)),
-            "holds" => Value::Bool(self.violation_time_and_event(&self.argument_text(0)).is_none()),
-            "broken" => {
-                Value::Happened(self.violation_time_and_event(&self.argument_text(0)).map(|(at, _)| at))
-            }
-            "count" => Value::Number(self.matching_fact_times().count() as i64),
-            "fact" => Value::Happened(self.matching_fact_times().last()),
+            "holds" => ConditionValue::Bool(self.violation_time_and_event(&self.argument_text(0)).is_none()),
+            "broken" => ConditionValue::Happened(
+                self.violation_time_and_event(&self.argument_text(0)).map(|(at, _)| at),
+            ),
+            "count" => ConditionValue::Number(self.matching_fact_times().count() as i64),
+            "fact" => ConditionValue::Happened(self.matching_fact_times().last()),
             "did" => self.last_matching_command_time(),
             "survived" => saturating_value_from_u64(self.playback.violation_free_run_count()),
             "messages_per_request" => self.messages_per_request(),
@@ -313,7 +330,7 @@ impl FunctionCall<'_> {
     }
 
     /// The released and the current wordings of a text argument, any of which may match.
-    fn argument_wordings(&self, index: usize) -> Vec<String> {
+    fn accepted_spellings(&self, index: usize) -> Vec<String> {
         self.lab_names.released_and_current_wordings(&self.argument_text(index))
     }
 
@@ -335,15 +352,20 @@ impl FunctionCall<'_> {
         actors
     }
 
-    fn any_named_actor_satisfies(&self, predicate: impl Fn(&ActorView) -> bool) -> Value {
+    fn any_named_actor_satisfies(&self, predicate: impl Fn(&ActorView) -> bool) -> ConditionValue {
         let view = self.playback.view();
-        Value::Bool(self.actors_named_by_argument(0).iter().filter_map(|id| view.actor(*id)).any(predicate))
+        ConditionValue::Bool(
+            self.actors_named_by_argument(0).iter().filter_map(|id| view.actor(*id)).any(predicate),
+        )
     }
 
-    fn value_from_first_named_actor(&self, extract: impl Fn(&ActorView) -> Option<Value>) -> Value {
+    fn map_first_named_actor(
+        &self,
+        extract: impl Fn(&ActorView) -> Option<ConditionValue>,
+    ) -> ConditionValue {
         let view = self.playback.view();
         let actor = self.actors_named_by_argument(0).first().and_then(|id| view.actor(*id));
-        actor.and_then(extract).unwrap_or(Value::Missing)
+        actor.and_then(extract).unwrap_or(ConditionValue::Missing)
     }
 
     /// Whether a partition separates an actor in the first argument from one in the second.
@@ -367,23 +389,23 @@ impl FunctionCall<'_> {
         cuts.into_iter().any(|chip| lies_between(&chip.sides))
     }
 
-    fn actor_table_cell_value(&self) -> Value {
+    fn table_cell_value(&self) -> ConditionValue {
         let view = self.playback.view();
         let (actors, column) = (self.actors_named_by_argument(0), self.argument_text(1).parse::<u64>().ok());
         let mut rows = view.strips.iter().flat_map(|strip| strip.rows());
         let row = rows.find(|row| actors.contains(&row.actor));
         let cell = row.and_then(|row| row.cells.iter().find(|cell| Some(cell.column) == column));
         if let Some(cell) = cell {
-            return Value::Text(cell.text.to_string());
+            return ConditionValue::Text(cell.text.to_string());
         }
         let in_column =
             |name: &String| view.strips.iter().find_map(|strip| strip.table_entry(*actors.first()?, name));
-        let entry = self.argument_wordings(1).iter().find_map(in_column);
-        entry.map_or(Value::Missing, |entry| Value::Text(entry.text.to_string()))
+        let entry = self.accepted_spellings(1).iter().find_map(in_column);
+        entry.map_or(ConditionValue::Missing, |entry| ConditionValue::Text(entry.text.to_string()))
     }
 
     fn has_log_entry(&self, is_wanted_state: impl Fn(LogCellState) -> bool) -> bool {
-        let (actors, texts) = (self.actors_named_by_argument(0), self.argument_wordings(1));
+        let (actors, texts) = (self.actors_named_by_argument(0), self.accepted_spellings(1));
         let view = self.playback.view();
         let rows =
             view.strips.iter().flat_map(|strip| strip.rows()).filter(|row| actors.contains(&row.actor));
@@ -407,7 +429,7 @@ impl FunctionCall<'_> {
             (self.argument_text(0), self.argument_words(1) == ["*"] || self.arguments.len() < 2);
         let actors = self.actors_named_by_argument(1);
         let wanted: Vec<Vec<String>> =
-            (2..self.arguments.len()).map(|at| self.argument_wordings(at)).collect();
+            (2..self.arguments.len()).map(|at| self.accepted_spellings(at)).collect();
         self.playback.trace().facts.iter().filter_map(move |fact| {
             let fits = fact.name == name
                 && self.is_in_scope(fact.event)
@@ -420,7 +442,7 @@ impl FunctionCall<'_> {
         })
     }
 
-    fn last_matching_command_time(&self) -> Value {
+    fn last_matching_command_time(&self) -> ConditionValue {
         let words = self.arguments.iter().flatten().enumerate();
         let words: Vec<_> =
             words.map(|(at, word)| spelling::command_word_spellings(self.lab_names, at, word)).collect();
@@ -434,10 +456,10 @@ impl FunctionCall<'_> {
                     .zip(&said)
                     .all(|(wanted, said)| wanted.iter().any(|word| word == "*" || word == said))
         });
-        Value::Happened(fitting.next().map(|mark| mark.at))
+        ConditionValue::Happened(fitting.next().map(|mark| mark.at))
     }
 
-    fn last_matching_message_time(&self, function: &str) -> Value {
+    fn last_matching_message_time(&self, function: &str) -> ConditionValue {
         let (from, to, kind) =
             (self.actors_named_by_argument(0), self.actors_named_by_argument(1), self.argument_text(2));
         let story = self.playback.timeline();
@@ -459,16 +481,16 @@ impl FunctionCall<'_> {
             };
             last = last.max(at.filter(|at| *at <= now));
         }
-        Value::Happened(last)
+        ConditionValue::Happened(last)
     }
 
     /// The number of messages between nodes per client request, rounded up. It has no value before the first request.
-    fn messages_per_request(&self) -> Value {
+    fn messages_per_request(&self) -> ConditionValue {
         let story = self.playback.timeline();
         let requests =
             story.operations.iter().filter(|operation| self.is_in_scope(operation.invoked_by)).count();
         if requests == 0 {
-            return Value::Missing;
+            return ConditionValue::Missing;
         }
         let between_nodes = story.arrows.iter().filter(|arrow| arrow.from.is_node() && arrow.to.is_node());
         saturating_value_from_u64(
@@ -478,12 +500,12 @@ impl FunctionCall<'_> {
 
     /// Evaluates a function on client operations. `answered_by` takes a node and then a client. The others (`asked`, `pending`,
     /// `answered`, `failed` and `gave_up`) take the client first.
-    fn last_matching_operation_time(&self, function: &str) -> Value {
+    fn last_matching_operation_time(&self, function: &str) -> ConditionValue {
         let first = usize::from(function == "answered_by");
         let clients = self.actors_named_by_argument(first);
         let by = if first == 1 { self.actors_named_by_argument(0) } else { Vec::new() };
         let words: Vec<Vec<String>> =
-            (first + 1..self.arguments.len()).map(|at| self.argument_wordings(at)).collect();
+            (first + 1..self.arguments.len()).map(|at| self.accepted_spellings(at)).collect();
         let mut last: Option<Time> = None;
         for operation in &self.playback.timeline().operations {
             if !clients.contains(&operation.client)
@@ -513,7 +535,7 @@ impl FunctionCall<'_> {
             };
             last = last.max(at);
         }
-        Value::Happened(last)
+        ConditionValue::Happened(last)
     }
 }
 
@@ -527,8 +549,8 @@ fn operation_mentions(operation: &OperationRecord, word: &str) -> bool {
         || operation.input.iter().chain(&operation.output).any(|value| value.to_string().trim_start() == word)
 }
 
-fn saturating_value_from_u64(n: u64) -> Value {
-    Value::Number(i64::try_from(n).unwrap_or(i64::MAX))
+fn saturating_value_from_u64(n: u64) -> ConditionValue {
+    ConditionValue::Number(i64::try_from(n).unwrap_or(i64::MAX))
 }
 
 crate::deprecated::aliases!(condition::eval);

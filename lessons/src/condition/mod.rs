@@ -27,7 +27,7 @@ mod spelling;
 pub(crate) mod validation;
 pub(crate) mod vocabulary;
 
-pub use eval::{ConditionEventScope, Value};
+pub use eval::{ConditionEventScope, ConditionValue};
 pub use parse::ConditionSyntaxError;
 pub use validation::{NamesInSampleRuns, collect_sample_run_names};
 
@@ -92,7 +92,7 @@ impl Condition {
     /// # Errors
     /// Returns the position of the syntax error and what was expected there.
     pub fn parse(text: &str) -> Result<Self, ConditionSyntaxError> {
-        parse::parse(text)
+        parse::parse_condition(text)
     }
 
     /// The condition's source text.
@@ -102,12 +102,12 @@ impl Condition {
 
     /// Whether the condition is true at the current time, considering only the events in `scope`.
     pub fn holds(&self, playback: &Playback, scope: ConditionEventScope) -> bool {
-        eval::evaluate(&self.root, playback, scope).is_truthy()
+        eval::evaluate_expression(&self.root, playback, scope).is_truthy()
     }
 
     /// Evaluates the expression at the current time, considering only the events in `scope`.
-    pub fn evaluate(&self, playback: &Playback, scope: ConditionEventScope) -> Value {
-        eval::evaluate(&self.root, playback, scope)
+    pub fn evaluate(&self, playback: &Playback, scope: ConditionEventScope) -> ConditionValue {
+        eval::evaluate_expression(&self.root, playback, scope)
     }
 
     /// Checks that this is a true-or-false condition whose names exist in the lab of `run`. Without a run, checks only its form.

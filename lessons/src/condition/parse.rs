@@ -20,7 +20,7 @@ pub struct ConditionSyntaxError {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-enum Token {
+enum ConditionToken {
     Word(String),
     Quoted(String),
     Number(i64),
@@ -30,7 +30,7 @@ enum Token {
 
 const OPERATOR_SYMBOLS: &[&str] = &["<=", ">=", "!=", "<", ">", "=", "(", ")", ",", "+", "-"];
 
-pub(super) fn parse(text: &str) -> Result<Condition, ConditionSyntaxError> {
+pub(super) fn parse_condition(text: &str) -> Result<Condition, ConditionSyntaxError> {
     if text.len() > MAX_CONDITION_BYTES {
         return Err(ConditionSyntaxError {
             at: 1,
@@ -38,8 +38,12 @@ pub(super) fn parse(text: &str) -> Result<Condition, ConditionSyntaxError> {
         });
     }
     let tokens = tokenize(text)?;
-    let mut parser =
-        Parser { tokens, token_index: 0, nesting_depth: 0, end_of_input_position: text.chars().count() + 1 };
+    let mut parser = ConditionParser {
+        tokens,
+        token_index: 0,
+        nesting_depth: 0,
+        end_of_input_position: text.chars().count() + 1,
+    };
     let root = parser.parse_or()?;
     match parser.peek() {
         None => Ok(Condition { text: text.trim().to_owned(), root }),
@@ -47,7 +51,7 @@ pub(super) fn parse(text: &str) -> Result<Condition, ConditionSyntaxError> {
     }
 }
 
-fn tokenize(text: &str) -> Result<Vec<(usize, Token)>, ConditionSyntaxError> {
+fn tokenize(text: &str) -> Result<Vec<(usize, ConditionToken)>, ConditionSyntaxError> {
     let chars: Vec<char> = text.chars().collect();
     let mut tokens = Vec::new();
     let mut at = 0;
@@ -62,13 +66,13 @@ fn tokenize(text: &str) -> Result<Vec<(usize, Token)>, ConditionSyntaxError> {
             let close = chars[at + 1..].iter().position(|c| *c == '"').ok_or_else(|| {
                 ConditionSyntaxError { at: start + 1, reason: "a quotation mark is not closed".to_owned() }
             })?;
-            tokens.push((start, Token::Quoted(chars[at + 1..at + 1 + close].iter().collect())));
+            tokens.push((start, ConditionToken::Quoted(chars[at + 1..at + 1 + close].iter().collect())));
             at += close + 2;
             continue;
         }
         let rest: String = chars[at..chars.len().min(at + 2)].iter().collect();
         if let Some(symbol) = OPERATOR_SYMBOLS.iter().find(|symbol| rest.starts_with(**symbol)) {
-            tokens.push((start, Token::Symbol(symbol)));
+            tokens.push((start, ConditionToken::Symbol(symbol)));
             at += symbol.len();
             continue;
         }
@@ -90,27 +94,27 @@ fn is_word_char(c: char, is_inside_word: bool, next: Option<&char>) -> bool {
         || (c == '-' && is_inside_word && next.is_some_and(|next| next.is_alphanumeric()))
 }
 
-fn classify_word(text: String) -> Token {
+fn classify_word(text: String) -> ConditionToken {
     if let Ok(number) = text.parse::<i64>() {
-        return Token::Number(number);
+        return ConditionToken::Number(number);
     }
     if text.starts_with(|c: char| c.is_ascii_digit())
         && let Ok(span) = text.parse::<Span>()
     {
-        return Token::Span(span);
+        return ConditionToken::Span(span);
     }
-    Token::Word(text)
+    ConditionToken::Word(text)
 }
 
-struct Parser {
-    tokens: Vec<(usize, Token)>,
+struct ConditionParser {
+    tokens: Vec<(usize, ConditionToken)>,
     token_index: usize,
     nesting_depth: u32,
     end_of_input_position: usize,
 }
 
-impl Parser {
-    fn peek(&self) -> Option<&Token> {
+impl ConditionParser {
+    fn peek(&self) -> Option<&ConditionToken> {
         self.tokens.get(self.token_index).map(|(_, token)| token)
     }
 
@@ -120,13 +124,13 @@ impl Parser {
     }
 
     fn eat_word(&mut self, word: &str) -> bool {
-        let found = matches!(self.peek(), Some(Token::Word(w)) if w == word);
+        let found = matches!(self.peek(), Some(ConditionToken::Word(w)) if w == word);
         self.token_index += usize::from(found);
         found
     }
 
     fn eat_symbol(&mut self, symbol: &str) -> bool {
-        let found = matches!(self.peek(), Some(Token::Symbol(m)) if *m == symbol);
+        let found = matches!(self.peek(), Some(ConditionToken::Symbol(m)) if *m == symbol);
         self.token_index += usize::from(found);
         found
     }
@@ -162,7 +166,7 @@ impl Parser {
     }
 
     fn parse_comparison(&mut self) -> Result<Expression, ConditionSyntaxError> {
-        let left = self.parse_sum()?;
+        let left = self.parse_additive()?;
         let comparisons = [
             ("<=", Comparison::AtMost),
             (">=", Comparison::AtLeast),
@@ -173,54 +177,54 @@ impl Parser {
         ];
         for (symbol, comparison) in comparisons {
             if self.eat_symbol(symbol) {
-                return Ok(Expression::Compare(comparison, Box::new(left), Box::new(self.parse_sum()?)));
+                return Ok(Expression::Compare(comparison, Box::new(left), Box::new(self.parse_additive()?)));
             }
         }
         Ok(left)
     }
 
-    fn parse_sum(&mut self) -> Result<Expression, ConditionSyntaxError> {
-        let mut left = self.parse_term()?;
+    fn parse_additive(&mut self) -> Result<Expression, ConditionSyntaxError> {
+        let mut left = self.parse_primary()?;
         loop {
             if self.eat_symbol("+") {
-                left = Expression::Add(Box::new(left), Box::new(self.parse_term()?));
+                left = Expression::Add(Box::new(left), Box::new(self.parse_primary()?));
             } else if self.eat_symbol("-") {
-                left = Expression::Subtract(Box::new(left), Box::new(self.parse_term()?));
+                left = Expression::Subtract(Box::new(left), Box::new(self.parse_primary()?));
             } else {
                 return Ok(left);
             }
         }
     }
 
-    fn parse_term(&mut self) -> Result<Expression, ConditionSyntaxError> {
+    fn parse_primary(&mut self) -> Result<Expression, ConditionSyntaxError> {
         if self.eat_symbol("(") {
             let node = self.parse_or()?;
             return if self.eat_symbol(")") { Ok(node) } else { Err(self.error("expected “)”")) };
         }
         match self.peek().cloned() {
-            Some(Token::Number(n)) => {
+            Some(ConditionToken::Number(n)) => {
                 self.token_index += 1;
                 Ok(Expression::Number(n))
             }
-            Some(Token::Span(span)) => {
+            Some(ConditionToken::Span(span)) => {
                 self.token_index += 1;
                 Ok(Expression::Span(span))
             }
-            Some(Token::Quoted(text)) => {
+            Some(ConditionToken::Quoted(text)) => {
                 self.token_index += 1;
                 Ok(Expression::BareWords(vec![text]))
             }
-            Some(Token::Word(word)) if !matches!(word.as_str(), "and" | "or") => {
+            Some(ConditionToken::Word(word)) if !matches!(word.as_str(), "and" | "or") => {
                 self.token_index += 1;
-                if self.eat_symbol("(") { self.parse_call(word) } else { Ok(self.parse_words(word)) }
+                if self.eat_symbol("(") { self.parse_call(word) } else { Ok(self.parse_bare_words(word)) }
             }
             _ => Err(self.error("expected a word, a number, a duration or “(”")),
         }
     }
 
-    fn parse_words(&mut self, first: String) -> Expression {
+    fn parse_bare_words(&mut self, first: String) -> Expression {
         let mut words = vec![first];
-        while let Some(Token::Word(word)) = self.peek() {
+        while let Some(ConditionToken::Word(word)) = self.peek() {
             if matches!(word.as_str(), "and" | "or" | "not") {
                 break;
             }
@@ -254,7 +258,7 @@ mod tests {
 
     #[test]
     fn precedence() {
-        let node = parse("not a(x) and b() or 1s + 2s > c(n1 n2, 3)").unwrap().root;
+        let node = parse_condition("not a(x) and b() or 1s + 2s > c(n1 n2, 3)").unwrap().root;
         let Expression::Or(left, right) = node else { panic!() };
         assert!(matches!(*left, Expression::And(..)));
         assert!(matches!(*right, Expression::Compare(Comparison::Greater, ..)));
@@ -265,17 +269,17 @@ mod tests {
         for (wrong, at) in
             [("", 1), ("a(", 3), ("a and", 6), ("a b) c", 4), ("\"x", 1), ("a = ", 5), ("#", 1)]
         {
-            let error = parse(wrong).unwrap_err();
+            let error = parse_condition(wrong).unwrap_err();
             assert_eq!(error.at, at, "{wrong}: {error}");
         }
-        assert!(parse(&"(".repeat(500)).is_err());
-        assert!(parse(&"not ".repeat(400)).is_err());
+        assert!(parse_condition(&"(".repeat(500)).is_err());
+        assert!(parse_condition(&"not ".repeat(400)).is_err());
     }
 
     proptest! {
         #[test]
         fn never_panics(text in ".{0,80}") {
-            let _ = parse(&text);
+            let _ = parse_condition(&text);
         }
     }
 }

@@ -36,7 +36,7 @@ enum FunctionReturnType {
     Number,
     EventTime,
     /// A word, which always counts as true.
-    Word,
+    BareWord,
     AnyType,
 }
 
@@ -47,7 +47,7 @@ fn function_signature(name: &str) -> (&'static [FunctionArgumentType], usize, Fu
     };
     match name {
         "up" | "down" | "paused" | "leads" => (&[Actors], 1, FunctionReturnType::Boolean),
-        "role" => (&[Actors], 1, FunctionReturnType::Word),
+        "role" => (&[Actors], 1, FunctionReturnType::BareWord),
         "version" | "reaches" => (&[Actors], 1, FunctionReturnType::Number),
         "cut" => (&[Actors, Actors], 2, FunctionReturnType::Boolean),
         "field" => (&[Actors, ActorField], 2, FunctionReturnType::AnyType),
@@ -69,7 +69,7 @@ fn function_signature(name: &str) -> (&'static [FunctionArgumentType], usize, Fu
 }
 
 /// The error for using `now` as a condition.
-const NOW_WITHOUT_COMPARISON_ERROR: &str = "“now” is not a condition by itself. Compare it, as in now > 5s";
+const BARE_NOW_ERROR: &str = "“now” is not a condition by itself. Compare it, as in now > 5s";
 
 /// The names that sample runs of a lab contain, and that conditions can therefore use.
 #[derive(Clone, Debug, Default)]
@@ -117,17 +117,17 @@ impl<'a> ConditionValidator<'a> {
             Expression::Call(name, _) => {
                 self.validate_expression(node)?;
                 match function_signature(name).2 {
-                    FunctionReturnType::Word => Err(format!(
+                    FunctionReturnType::BareWord => Err(format!(
                         "“{name}(…)” returns a word, not true or false. Compare it, as in {name}(n1) = leader"
                     )),
-                    _ if name == "now" => Err(NOW_WITHOUT_COMPARISON_ERROR.to_owned()),
+                    _ if name == "now" => Err(BARE_NOW_ERROR.to_owned()),
                     _ => Ok(()),
                 }
             }
             Expression::BareWords(words) if words.len() == 2 && words[0] == "param" => {
                 self.validate_expression(node)
             }
-            Expression::BareWords(words) if *words == ["now"] => Err(NOW_WITHOUT_COMPARISON_ERROR.to_owned()),
+            Expression::BareWords(words) if *words == ["now"] => Err(BARE_NOW_ERROR.to_owned()),
             Expression::BareWords(words) => {
                 let word = words.join(" ");
                 Err(match closest_match(&word, eval::FUNCTION_NAMES.iter().copied()) {
@@ -276,13 +276,13 @@ impl<'a> ConditionValidator<'a> {
                 if is_known { Ok(()) } else { Err(unknown_word_message("command", first, &shown)) }
             }
             FunctionArgumentType::FactName => {
-                self.validate_name_against_samples(IdKind::Fact, "fact", &word, |seen| &seen.facts)
+                self.validate_sampled_name(IdKind::Fact, "fact", &word, |seen| &seen.facts)
             }
             FunctionArgumentType::MessageType => {
-                self.validate_name_against_samples(IdKind::Message, "message", &word, |seen| &seen.messages)
+                self.validate_sampled_name(IdKind::Message, "message", &word, |seen| &seen.messages)
             }
             FunctionArgumentType::ActorField => {
-                self.validate_name_against_samples(IdKind::Field, "field", &word, |seen| &seen.fields)
+                self.validate_sampled_name(IdKind::Field, "field", &word, |seen| &seen.fields)
             }
         }
     }
@@ -293,7 +293,7 @@ impl<'a> ConditionValidator<'a> {
         check_known_id(run, IdKind::Setting, "setting", id, &known)
     }
 
-    fn validate_name_against_samples(
+    fn validate_sampled_name(
         &self,
         kind: IdKind,
         noun: &str,

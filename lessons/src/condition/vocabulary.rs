@@ -12,7 +12,7 @@ use sim::Time;
 use sim::chaos::ChaosLevel;
 use sim::names::NameKind;
 use sim::ordered::SortedSet;
-use sim::timeline_data::ActorTimelineState;
+use sim::timeline_data::TimelineState;
 use sim::trace::Trace;
 
 /// How many sample runs, besides one for each pothole, are tried before a name counts as unknown.
@@ -90,7 +90,7 @@ impl LabVocabulary {
         self.known_names
             .extend(trace.story.kinds.iter().map(|kind| (VocabularyCategory::MessageType, *kind)));
         for band in trace.story.lanes.iter().flat_map(|lane| &lane.bands) {
-            if let ActorTimelineState::Role(role) = band.state {
+            if let TimelineState::Role(role) = band.state {
                 self.known_names.insert((VocabularyCategory::Role, role.label));
             }
         }

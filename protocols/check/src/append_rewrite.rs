@@ -35,7 +35,7 @@ const MAX_ASSIGNMENT_SEARCH_WORK: usize = 20_000_000;
 
 /// A history whose appends have been rewritten as compare-and-sets and writes.
 #[derive(Clone, Debug)]
-pub struct HistoryWithRewrittenAppends {
+pub struct RewrittenAppendHistory {
     /// The rewritten history, with the same operations. On rewritten keys, values are replaced by numbers.
     pub history: History,
     /// Keys whose repeated pieces have several assignments, none of them linearizable. The history uses only one
@@ -47,9 +47,7 @@ pub struct HistoryWithRewrittenAppends {
 ///
 /// # Errors
 /// Never in practice: the result is as well formed as the input.
-pub fn rewrite_appends_as_cas(
-    history: &History,
-) -> Result<Option<HistoryWithRewrittenAppends>, HistoryError> {
+pub fn rewrite_appends_as_cas(history: &History) -> Result<Option<RewrittenAppendHistory>, HistoryError> {
     let mut by_key: BTreeMap<Option<&Arc<str>>, Vec<u32>> = BTreeMap::new();
     for (op_index, operation) in history.operations().iter().enumerate() {
         by_key.entry(operation.key.as_ref()).or_default().push(op_index as u32);
@@ -71,9 +69,8 @@ pub fn rewrite_appends_as_cas(
             all[op_index as usize] = operation;
         }
     }
-    let unfolded = |operations| {
-        Ok(HistoryWithRewrittenAppends { history: History::from_operations(operations)?, ambiguous })
-    };
+    let unfolded =
+        |operations| Ok(RewrittenAppendHistory { history: History::from_operations(operations)?, ambiguous });
     changed.map(unfolded).transpose()
 }
 
@@ -215,7 +212,7 @@ impl<'a> PerKeyAppendRewriter<'a> {
                 _ => None,
             })
             .collect();
-        let assignments = self.possible_trie_node_assignments(operations)?;
+        let assignments = self.candidate_assignments(operations)?;
         if assignments.len() * operations.len() > MAX_ASSIGNMENT_SEARCH_WORK {
             return None;
         }
@@ -265,7 +262,7 @@ impl<'a> PerKeyAppendRewriter<'a> {
     }
 
     /// Enumerates the possible assignments. Each gives, for every operation, the trie node that it produces.
-    fn possible_trie_node_assignments(&self, operations: &[&Operation]) -> Option<Vec<Vec<Option<u32>>>> {
+    fn candidate_assignments(&self, operations: &[&Operation]) -> Option<Vec<Vec<Option<u32>>>> {
         let mut assignments = vec![vec![None; operations.len()]];
         for AppendedFragment { writing_ops, trie_nodes_ending_here, .. } in &self.fragments {
             if let [only] = writing_ops.as_slice() {

@@ -64,7 +64,7 @@ use crate::models::ModelError;
 use crate::names::{DataModelName, Guarantee};
 use crate::read::{HistoryContents, ImportedHistory, OperationSourceInfo};
 
-use model_map::{DirectlyCheckedModelResult, ModelStatus, ModelStatusMap};
+use model_map::{DirectModelResult, ModelStatus, ModelStatusMap};
 
 /// What to check, and with which limits.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -323,7 +323,7 @@ trait Job {
     fn claims(&self, imported: &ImportedHistory) -> Vec<GuaranteeResult>;
 
     /// The job's results for the models in the hierarchy, including models that were not requested.
-    fn known(&self, _imported: &ImportedHistory) -> Vec<DirectlyCheckedModelResult> {
+    fn known(&self, _imported: &ImportedHistory) -> Vec<DirectModelResult> {
         Vec::new()
     }
 }
@@ -347,7 +347,7 @@ pub struct HistoryCheck {
     /// The finished jobs' results for the requested guarantees.
     finished_results: Vec<GuaranteeResult>,
     /// The finished jobs' results for the models in the hierarchy.
-    finished_model_results: Vec<DirectlyCheckedModelResult>,
+    finished_model_results: Vec<DirectModelResult>,
     /// Whether the history has no response that could have revealed a violation.
     responses_cannot_reveal_violation: bool,
     /// Whether no read could have revealed a lost write.
@@ -383,7 +383,7 @@ impl HistoryCheck {
         };
         let jobs_take_turns = matches!(imported_history.subject, HistoryContents::Objects(_));
         let responses_cannot_reveal_violation = imported_history.model != DataModelName::Kafka
-            && !vacuity::any_response_could_reveal_violation(&imported_history);
+            && !vacuity::can_reveal_violation(&imported_history);
         Ok(Self {
             reads_cannot_reveal_lost_write: vacuity::reads_cannot_reveal_lost_write(&imported_history),
             imported_history,
@@ -443,9 +443,7 @@ impl HistoryCheck {
         let found = self.job_results_so_far();
         self.requested_guarantees
             .iter()
-            .map(|guarantee| {
-                self.undecided_if_holds_vacuously(infer_guarantee_result(*guarantee, &found), &found)
-            })
+            .map(|guarantee| self.downgrade_if_vacuous(infer_guarantee_result(*guarantee, &found), &found))
             .collect()
     }
 
@@ -456,7 +454,7 @@ impl HistoryCheck {
     }
 
     /// Downgrades a claim to undecided if the guarantee holds only vacuously.
-    fn undecided_if_holds_vacuously(
+    fn downgrade_if_vacuous(
         &self,
         claim: GuaranteeResult,
         known_results: &[GuaranteeResult],
@@ -501,7 +499,7 @@ impl HistoryCheck {
 
     /// The status of every model in the hierarchy, given the results so far.
     pub fn consistency_model_statuses(&self) -> ModelStatusMap {
-        let (scope, conventions) = scope_and_conventions(&self.imported_history);
+        let (scope, conventions) = kind_and_conventions(&self.imported_history);
         let own = |claim: GuaranteeResult| {
             let model = model_for_guarantee(claim.guarantee, scope, &conventions)?;
             let (standing, reason) = match claim.holds {
@@ -515,12 +513,7 @@ impl HistoryCheck {
             let reason = reason.unwrap_or_else(|| {
                 "This model was checked directly, not inferred from another model.".to_owned()
             });
-            Some(DirectlyCheckedModelResult {
-                model,
-                standing,
-                reason,
-                evidence: claim.evidence.map(Arc::new),
-            })
+            Some(DirectModelResult { model, standing, reason, evidence: claim.evidence.map(Arc::new) })
         };
         let found = self.job_results_so_far();
         let judged = found.iter().map(|claim| claim.guarantee);
@@ -544,12 +537,11 @@ impl HistoryCheck {
             .map(|guarantee| infer_guarantee_result(guarantee, &found));
         let open = found.iter().filter(|claim| claim.holds.is_none()).cloned();
         known.extend(
-            settled.chain(open).map(|claim| self.undecided_if_holds_vacuously(claim, &found)).filter_map(own),
+            settled.chain(open).map(|claim| self.downgrade_if_vacuous(claim, &found)).filter_map(own),
         );
         let mut map = ModelStatusMap::new(known, scope);
         // The map infers it from linearizability, but the history gives no evidence for it.
-        let no_loss =
-            self.undecided_if_holds_vacuously(GuaranteeResult::satisfied(Guarantee::NoLostWrite), &found);
+        let no_loss = self.downgrade_if_vacuous(GuaranteeResult::satisfied(Guarantee::NoLostWrite), &found);
         let node = map.nodes.iter_mut().find(|node| node.model == Model::NoLostWrite);
         if let Some((node, why)) =
             node.filter(|node| node.standing == ModelStatus::Holds).zip(no_loss.undecided)
@@ -561,7 +553,7 @@ impl HistoryCheck {
 }
 
 /// Whether the history consists of operations or transactions, and its conventions.
-fn scope_and_conventions(imported: &ImportedHistory) -> (ModelHistoryKind, FormatConventions) {
+fn kind_and_conventions(imported: &ImportedHistory) -> (ModelHistoryKind, FormatConventions) {
     match &imported.subject {
         HistoryContents::Objects(_) => (ModelHistoryKind::Operations, FormatConventions::jepsen()),
         HistoryContents::Transactions(history) => {
@@ -722,7 +714,9 @@ fn guarantee_implies(stronger: Guarantee, weaker: Guarantee) -> bool {
         let model = |guarantee: G| {
             model_map::model_for_guarantee_name(guarantee.name(), scope, &FormatConventions::jepsen())
         };
-        model(stronger).zip(model(weaker)).is_some_and(|(stronger, weaker)| stronger.is_at_least(weaker))
+        model(stronger)
+            .zip(model(weaker))
+            .is_some_and(|(stronger, weaker)| stronger.is_at_least_as_strong_as(weaker))
     };
     match (stronger, weaker) {
         (G::Linearizable, G::NoLostOrStaleElement | G::CounterWithinBounds)

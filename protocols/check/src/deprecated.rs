@@ -4,8 +4,8 @@
 
 macro_rules! aliases {
     (append_rewrite) => { derive::renamed! {
-        struct Unfolded => HistoryWithRewrittenAppends;
-        fn unfold(history: &History) -> Result<Option<HistoryWithRewrittenAppends>, HistoryError> => rewrite_appends_as_cas;
+        struct Unfolded => RewrittenAppendHistory;
+        fn unfold(history: &History) -> Result<Option<RewrittenAppendHistory>, HistoryError> => rewrite_appends_as_cas;
     } };
     (check) => { derive::renamed! {
         struct Request => HistoryCheckOptions;
@@ -28,7 +28,7 @@ macro_rules! aliases {
         }
     } };
     (check::model_map) => { derive::renamed! {
-        struct Known => DirectlyCheckedModelResult;
+        struct Known => DirectModelResult;
         struct Node => ModelStatusEntry;
         struct ModelMap => ModelStatusMap;
         use Standing => ModelStatus;
@@ -132,7 +132,7 @@ macro_rules! aliases {
         use Mop => MicroOp;
         use Objects => KeyDataType;
         use Seen => ReadResult;
-        use Sessions => LevelsRequiringSessionOrder;
+        use Sessions => SessionOrderScope;
         use Step => MicroOpInput;
         use Transactions => TransactionHistory;
         use TransactionsError => TransactionHistoryError;
@@ -182,7 +182,7 @@ macro_rules! aliases {
         use Initial => InitialValue;
         use Moment => EventPosition;
         use Objects => KeyDataType;
-        use Sessions => LevelsRequiringSessionOrder;
+        use Sessions => SessionOrderScope;
         use Step => MicroOpInput;
         use TransactionsError => TransactionHistoryError;
         impl ReadListHandle { fn spine_length(self) -> Option<u32> => len_if_prefix_of_longest; }
@@ -209,26 +209,12 @@ macro_rules! aliases {
         }
     } };
     (isolation::history::draft) => { derive::renamed! {
-        impl InitialValue {
-            Nothing => Empty;
-            Unstated => InferredFromReads;
-        }
-        impl LevelsRequiringSessionOrder {
-            WhereNamed => OnlyStrongSessionLevels;
-            Always => AllLevels;
-        }
+        impl InitialValue { Nothing => Empty; Unstated => InferredFromReads; }
+        impl SessionOrderScope { WhereNamed => OnlyStrongSessionLevels; Always => AllLevels; }
         impl EventPosition { fn at(position: u64) -> Self => at_position; }
     } };
     (isolation::lattice) => { derive::renamed! {
         use Shape => CycleShape;
-        impl Anomaly {
-            fn implies(self) -> Vec<Anomaly> => directly_implied_anomalies;
-            fn named(name: &str) -> Option<Anomaly> => from_name;
-            fn words(self) -> String => description;
-            fn all_implied(self) -> Vec<Anomaly> => all_implied_anomalies;
-            fn rules_out(self) -> ModelSet => ruled_out_models;
-            fn rules_out_by_elle(self) -> ModelSet => models_elle_rules_out;
-        }
         use Models => ModelSet;
         use Standing => ModelStatus;
         struct Statuses => ModelStatuses;
@@ -239,6 +225,14 @@ macro_rules! aliases {
         use Placed => PositionedModel;
         use Availability => PartitionAvailability;
         use Scope => ModelHistoryKind;
+        impl Anomaly {
+            fn implies(self) -> Vec<Anomaly> => directly_implied_anomalies;
+            fn named(name: &str) -> Option<Anomaly> => from_name;
+            fn words(self) -> String => description;
+            fn all_implied(self) -> Vec<Anomaly> => all_implied_anomalies;
+            fn rules_out(self) -> ModelSet => ruled_out_models;
+            fn rules_out_by_elle(self) -> ModelSet => ruled_out_by_elle;
+        }
         impl ModelSet {
             const NONE: ModelSet => EMPTY;
             fn and(self, other: ModelSet) -> ModelSet => union;
@@ -246,13 +240,10 @@ macro_rules! aliases {
         }
         impl Model {
             fn all_implied(self) -> ModelSet => all_implied_models;
-            fn is_above(self, other: Model) -> bool => is_at_least;
+            fn is_above(self, other: Model) -> bool => is_at_least_as_strong_as;
             fn promised_by(name: &str, conventions: &FormatConventions) -> Option<Model> => from_guarantee_name;
         }
-        impl ModelStatus {
-            Broken => Violated;
-            NotDecided => Undecided;
-        }
+        impl ModelStatus { Broken => Violated; NotDecided => Undecided; }
         impl ModelStatuses {
             fn of(anomalies: impl IntoIterator<Item = Anomaly>, satisfied: impl IntoIterator<Item = Model>) -> Self => from_results;
         }
@@ -260,10 +251,7 @@ macro_rules! aliases {
     (isolation::lattice::anomalies) => { derive::renamed! {
         use Shape => CycleShape;
         use Order => ExtraOrderingEdges;
-        impl ExtraOrderingEdges {
-            Data => DataDependenciesOnly;
-            Process => SessionOrder;
-        }
+        impl ExtraOrderingEdges { Data => DataDependenciesOnly; Process => SessionOrder; }
     } };
     (isolation::lattice::diagram) => { derive::renamed! {
         struct Placed => PositionedModel;
@@ -278,10 +266,7 @@ macro_rules! aliases {
     (isolation::lattice::models) => { derive::renamed! {
         use Availability => PartitionAvailability;
         use Scope => ModelHistoryKind;
-        impl PartitionAvailability {
-            Total => TotallyAvailable;
-            Sticky => StickyAvailable;
-        }
+        impl PartitionAvailability { Total => TotallyAvailable; Sticky => StickyAvailable; }
         impl Model {
             fn number(self) -> u32 => index;
             fn is_of_elle(self) -> bool => is_elle_model;
@@ -368,11 +353,14 @@ macro_rules! aliases {
         use Known => WriteCausalContext;
         use Siblings => MultiValueRegisterModel;
         use SiblingsCall => MultiValueCall;
+        use Bank => BankModel;
+        use Counter => CounterModel;
+        use Lock => LockModel;
+        use Log => LogModel;
+        use Queue => QueueModel;
+        use Set => SetModel;
         impl ModelError { fn kind(operation: &Operation, value: &Value, expected: &'static str) -> Self => wrong_type; }
-        impl ProvidedDependencyToken {
-            Nothing => EnablesNoCall;
-            Anything => MayEnableAnyCall;
-        }
+        impl ProvidedDependencyToken { Nothing => EnablesNoCall; Anything => MayEnableAnyCall; }
     } };
     (models::any) => { derive::renamed! {
         impl Any { fn of(name: DataModelName, initial_balances: Option<Value>) -> Option<Self> => from_name; }
@@ -394,6 +382,7 @@ macro_rules! aliases {
     } };
     (names) => { derive::renamed! {
         use ModelName => DataModelName;
+        struct NoSuchName => UnknownNameError;
         impl DataModelName { fn is_cell(self) -> bool => is_register_like; }
         impl Guarantee {
             Regular => RegularRegister;
@@ -408,7 +397,6 @@ macro_rules! aliases {
             NoIntNonmonotonicSend => NoInternalNonmonotonicSend;
             fn is_of_sessions(self) -> bool => depends_on_session_order;
         }
-        struct NoSuchName => UnknownNameError;
     } };
     (proof) => { derive::renamed! {
         use Because => OrderingConstraintReason;
@@ -425,13 +413,6 @@ macro_rules! aliases {
         impl ViolationProof { fn needed(&self) -> impl Iterator<Item = &Operation> => necessary_operations; }
     } };
     (read) => { derive::renamed! {
-        impl Format {
-            Lines => JsonLines;
-            Etcd => JepsenTextLog;
-            Porcupine => PorcupineEdn;
-            Operations => PorcupineOperations;
-            Bincode => DbcopBincode;
-        }
         const DEPTH_MOST: u32 => MAX_NESTING_DEPTH;
         const TOKEN_MOST: usize => MAX_TOKEN_BYTES;
         const LINE_MOST: usize => MAX_LINE_BYTES;
@@ -448,7 +429,14 @@ macro_rules! aliases {
         use Message => NetworkMessage;
         use Subject => HistoryContents;
         use Origin => OperationSourceInfo;
-        impl IndependentKeysMode { IfPlain => AutoDetect; }
+        impl Format {
+            Lines => JsonLines;
+            Etcd => JepsenTextLog;
+            Porcupine => PorcupineEdn;
+            Operations => PorcupineOperations;
+            Bincode => DbcopBincode;
+        }
+        impl IndependentKeysMode { IfPlain => AutoDetect; Yes => AlwaysSplitKeys; No => NeverSplitKeys; }
     } };
     (read::error) => { derive::renamed! {
         impl ReadError { fn place(&self) -> String => location_text; }

@@ -192,7 +192,7 @@ pub(crate) fn checker_for_model<M: Model>(
         partition_and_local_index_by_op,
         unfinished_partitions,
         next_partition_to_advance: 0,
-        earliest_violation_position_and_partition: None,
+        earliest_violation: None,
         offline_options: offline,
         used_bytes: 0,
     })
@@ -232,7 +232,7 @@ struct PerKeyLinearizabilityChecker<M: Model> {
     unfinished_partitions: BTreeSet<u32>,
     /// The next partition to work on, in round-robin order.
     next_partition_to_advance: u32,
-    earliest_violation_position_and_partition: Option<(u64, u32)>,
+    earliest_violation: Option<(u64, u32)>,
     /// Set when checking offline. The violation is then located with hindsight, using all final outcomes, which is
     /// faster than finding the exact event.
     offline_options: Option<OfflineCheckOptions>,
@@ -336,7 +336,7 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
     }
 
     fn verdict_at(&self, position: u64) -> LinearizabilityVerdict {
-        if let Some((at, part)) = self.earliest_violation_position_and_partition
+        if let Some((at, part)) = self.earliest_violation
             && at <= position
         {
             return LinearizabilityVerdict::Broken { at, key: self.partition_key(part) };
@@ -377,7 +377,7 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
     }
 
     fn explain(&self, history: &History) -> Option<Box<dyn Explains>> {
-        let (position, part) = self.earliest_violation_position_and_partition?;
+        let (position, part) = self.earliest_violation?;
         // Offline, use the final outcomes: an operation that was pending at the violation and later failed needs no
         // explanation.
         let known = if self.offline_options.is_some() { history.last_event_position()? } else { position };
@@ -410,8 +410,8 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
 
 impl<M: Model> PerKeyLinearizabilityChecker<M> {
     fn record_violation(&mut self, position: u64, partition_index: u32) {
-        if self.earliest_violation_position_and_partition.is_none_or(|(earlier, _)| position < earlier) {
-            self.earliest_violation_position_and_partition = Some((position, partition_index));
+        if self.earliest_violation.is_none_or(|(earlier, _)| position < earlier) {
+            self.earliest_violation = Some((position, partition_index));
         }
     }
 

@@ -237,7 +237,10 @@ fn independent_keys_are_inferred_only_when_unambiguous() {
     let imported = plain(keyed);
     assert_eq!(imported.model, DataModelName::CasRegister);
     assert_eq!(describe_operations(&imported), ["read 7 [] [3] Ok", "cas 8 [1 2] [] Failed"]);
-    let whole = HistoryReadOptions { independent: IndependentKeysMode::No, ..HistoryReadOptions::default() };
+    let whole = HistoryReadOptions {
+        independent: IndependentKeysMode::NeverSplitKeys,
+        ..HistoryReadOptions::default()
+    };
     let whole = read_history_from_bytes("", keyed.as_bytes(), &whole).unwrap();
     assert_eq!(describe_operations(&whole)[0], "read [] [[7 3]] Ok");
 
@@ -246,8 +249,10 @@ fn independent_keys_are_inferred_only_when_unambiguous() {
     assert_eq!(describe_operations(&plain(swaps)), ["cas [7 8] [] Ok"], "two values are no key and value");
     let writes = "{:process 0 :type :invoke :f :write :value [7 8]}";
     assert_eq!(describe_operations(&plain(writes)), ["write [[7 8]] [] Pending"], "nobody asked with a key");
-    let forced =
-        HistoryReadOptions { independent: IndependentKeysMode::Yes, ..HistoryReadOptions::default() };
+    let forced = HistoryReadOptions {
+        independent: IndependentKeysMode::AlwaysSplitKeys,
+        ..HistoryReadOptions::default()
+    };
     assert_eq!(
         describe_operations(&read_history_from_bytes("", writes.as_bytes(), &forced).unwrap()),
         ["write 7 [8] [] Pending"]
@@ -557,8 +562,11 @@ fn mutated_files_never_cause_a_panic() {
         let model = random
             .percent(20)
             .then(|| DataModelName::ALL[random.below(DataModelName::ALL.len() as u64) as usize]);
-        let independent =
-            if random.percent(10) { IndependentKeysMode::Yes } else { IndependentKeysMode::AutoDetect };
+        let independent = if random.percent(10) {
+            IndependentKeysMode::AlwaysSplitKeys
+        } else {
+            IndependentKeysMode::AutoDetect
+        };
         let options = HistoryReadOptions { format, model, independent, ..HistoryReadOptions::default() };
         let name = path.display().to_string();
         let tried = std::panic::catch_unwind(|| match read_history_from_bytes(&name, &bytes, &options) {

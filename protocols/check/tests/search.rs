@@ -11,10 +11,10 @@ use std::fmt::Debug;
 
 use check::linearizable::search::{LinearizabilitySearch, LinearizabilitySearchStatus};
 use check::models::{
-    Counter, CounterCall, Lock, LockCall, LockState, Model, Queue, QueueCall, QueueState, RegisterCall,
-    SingleValueModel, WriteCausalContext,
+    CounterCall, CounterModel, LockCall, LockModel, LockState, Model, QueueCall, QueueModel, QueueState,
+    RegisterCall, SingleValueModel, WriteCausalContext,
 };
-use check::models::{MultiValueCall, MultiValueRegisterModel, Set, SetCall};
+use check::models::{MultiValueCall, MultiValueRegisterModel, SetCall, SetModel};
 use check::{Outcome, Value};
 use common::{Random, rounds};
 
@@ -268,13 +268,13 @@ fn counters() {
         };
         let effect = |state: &i128, call: &CounterCall| match call {
             CounterCall::Read(_) => (*state, Some(CounterCall::Read(Some(*state as i64)))),
-            call => (Counter.step(state, call).unwrap(), Some(call.clone())),
+            call => (CounterModel.step(state, call).unwrap(), Some(call.clone())),
         };
         let lie = |random: &mut Random, did: &CounterCall| match did {
             CounterCall::Read(Some(seen)) => CounterCall::Read(Some(seen + random.below(3) as i64 - 1)),
             did => did.clone(),
         };
-        check(&Counter, &record(random, &Counter, count, clients, ask, effect, lie))
+        check(&CounterModel, &record(random, &CounterModel, count, clients, ask, effect, lie))
     });
 }
 
@@ -283,7 +283,7 @@ fn mutexes() {
     batch("mutex", 4, 4_000, |random| {
         let (count, clients) = (4 + random.below(9), 2 + random.below(6) as usize);
         let broken = random.percent(50);
-        let (mutex, process, token) = (Lock { anybody: true }, 0, None);
+        let (mutex, process, token) = (LockModel { anybody: true }, 0, None);
         let calls = [LockCall::Acquire { process, token }, LockCall::Release { process, token }];
         let ask = |random: &mut Random| calls[random.below(2) as usize];
         let effect = |held: &LockState, call: &LockCall| match mutex.step(held, call) {
@@ -295,7 +295,7 @@ fn mutexes() {
     });
 }
 
-fn queue(random: &mut Random, queue: Queue) -> Vec<Timed<QueueCall>> {
+fn queue(random: &mut Random, queue: QueueModel) -> Vec<Timed<QueueCall>> {
     let (count, clients) = (4 + random.below(8), 2 + random.below(5) as usize);
     // With a hundred values, hardly any repeats.
     let values = [1, 2, 3, 4, 100, 100][random.below(6) as usize];
@@ -330,7 +330,7 @@ fn queue(random: &mut Random, queue: Queue) -> Vec<Timed<QueueCall>> {
 #[test]
 fn queues() {
     batch("queue", 5, 6_000, |random| {
-        let model = Queue { unordered: random.percent(30) };
+        let model = QueueModel { unordered: random.percent(30) };
         check(&model, &queue(random, model))
     });
 }
@@ -347,15 +347,15 @@ fn set(random: &mut Random) -> Vec<Timed<SetCall>> {
             _ => SetCall::Read(None),
         }
     };
-    let effect = |state: &<Set as Model>::State, call: &SetCall| {
+    let effect = |state: &<SetModel as Model>::State, call: &SetCall| {
         let has =
-            |element: &Value| Set.step(state, &SetCall::Contains(element.clone(), Some(true))).is_some();
+            |element: &Value| SetModel.step(state, &SetCall::Contains(element.clone(), Some(true))).is_some();
         let did = match call {
             SetCall::Contains(element, _) => SetCall::Contains(element.clone(), Some(has(element))),
             SetCall::Read(_) => SetCall::Read(Some((0..3).map(Value::Int).filter(has).collect())),
             call => call.clone(),
         };
-        (Set.step(state, call).unwrap(), Some(did))
+        (SetModel.step(state, call).unwrap(), Some(did))
     };
     let lie = |random: &mut Random, did: &SetCall| match did {
         SetCall::Contains(element, Some(seen)) => SetCall::Contains(element.clone(), Some(!seen)),
@@ -364,12 +364,12 @@ fn set(random: &mut Random) -> Vec<Timed<SetCall>> {
         }
         did => did.clone(),
     };
-    record(random, &Set, count, clients, ask, effect, lie)
+    record(random, &SetModel, count, clients, ask, effect, lie)
 }
 
 #[test]
 fn sets_of_few_elements() {
-    batch("set", 7, 4_000, |random| check(&Set, &set(random)));
+    batch("set", 7, 4_000, |random| check(&SetModel, &set(random)));
 }
 
 #[test]

@@ -16,7 +16,7 @@ macro_rules! aliases {
         }
     } };
     (board::client) => { sim::renamed! {
-        impl BoardClient { fn told(&self) -> Option<&HighestSeenTimestamps> => highest_seen_timestamps; }
+        impl BoardClient { fn told(&self) -> Option<&MaxSeenTimestamps> => seen_timestamps; }
     } };
     (board::durable) => { sim::renamed! {
         use Entry => LogEntry;
@@ -25,39 +25,36 @@ macro_rules! aliases {
         impl PostRequestOutcome { fn taken(post: &Arc<Post>) -> Self => accepted; }
     } };
     (board::fact) => { sim::renamed! {
-        impl ClockCorrection {
-            Stands => FrozenUntilRealTimeCatchesUp;
-            Back => SteppedBackwards;
-        }
+        impl ClockCorrection { Stands => FrozenUntilCaughtUp; Back => SteppedBackwards; }
         impl Fact { Keeps => TimeServerStarted; }
     } };
     (board::invariants) => { sim::renamed! {
         impl Invariant {
             Causal => CausalOrderRespected;
-            Lamport => LamportTimestampsRespectCausality;
-            Vector => VectorTimestampMatchesCausalPast;
-            Hybrid => HybridTimestampsRespectCausality;
+            Lamport => LamportRespectsCausality;
+            Vector => VectorMatchesCausalPast;
+            Hybrid => HybridRespectsCausality;
             Bounded => HybridClockLeadIsBounded;
             NeverBack => WallClockMonotonic;
-            Interval => TrueTimeIntervalContainsRealTime;
+            Interval => TrueTimeBoundsRealTime;
             External => ExternalConsistency;
             OneHolder => AtMostOneLeaseholder;
-            Inverted => WallClockCausalityInversionObserved;
-            Spurious => ConcurrentPostsLamportOrderObserved;
-            Neither => ConcurrentPostDetectionObserved;
-            Counts => HybridCounterIncrementObserved;
+            Inverted => WallClockInversionObserved;
+            Spurious => ArbitraryLamportOrderObserved;
+            Neither => ConcurrentPostsObserved;
+            Counts => HybridCounterTickObserved;
             Missed => HybridRealTimeInversionObserved;
-            Apart => DisjointTrueTimeIntervalsObserved;
-            Overlap => OverlappingTrueTimeIntervalsObserved;
-            Refused => FutureTimestampRejectionObserved;
+            Apart => DisjointTrueTimesObserved;
+            Overlap => TrueTimeOverlapObserved;
+            Refused => FutureTimestampObserved;
             Declined => ClientPostRejectionObserved;
-            Carried => ClientRelayingUnseenTimestampObserved;
+            Carried => RelayedTimestampObserved;
             Slewed => ClockSlewObserved;
             Stepped => ClockStepObserved;
             Stands => FrozenClockObserved;
             Changes => LeaseholderChangeObserved;
             RunsOut => LeaseExpiryObserved;
-            Survives => UnpublishedPostRecoveryObserved;
+            Survives => PostRecoveryObserved;
             Lost => UnsyncedPostLossObserved;
             Known => DuplicateRequestObserved;
             GaveUp => ClientGiveUpObserved;
@@ -83,12 +80,12 @@ macro_rules! aliases {
     } };
     (board::post) => { sim::renamed! {
         struct Stamps => Timestamps;
-        struct Told => HighestSeenTimestamps;
+        struct Told => MaxSeenTimestamps;
         use Order => PostSortOrder;
         struct Key => SortKey;
         const SHELF: usize => POST_BUFFER_CAPACITY;
         struct Shelf => PostBuffer;
-        impl HighestSeenTimestamps {
+        impl MaxSeenTimestamps {
             fn of(stamps: &Timestamps) -> Self => from_timestamps;
             fn hear(&mut self, stamps: &Timestamps) => merge;
         }
@@ -109,7 +106,7 @@ macro_rules! aliases {
         impl Server {
             fn clocks(&self) -> (LamportClock, &VectorClock, HybridClock) => logical_clocks;
             fn clock(&self) -> &CorrectedWallClock => wall_clock;
-            fn shelves(&self) -> &[PostBuffer] => posts_by_origin_server;
+            fn shelves(&self) -> &[PostBuffer] => posts_by_origin;
             fn pending(&self) -> impl Iterator<Item = &UnpublishedPost> => unpublished_posts;
             fn stamped(&self) -> u32 => timestamped_post_count;
             fn tenure(&self) -> &LeaseState => lease_state;
@@ -142,14 +139,10 @@ macro_rules! aliases {
         use Locking => DistributedLock;
         use list => shopping_list;
         use voter => redlock;
-        impl Timer {
-            Expire => ServiceLeaseExpiry;
-            Edit => EditFinished;
-            Lease => ClientLeaseExpiry;
-        }
+        impl Timer { Expire => ServiceLeaseExpiry; Edit => EditFinished; Lease => ClientLeaseExpiry; }
     } };
     (lock::client) => { sim::renamed! {
-        struct Wish => ShoppingListOperation;
+        struct Wish => ListOperation;
         use Step => ClientPhase;
         struct Holder => LockClient;
         impl ClientPhase {
@@ -160,20 +153,15 @@ macro_rules! aliases {
             Writing => WritingList;
         }
     } };
-    (lock::fact) => { sim::renamed! {
-        impl Fact {
-            GaveBack => LockReleased;
-            RanOut => LeaseExpiryNoticed;
-        }
-    } };
+    (lock::fact) => { sim::renamed! { impl Fact { GaveBack => LockReleased; RanOut => LeaseExpiryNoticed; } } };
     (lock::invariants) => { sim::renamed! {
         impl Invariant {
             NewestWins => StaleHolderAlwaysFenced;
-            GrantsLive => ExpiredLeaseNeverGranted;
+            GrantsLive => NoExpiredLeaseGranted;
             HolderFrees => OnlyHolderReleases;
             LeaseLasts => MutualExclusion;
             WithinToken => TokenPermissionsEnforced;
-            TwoBelieve => OverlappingLockClaimsObserved;
+            TwoBelieve => OverlappingHoldersObserved;
             TurnedAway => StaleTokenRejectionObserved;
             RanOut => LeaseExpiryObserved;
             Waits => LockQueueingObserved;
@@ -188,10 +176,7 @@ macro_rules! aliases {
         use Refusal => RejectionReason;
         use Answer => StoreResponse;
         impl LockCredential { fn lock(&self) -> u64 => fencing_token; }
-        impl RejectionReason {
-            Forged => ForgedToken;
-            ReadOnly => ReadOnlyToken;
-        }
+        impl RejectionReason { Forged => ForgedToken; ReadOnly => ReadOnlyToken; }
     } };
     (lock::redlock) => { sim::renamed! {
         struct Key => RedlockEntry;
@@ -212,11 +197,7 @@ macro_rules! aliases {
         use Locks => LockAlgorithm;
         use Checks => StoreTokenCheck;
         impl LockAlgorithm { Service => LockService; }
-        impl StoreTokenCheck {
-            Numbers => FencingToken;
-            Token => SignedToken;
-            Blind => Unchecked;
-        }
+        impl StoreTokenCheck { Numbers => FencingToken; Token => SignedToken; Blind => Unchecked; }
         impl Settings {
             const STORE: ActorId => STORE_NODE;
             fn lockers(&self) -> impl Iterator<Item = ActorId> + Clone + use<> => lock_nodes;
@@ -226,7 +207,7 @@ macro_rules! aliases {
             fn way(&self) -> Span => max_store_request_delay;
             fn relies_on_time(&self) -> bool => safety_relies_on_timing;
             fn is_patient(&self) -> bool => clients_wait_long_enough;
-            fn expires_by_wall(&self) -> bool => leases_expire_by_wall_clock;
+            fn expires_by_wall(&self) -> bool => leases_use_wall_clock;
             fn closed(&self) -> Span => max_lock_downtime;
             fn recovery(&self) -> Span => recovery_time_bound;
         }
@@ -238,7 +219,7 @@ macro_rules! aliases {
         fn name(day: DayIndex) -> &'static str => day_name;
         impl ShoppingList {
             fn with(&self, day: DayIndex, value: &Arc<str>) -> Self => with_entry;
-            fn undoes(&self, stored: &Self, day: DayIndex) -> String => describe_entries_erased_by_write;
+            fn undoes(&self, stored: &Self, day: DayIndex) -> String => describe_erased_entries;
             fn told(&self) -> String => format_entries;
         }
     } };
@@ -246,13 +227,10 @@ macro_rules! aliases {
         use Write => DiskRecord;
         struct Book => StoreState;
         use Verdict => FencingDecision;
-        impl FencingDecision {
-            Known => DuplicateWrite;
-            Late => SupersededRequest;
-        }
+        impl FencingDecision { Known => DuplicateWrite; Late => SupersededRequest; }
         impl StoreState {
-            fn judge(&self, client: ActorId, request_number: u64, credential: &LockCredential, request: &StoreRequest, settings: &Settings) -> FencingDecision => decide_whether_to_serve;
-            fn serve(&self, client: ActorId, request_number: u64, credential: &LockCredential, request: &StoreRequest, settings: &Settings) -> DiskRecord => disk_write_for_request;
+            fn judge(&self, client: ActorId, request_number: u64, credential: &LockCredential, request: &StoreRequest, settings: &Settings) -> FencingDecision => fencing_decision;
+            fn serve(&self, client: ActorId, request_number: u64, credential: &LockCredential, request: &StoreRequest, settings: &Settings) -> DiskRecord => disk_record_for;
         }
         impl Store { fn book(&self) -> &StoreState => state; }
     } };
@@ -278,10 +256,7 @@ macro_rules! aliases {
     } };
     (snapshot) => { sim::renamed! {
         use Moving => ChandyLamport;
-        impl Timer {
-            Resend => Retransmit;
-            Late => SendPostponedMarkers;
-        }
+        impl Timer { Resend => Retransmit; Late => SendPostponedMarkers; }
     } };
     (snapshot::branch) => { sim::renamed! {
         struct Recording => LocalSnapshotRecording;
@@ -308,9 +283,9 @@ macro_rules! aliases {
         impl Invariant {
             Conservation => MoneyConserved;
             Taken => SnapshotCompletionObserved;
-            OnItsWay => InFlightMoneyRecordingObserved;
+            OnItsWay => InFlightMoneyObserved;
             TwoAtOnce => ConcurrentSnapshotsObserved;
-            NeverWas => NeverExistingStateObserved;
+            NeverWas => HypotheticalStateObserved;
             Late => OutOfOrderArrivalObserved;
             TooLittle => InsufficientBalanceObserved;
             Known => DuplicateRequestDetected;
@@ -321,11 +296,7 @@ macro_rules! aliases {
         use Cargo => ChannelPayload;
         use Ask => ClientRequest;
         use Answer => Response;
-        impl Response {
-            Sent => MoneySent;
-            TooLittle => InsufficientBalance;
-            Nobody => UnknownRecipient;
-        }
+        impl Response { Sent => MoneySent; TooLittle => InsufficientBalance; Nobody => UnknownRecipient; }
     } };
     (snapshot::settings) => { sim::renamed! {
         impl Settings {
@@ -363,7 +334,7 @@ macro_rules! aliases {
             fn bounds(&self, now: Time, rate_ppb: i64) -> Option<ClockOffsetBounds> => offset_bounds;
         }
         impl CorrectedWallClock {
-            fn bare(&self, wall: Time, monotonic: Time) -> Time => reading_without_monotonic_clamp;
+            fn bare(&self, wall: Time, monotonic: Time) -> Time => unclamped_reading;
             fn seen(&self, wall: Time, monotonic: Time, may_go_back: bool) -> Time => peek_reading;
             fn shown(&self) -> Time => last_reading;
             fn adjust(&mut self, nanos_behind: i64, monotonic: Time, method: ClockCorrectionMethod) => apply_correction;

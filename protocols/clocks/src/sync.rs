@@ -193,7 +193,7 @@ pub struct CorrectedWallClock {
     /// The nanoseconds added to the hardware clock.
     correction_nanos: i64,
     /// The slew in progress: its total in nanoseconds, its start on the monotonic clock, and its rate in ppb.
-    slew_total_start_and_rate: (i64, Time, i64),
+    active_slew: (i64, Time, i64),
     /// The most recent reading.
     last_reading: Time,
 }
@@ -201,18 +201,18 @@ pub struct CorrectedWallClock {
 impl CorrectedWallClock {
     /// An uncorrected clock whose previous reading was `last_reading`.
     pub fn new(last_reading: Time) -> Self {
-        Self { correction_nanos: 0, slew_total_start_and_rate: (0, Time::ZERO, 0), last_reading }
+        Self { correction_nanos: 0, active_slew: (0, Time::ZERO, 0), last_reading }
     }
 
     /// The part of the slew that has been applied by `monotonic`, in nanoseconds.
     fn applied_slew_nanos(&self, monotonic: Time) -> i64 {
-        let (left, since, rate_ppb) = self.slew_total_start_and_rate;
+        let (left, since, rate_ppb) = self.active_slew;
         let done = scale_by_ppb(monotonic.since(since).0, rate_ppb);
         left.clamp(-done, done)
     }
 
     /// The corrected time, without the protection against going backwards.
-    pub fn reading_without_monotonic_clamp(&self, wall: Time, monotonic: Time) -> Time {
+    pub fn unclamped_reading(&self, wall: Time, monotonic: Time) -> Time {
         add_signed_nanos(wall, self.correction_nanos.saturating_add(self.applied_slew_nanos(monotonic)))
     }
 
@@ -225,7 +225,7 @@ impl CorrectedWallClock {
 
     /// What [`CorrectedWallClock::read`] would return, without recording the reading.
     pub fn peek_reading(&self, wall: Time, monotonic: Time, may_go_back: bool) -> Time {
-        let bare = self.reading_without_monotonic_clamp(wall, monotonic);
+        let bare = self.unclamped_reading(wall, monotonic);
         if may_go_back { bare } else { bare.max(self.last_reading) }
     }
 
@@ -237,11 +237,9 @@ impl CorrectedWallClock {
     /// Corrects a clock that is `nanos_behind` nanoseconds behind, or ahead if that is negative.
     pub fn apply_correction(&mut self, nanos_behind: i64, monotonic: Time, method: ClockCorrectionMethod) {
         self.correction_nanos = self.correction_nanos.saturating_add(self.applied_slew_nanos(monotonic));
-        self.slew_total_start_and_rate = (0, monotonic, 0);
+        self.active_slew = (0, monotonic, 0);
         match method {
-            ClockCorrectionMethod::Slewed(rate_ppb) => {
-                self.slew_total_start_and_rate = (nanos_behind, monotonic, rate_ppb)
-            }
+            ClockCorrectionMethod::Slewed(rate_ppb) => self.active_slew = (nanos_behind, monotonic, rate_ppb),
             ClockCorrectionMethod::Stepped => {
                 self.correction_nanos = self.correction_nanos.saturating_add(nanos_behind)
             }
@@ -323,7 +321,7 @@ mod tests {
         assert_eq!(clock.read(at(2_000), at(2_000), false), at(2_010));
         // 500 ms ahead. The clock holds its reading until time catches up, unless it may go back.
         clock.apply_correction(-500_000_000, at(2_000), ClockCorrectionMethod::Stepped);
-        assert_eq!(clock.reading_without_monotonic_clamp(at(2_100), at(2_100)), at(1_610));
+        assert_eq!(clock.unclamped_reading(at(2_100), at(2_100)), at(1_610));
         assert_eq!(clock.read(at(2_100), at(2_100), false), at(2_010));
         assert_eq!(clock.read(at(2_600), at(2_600), false), at(2_110));
         // The same happens when the hardware clock is set back.

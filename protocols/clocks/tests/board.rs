@@ -93,9 +93,9 @@ fn a_post_is_ordered_after_what_its_client_has_seen() {
     assert_eq!(first_and_second(&[]), (Value::from("second"), BTreeSet::new()));
     let all = BTreeSet::from([
         Invariant::CausalOrderRespected.name(),
-        Invariant::LamportTimestampsRespectCausality.name(),
-        Invariant::VectorTimestampMatchesCausalPast.name(),
-        Invariant::HybridTimestampsRespectCausality.name(),
+        Invariant::LamportRespectsCausality.name(),
+        Invariant::VectorMatchesCausalPast.name(),
+        Invariant::HybridRespectsCausality.name(),
     ]);
     assert_eq!(first_and_second(&["clients_unstamped=on"]), (Value::from("first"), all));
     // Commit timestamps order the posts correctly without any message between them.

@@ -2,7 +2,7 @@
 //!
 //! - `LAB.txt` has examples of every kind of sentence, with real values, so that a reviewer can read them. `UPDATE=1` rewrites it.
 //! - `LAB.goals.txt` has examples of the texts that goals can match, in their released wording: field values, table entries, the
-//!   values of facts and the labels of operations. Each must still occur, unchanged or through a `Name::reworded_text` entry. Write this
+//!   values of facts and the labels of operations. Each must still occur, unchanged or through a `Name::reworded` entry. Write this
 //!   file with `RECORD_GOALS=1` only for a new lab or a new revision.
 //!
 //! The sample has one run per pothole, switch and choice.
@@ -17,7 +17,7 @@ use sim::names::{DisplayNames, NameKind};
 use sim::parameter::ParameterKind as SettingKind;
 use sim::timeline_data::Value;
 use sim::trace::TraceRecorder;
-use sim::view::{ActorView, Strip, StripBody};
+use sim::view::{ActorView, StatePanel, StatePanelBody};
 use sim::{ClusterView, Lab, RunPosition, Span, Time, Trace};
 
 use crate::golden_files::{GoldenFilesFolder, is_golden_update_requested};
@@ -182,22 +182,22 @@ impl GeneratedTextSample {
         }
     }
 
-    fn add_id(&mut self, kind: NameKind, id: &str) {
+    fn record_name_id(&mut self, kind: NameKind, id: &str) {
         self.observed_display_name_ids.insert((kind, id.to_owned()));
     }
 
     fn add_trace(&mut self, lab: &dyn Lab, trace: &Trace) {
         for fact in &trace.facts {
-            self.add_id(NameKind::Fact, fact.name);
+            self.record_name_id(NameKind::Fact, fact.name);
             self.add_sentence(&format!("fact {}", fact.name), &fact.sentence);
             for value in fact.values.iter().filter(|value| matches!(value, Value::Text(_) | Value::List(_))) {
                 self.add_goal_matchable_text(&format!("fact {}", fact.name), &value.to_string());
             }
         }
-        trace.story.kinds.iter().for_each(|kind| self.add_id(NameKind::Message, kind));
+        trace.story.kinds.iter().for_each(|kind| self.record_name_id(NameKind::Message, kind));
         for operation in &trace.story.operations {
             let source = format!("operation {}", operation.function);
-            self.add_sentence(&source, &operation.label_with_result());
+            self.add_sentence(&source, &operation.result_label());
             self.add_goal_matchable_text(&source, &operation.label);
             if let Some(Ok(command)) = lab.by_hand(operation).map(|text| command::parse_command(&text)) {
                 self.add_command(lab, &command);
@@ -215,7 +215,7 @@ impl GeneratedTextSample {
 
     fn add_view(&mut self, view: &ClusterView) {
         view.actors.iter().for_each(|actor| self.add_actor(actor));
-        view.strips.iter().for_each(|strip| self.add_strip(strip));
+        view.strips.iter().for_each(|strip| self.add_strip_texts(strip));
         for flight in &view.flights {
             self.add_sentence(
                 &format!("message {}", flight.kind),
@@ -227,7 +227,7 @@ impl GeneratedTextSample {
     fn add_actor(&mut self, actor: &ActorView) {
         let role = actor.role.map_or("down", |role| role.label);
         if actor.role.is_some() {
-            self.add_id(NameKind::Role, role);
+            self.record_name_id(NameKind::Role, role);
             self.add_goal_matchable_text("role", role);
         }
         for (part, text) in
@@ -239,24 +239,24 @@ impl GeneratedTextSample {
             self.add_sentence("waiting", &format!("{request} | {state}"));
         }
         for field in &actor.fields {
-            self.add_id(NameKind::Field, field.id);
+            self.record_name_id(NameKind::Field, field.id);
             self.add_sentence(&format!("field {}", field.id), &format!("{}: {}", field.name, field.value));
             self.add_goal_matchable_text(&format!("field {}", field.id), &field.value);
         }
     }
 
-    fn add_strip(&mut self, strip: &Strip) {
+    fn add_strip_texts(&mut self, strip: &StatePanel) {
         let source = format!("strip {}", strip.title);
-        self.add_id(NameKind::StatePanel, strip.title);
+        self.record_name_id(NameKind::StatePanel, strip.title);
         self.add_goal_matchable_text("strip", strip.title);
         self.add_sentence(&format!("{source}, legend"), strip.legend);
         match &strip.body {
-            StripBody::Cells(rows) => {
+            StatePanelBody::Cells(rows) => {
                 rows.iter()
                     .flat_map(|row| &row.cells)
                     .for_each(|cell| self.add_goal_matchable_text(&source, &cell.text));
             }
-            StripBody::Table(table) => {
+            StatePanelBody::Table(table) => {
                 self.add_sentence(&format!("{source}, columns"), &table.columns.join(" | "));
                 for (at, column) in table.columns.iter().enumerate() {
                     let column_source = format!("{source}, column {}", (at + 1).min(4));
@@ -273,17 +273,17 @@ impl GeneratedTextSample {
                     }
                 }
             }
-            StripBody::Bars(bars) => {
+            StatePanelBody::Bars(bars) => {
                 bars.bars
                     .iter()
                     .for_each(|bar| self.add_sentence(&source, &format!("{} | {}", bar.name, bar.detail)));
             }
-            StripBody::Gauges(gauges) => {
+            StatePanelBody::Gauges(gauges) => {
                 gauges.iter().for_each(|gauge| {
                     self.add_sentence(&source, &format!("{} | {}", gauge.name, gauge.detail))
                 });
             }
-            StripBody::Ring(_) | StripBody::Scale(_) => {}
+            StatePanelBody::Ring(_) | StatePanelBody::Scale(_) => {}
         }
     }
 
@@ -308,7 +308,7 @@ mod tests {
 
     #[test]
     fn a_goal_text_is_lost_unless_it_occurs_in_some_wording_in_the_same_place() {
-        const REWORDED: DisplayNames = DisplayNames::new(&[Name::reworded_text("lock {}", "token {}")]);
+        const REWORDED: DisplayNames = DisplayNames::new(&[Name::reworded("lock {}", "token {}")]);
         let mut sample = GeneratedTextSample::default();
         sample.add_goal_matchable_text("field lock", "token 1");
         sample.add_goal_matchable_text("field holder", "free");

@@ -158,7 +158,7 @@ mod tests {
     #[test]
     fn an_entry_without_an_id_or_a_second_entry_is_reported() {
         assert_eq!(problems_with(Name::setting("gone", "Gone")), ["Setting “gone” does not exist"]);
-        assert_eq!(problems_with(Name::coverage_goal("gone", "Gone")), ["Guarantee “gone” does not exist"]);
+        assert_eq!(problems_with(Name::goal("gone", "Gone")), ["Guarantee “gone” does not exist"]);
         assert_eq!(
             problems_after(None, &[Name::setting("ttl", "TTL")], &[]),
             ["Setting “ttl” is listed twice"]
@@ -172,10 +172,10 @@ mod tests {
             Name::setting("edit", "Another setting's ID").with_alias("lock_delay"),
             Name::setting("edit", "Another setting's alias").with_alias("lock_ttl"),
             Name::setting("edit", "Two words").with_alias("edit time"),
-            Name::setting_choice("store=blind", "Another choice's ID").with_alias("token"),
-            Name::setting_choice("store=blind", "Another choice's alias").with_alias("fencing"),
-            Name::lab_command("put", "A kernel command", "{who} writes").with_alias("crash"),
-            Name::lab_command("put", "A kernel command's alias", "{who} writes").with_alias("partition"),
+            Name::choice("store=blind", "Another choice's ID").with_alias("token"),
+            Name::choice("store=blind", "Another choice's alias").with_alias("fencing"),
+            Name::command("put", "A kernel command", "{who} writes").with_alias("crash"),
+            Name::command("put", "A kernel command's alias", "{who} writes").with_alias("partition"),
             Name::guarantee("a-lease-lasts", "A standard guarantee", "Two holders")
                 .with_alias("linearizable"),
         ] {
@@ -192,10 +192,9 @@ mod tests {
             ["“durable_leases” needs a heading for off and one for on"]
         );
         let too_long = "Two clients held the lock at the same time";
-        for name in [
-            Name::coverage_goal("a-lease-lasts", "Lease"),
-            Name::guarantee("a-lease-lasts", "Lease", too_long),
-        ] {
+        for name in
+            [Name::goal("a-lease-lasts", "Lease"), Name::guarantee("a-lease-lasts", "Lease", too_long)]
+        {
             assert_eq!(problems_with(name), ["“a-lease-lasts” needs a violation of at most 36 characters"]);
         }
     }

@@ -12,7 +12,7 @@ use sim::{RunPosition, Time};
 use crate::run_helpers::{build_run_setup, high_chaos_run};
 
 /// The length of each run.
-const RUN_END_TIME: Time = Time::millis(10_000);
+const RULE_CHECK_END_TIME: Time = Time::millis(10_000);
 /// How many runs with random settings may be needed to make every rule fire. A rarer rule needs an example.
 const MAX_RANDOM_RUNS: u64 = 12;
 /// The longest line of pseudocode, in characters.
@@ -32,7 +32,7 @@ pub fn check_rule_card(lab: &'static dyn Lab) {
         fired.extend(in_example);
     }
     let mut run = high_chaos_run(lab);
-    run.end = RUN_END_TIME;
+    run.end = RULE_CHECK_END_TIME;
     let random = (0..MAX_RANDOM_RUNS).map(|seed| randomized_run(&run, seed).kernel_setup());
     for setup in [run.kernel_setup()].into_iter().chain(random) {
         fired.extend(ids_of_fired_rules(lab, setup));
@@ -86,9 +86,11 @@ fn setup_for_rule_example(lab: &dyn Lab, rule: &Rule) -> RunSetup {
         .iter()
         .map(String::as_str)
         .partition(|part| part.starts_with(|c: char| c.is_ascii_digit()));
-    let mut setup = build_run_setup(lab, 1, ChaosLevel::None, RUN_END_TIME, &settings, &commands);
-    setup.end =
-        setup.commands.last().map_or(RUN_END_TIME, |last| last.at.at + RUN_END_TIME.since(Time::ZERO));
+    let mut setup = build_run_setup(lab, 1, ChaosLevel::None, RULE_CHECK_END_TIME, &settings, &commands);
+    setup.end = setup
+        .commands
+        .last()
+        .map_or(RULE_CHECK_END_TIME, |last| last.at.at + RULE_CHECK_END_TIME.since(Time::ZERO));
     setup
 }
 

@@ -56,7 +56,7 @@ pub fn run_to_end(lab: &'static dyn Lab, setup: RunSetup) -> FinishedRun {
     let mut trace = Trace::default();
     let stop =
         simulation.advance(RunPosition::end_of(end), u64::MAX, &mut TraceRecorder::for_trace(&mut trace));
-    assert!(matches!(stop, StopReason::ReachedTarget), "{stop:?}");
+    assert!(matches!(stop, StopReason::ReachedTargetTime), "{stop:?}");
     FinishedRun { lab, simulation, trace }
 }
 
@@ -103,7 +103,7 @@ impl FinishedRun {
 
 /// The IDs of the guarantees and invariants that this seed violates.
 pub fn violated_guarantees(run: &Run, seed: u64) -> BTreeSet<&'static str> {
-    sweep::run_with_seed(run, seed)
+    sweep::execute_with_seed(run, seed)
         .violations
         .iter()
         .filter_map(|violation| violation.guarantee.or(violation.invariant))
@@ -129,7 +129,7 @@ pub fn assert_guarantees_hold_under_chaos(
     let mut problems = Vec::new();
     run_seeds_in_parallel(
         select_by_test_depth(1, seed_count),
-        |seed| sweep::run_with_seed(&run, seed),
+        |seed| sweep::execute_with_seed(&run, seed),
         |result| {
             summary.add_result(&result);
             problems.extend(result.violations.iter().map(|v| format!("{}\n  {}", v.sentence, v.replay)));

@@ -13,7 +13,7 @@
 use sim::lab::{InvariantMode, RunSetup};
 use sim::protocol::DecisionNote;
 use sim::trace::{EventKind, TraceRecorder};
-use sim::view::{ClusterView, Emphasis, LogCellState, Strip, StripBody};
+use sim::view::{ClusterView, Emphasis, LogCellState, StatePanel, StatePanelBody};
 use sim::{
     ActorId, EventId, Lab, MessageId, Parameters, RunPosition, Running, Span, Time, TimedCommand, Trace,
 };
@@ -267,11 +267,11 @@ impl ScriptRunner {
     /// Prints a strip as text. Highlighted table entries are marked with `*`.
     fn print_strip(&mut self, title: &str) {
         let view = self.simulation.view();
-        let Some(Strip { body, .. }) = view.strips.iter().find(|strip| strip.title == title) else {
+        let Some(StatePanel { body, .. }) = view.strips.iter().find(|strip| strip.title == title) else {
             panic!("there is no strip “{title}”")
         };
         match body {
-            StripBody::Cells(rows) => {
+            StatePanelBody::Cells(rows) => {
                 for row in rows {
                     let cells = row.cells.iter().map(|cell| {
                         let mark = if cell.state == LogCellState::Written { "~" } else { "" };
@@ -280,7 +280,7 @@ impl ScriptRunner {
                     self.print_line(&row.actor.to_string(), &cells.collect::<Vec<_>>().join(" | "));
                 }
             }
-            StripBody::Table(table) => {
+            StatePanelBody::Table(table) => {
                 for row in &table.rows {
                     let entries = table.columns.iter().zip(&row.entries).filter(|(_, e)| !e.text.is_empty());
                     let entries = entries.map(|(column, entry)| {
@@ -290,7 +290,7 @@ impl ScriptRunner {
                     self.print_line(&row.name, &entries.collect::<Vec<_>>().join(" | "));
                 }
             }
-            StripBody::Gauges(gauges) => {
+            StatePanelBody::Gauges(gauges) => {
                 for gauge in gauges {
                     let expected = gauge.expected.map_or_else(String::new, |much| format!(" of {much}"));
                     self.print_line(

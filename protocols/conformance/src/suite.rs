@@ -41,7 +41,7 @@ fn assert_sweep_has_no_violations(
     let mut problems = Vec::new();
     run_seeds_in_parallel(
         max_seeds.max(min_seeds),
-        |seed| sweep::run_with_own_seed(&run_for_seed(run, seed)),
+        |seed| sweep::execute_with_own_seed(&run_for_seed(run, seed)),
         |result| {
             summary.add_result(&result);
             problems.extend(result.violations.iter().map(|v| format!("{}\n  {}", v.sentence, v.replay)));
@@ -104,7 +104,7 @@ pub fn assert_long_run_safe(lab: &'static dyn Lab) {
 fn run_with_pothole(lab: &'static dyn Lab, pothole: &Pothole, seed: u64) -> (SeedResult, Vec<&'static str>) {
     let mut run = high_chaos_run(lab);
     run.parameters.assign(pothole.set).unwrap();
-    let result = sweep::run_with_seed(&run, seed);
+    let result = sweep::execute_with_seed(&run, seed);
     let names = result.violations.iter().filter_map(|v| v.guarantee.or(v.invariant)).collect();
     (result, names)
 }
@@ -313,7 +313,7 @@ pub fn assert_extreme_settings_safe(lab: &'static dyn Lab) {
         let mut run = high_chaos_run(lab);
         run.end = Time::millis(length);
         set.iter().for_each(|set| run.parameters.assign(set).unwrap());
-        let result = sweep::run_with_seed(&run, 3);
+        let result = sweep::execute_with_seed(&run, 3);
         let problems: Vec<_> =
             result.violations.iter().map(|v| format!("{} {}", v.sentence, v.replay)).collect();
         assert!(problems.is_empty(), "{set:?}: {}", problems.join("\n"));

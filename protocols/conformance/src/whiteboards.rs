@@ -73,7 +73,7 @@ fn draw_and_check_whiteboard(playback: &mut Playback, time: Time) -> Whiteboard 
         assert!(!panel.title.is_empty() && is_well_formed(&panel.diagram), "{panel:#?}\n{}", context());
     }
     for item in picture.items() {
-        if let ClickAction::RunCommand(text) | ClickAction::PromptThenRun(text) = &item.click_action {
+        if let ClickAction::RunCommand(text) | ClickAction::PromptForCommand(text) = &item.click_action {
             let timed = sim::command::parse_timed_command(&format!("1s {}", text.replace("{}", "tea")));
             let mut command = timed.unwrap_or_else(|error| panic!("{text}: {error}")).command;
             playback.lab().names().resolve_aliases(&mut command);
@@ -113,7 +113,7 @@ fn is_well_formed(diagram: &Diagram) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim::whiteboard::{Chart, DiagramItem, Graph, Grid, LaneDiagram, MeterBar, SeriesStyle};
+    use sim::whiteboard::{Chart, DiagramItem, Graph, Grid, MeterBar, SeriesStyle, Swimlanes};
 
     #[test]
     fn a_malformed_diagram_of_each_kind_is_noticed() {
@@ -123,7 +123,7 @@ mod tests {
         chart.add_curve(DiagramItem::default(), SeriesStyle::Line, vec![(0.0, f64::NAN)]);
         let malformed = [
             Diagram::Grid(Grid { column_markers: vec![(1, DiagramItem::default())], ..Grid::default() }),
-            Diagram::Lanes(LaneDiagram::default()),
+            Diagram::Lanes(Swimlanes::default()),
             Diagram::Graph(graph),
             Diagram::Chart(chart),
             Diagram::Meters(vec![MeterBar {

@@ -9,10 +9,7 @@ macro_rules! aliases {
         use history => merkle_log;
         use liar => byzantine;
         use reader => log_node;
-        impl Timer {
-            Block => MiningFinished;
-            Status => SyncWithPeers;
-        }
+        impl Timer { Block => MiningFinished; Status => SyncWithPeers; }
     } };
     (blocks::block) => { sim::renamed! {
         const WORK: u64 => INITIAL_DIFFICULTY;
@@ -37,14 +34,11 @@ macro_rules! aliases {
     (blocks::byzantine) => { sim::renamed! {
         use Plan => MiningStrategy;
         struct Secret => WithheldBranchState;
-        impl MiningStrategy {
-            Steal => DoubleSpend;
-            fn of(context: &Context<'_>) -> Self => current;
-        }
+        impl MiningStrategy { Steal => DoubleSpend; fn of(context: &Context<'_>) -> Self => current; }
         impl Miner {
             fn shown(&self) -> u64 => published_chain_height;
-            fn tell_the_truth_again(&mut self, context: &mut Context<'_>) => publish_if_no_longer_byzantine;
-            fn keeps_its_coin(&self, strategy: MiningStrategy, context: &Context<'_>) -> Option<Payment> => double_spend_payment_to_self;
+            fn tell_the_truth_again(&mut self, context: &mut Context<'_>) => publish_if_now_honest;
+            fn keeps_its_coin(&self, strategy: MiningStrategy, context: &Context<'_>) -> Option<Payment> => double_spend_payment;
             fn found(&mut self, strategy: MiningStrategy, context: &mut Context<'_>) => publish_or_withhold_block;
             fn race(&mut self, id: super::block::BlockId, context: &mut Context<'_>) => on_competing_block;
             fn is_delivered(&mut self, order: u64, context: &mut Context<'_>) => on_order_delivered;
@@ -61,8 +55,8 @@ macro_rules! aliases {
             Convergent => ChainsConverge;
             Dropped => AbandonedBlockObserved;
             SixDropped => SixBlockReorgObserved;
-            Returned => PaymentReturnToMempoolObserved;
-            Slept => PausedMinerMissingBlockObserved;
+            Returned => ReturnToMempoolObserved;
+            Slept => PausedMinerObserved;
             Again => ClientRetryObserved;
             GaveUp => ClientGiveUpObserved;
         }
@@ -76,7 +70,7 @@ macro_rules! aliases {
         struct Head => SignedTreeHead;
         impl PaymentLog {
             fn read(entries: &ChunkedVec<Payment>) -> Self => from_entries;
-            fn spent(&self, coin: &Coin) -> Option<(u64, &Payment)> => find_spend_index_and_payment;
+            fn spent(&self, coin: &Coin) -> Option<(u64, &Payment)> => find_spend;
             fn root(&self, size: u64) -> Option<Digest> => merkle_root;
             fn root_with(&self, appended: &[Payment], size: u64) -> Option<Digest> => merkle_root_after_appending;
             fn head(&self) -> Option<SignedTreeHead> => signed_tree_head;
@@ -87,8 +81,8 @@ macro_rules! aliases {
         }
     } };
     (blocks::message) => { sim::renamed! {
-        use Answer => PurchaseOrderResponse;
-        impl PurchaseOrderResponse { LogLies => SplitViewDetected; }
+        use Answer => OrderOutcome;
+        impl OrderOutcome { LogLies => SplitViewDetected; }
     } };
     (blocks::miner) => { sim::renamed! { const PLACES: u8 => PEER_TABLE_SLOTS; } };
     (blocks::payment) => { sim::renamed! {
@@ -100,10 +94,7 @@ macro_rules! aliases {
     (blocks::settings) => { sim::renamed! {
         const OPERATOR: ActorId => LOG_OPERATOR;
         use Ledger => LedgerKind;
-        impl LedgerKind {
-            Chain => Blockchain;
-            Log => SignedLog;
-        }
+        impl LedgerKind { Chain => Blockchain; Log => SignedLog; }
         impl Settings {
             fn shop(&self) -> ActorId => shop_id;
             fn everybody(&self) -> impl Iterator<Item = ActorId> + Clone + use<> => node_ids;
@@ -111,9 +102,9 @@ macro_rules! aliases {
             fn majority(&self) -> usize => witness_majority_size;
             fn share(&self, node: ActorId) -> u64 => hash_rate_basis_points;
             fn keeps_up(&self) -> bool => can_keep_up_with_load;
-            fn arrival(&self) -> Span => max_block_propagation_time;
+            fn arrival(&self) -> Span => max_propagation_time;
             fn recovery(&self) -> Span => recovery_time_bound;
-            fn is_patient(&self) -> bool => client_and_block_timing_suffice;
+            fn is_patient(&self) -> bool => timing_assumptions_hold;
             fn stands_a_thief(&self) -> bool => tolerates_double_spender;
             fn has_liars(&self) -> bool => allows_byzantine_nodes;
         }
@@ -123,8 +114,8 @@ macro_rules! aliases {
         impl Shop {
             fn read(delivered: &Arc<SortedSet<Coin>>) -> Self => from_delivered_coins;
             fn open(&self) -> Vec<Coin> => open_order_coins;
-            fn take(&mut self, buyer: ActorId, request_number: u64, payment: &Payment, unsynced: UnsyncedWrites, context: &mut Context<'_>) -> bool => record_order_unless_delivered;
-            fn settle(&mut self, coin: Coin, answer: PurchaseOrderResponse, ledger_position: u64, unsynced: &mut UnsyncedWrites, context: &mut Context<'_>) => deliver_or_decline_order;
+            fn take(&mut self, buyer: ActorId, request_number: u64, payment: &Payment, unsynced: UnsyncedWrites, context: &mut Context<'_>) -> bool => try_open_order;
+            fn settle(&mut self, coin: Coin, answer: OrderOutcome, ledger_position: u64, unsynced: &mut UnsyncedWrites, context: &mut Context<'_>) => settle_order;
         }
     } };
     (paxos) => { sim::renamed! { impl Timer { Propose => ProposerBackoff; } } };
@@ -132,10 +123,10 @@ macro_rules! aliases {
         impl Invariant {
             OneValue => OneValueChosenPerSlot;
             PromisesRise => PromisesNeverDecrease;
-            Finished => CrashedLeaderValueAdoptionObserved;
+            Finished => ValueAdoptionObserved;
             Filled => NoOpGapFillObserved;
             TwoLead => ConcurrentLeadersObserved;
-            Incomplete => LeaderLearningMissedValueObserved;
+            Incomplete => LeaderCatchUpObserved;
             GivesWay => LeaderPreemptionObserved;
             Retry => DuplicateRequestDetected;
             GaveUp => ClientGiveUpObserved;
@@ -146,10 +137,7 @@ macro_rules! aliases {
         struct Vote => AcceptedValue;
         use Write => DiskRecord;
         impl Ballot { fn next(self, node: ActorId, node_count: u16) -> Self => next_owned_by; }
-        impl SlotValue {
-            Nothing => NoOp;
-            fn text(&self) -> String => short_label;
-        }
+        impl SlotValue { Nothing => NoOp; fn text(&self) -> String => short_label; }
         impl Durable {
             fn get(&self, slot: Slot) -> Option<&AcceptedValue> => vote_in_slot;
             fn chosen(&self, slot: Slot) -> Option<&SlotValue> => chosen_value;
@@ -187,10 +175,7 @@ macro_rules! aliases {
         use lies => byzantine;
         use schemes => signature_schemes;
         use signed => signed_messages;
-        impl Timer {
-            Suspect => ViewChange;
-            Status => ReportStatus;
-        }
+        impl Timer { Suspect => ViewChange; Status => ReportStatus; }
     } };
     (pbft::client) => { sim::renamed! {
         struct Asker => PbftClient;
@@ -226,27 +211,27 @@ macro_rules! aliases {
     (pbft::invariants) => { sim::renamed! {
         impl Invariant {
             Prepared => OnePreparedRequestPerSlot;
-            Kept => NewViewKeepsExecutedRequests;
+            Kept => NewViewKeepsExecuted;
             States => CheckpointStatesMatch;
-            TrueAnswers => AcceptedResultsComeFromExecution;
+            TrueAnswers => AcceptedResultsWereExecuted;
             Own => VotesAreAuthentic;
             OneVote => OneVotePerReplica;
             Changed => ViewChangeObserved;
-            TakenOver => PreparedRequestCarryOverObserved;
+            TakenOver => PreparedCarryOverObserved;
             Null => NullRequestGapFillObserved;
             Joined => ViewChangeJoinObserved;
             Expired => ViewChangeTimeoutObserved;
             Stable => StableCheckpointObserved;
             Installed => StateTransferObserved;
             Equivocation => EquivocationDetected;
-            Forged => ForgedSignatureRejectionObserved;
-            FalseCertificate => InvalidCertificateRejectionObserved;
-            FalseView => InvalidNewViewRejectionObserved;
-            FalseState => UnprovenStateRejectionObserved;
+            Forged => ForgedSignatureObserved;
+            FalseCertificate => InvalidCertificateObserved;
+            FalseView => InvalidNewViewObserved;
+            FalseState => UnprovenStateObserved;
             Differ => ClientSawConflictingReplies;
             Retry => DuplicateRequestDetected;
             Twice => RequestOrderedTwiceObserved;
-            Recovered => RecoveryFromOlderStateObserved;
+            Recovered => StaleStateRestartObserved;
             GaveUp => ClientGiveUpObserved;
         }
     } };
@@ -270,7 +255,7 @@ macro_rules! aliases {
     } };
     (pbft::message) => { sim::renamed! {
         struct Status => ReplicaStatus;
-        struct Relayed => RetransmittedSlot;
+        struct Relayed => ResentSlot;
         const WORD: u32 => UNSIGNED_VOTE_BYTES;
     } };
     (pbft::replica) => { sim::renamed! {
@@ -280,7 +265,7 @@ macro_rules! aliases {
         impl Replica {
             fn is_left_out(&self) -> bool => is_excluded_from_group;
             fn disk(&self) -> &Durable => durable_state;
-            fn slots(&self) -> &SortedMap<SequenceNumber, SlotVotes> => votes_by_sequence_number;
+            fn slots(&self) -> &SortedMap<SequenceNumber, SlotVotes> => votes_by_slot;
             fn executed(&self) -> SequenceNumber => last_executed;
             fn stable(&self) -> SequenceNumber => stable_checkpoint;
             fn pending(&self) -> impl Iterator<Item = &Arc<Request>> => pending_requests;
@@ -324,44 +309,41 @@ macro_rules! aliases {
         use Phase => VotePhase;
         struct Certificate => PreparedCertificate;
         impl Vote {
-            fn statement(phase: VotePhase, view: View, number: SequenceNumber, digest: Digest) -> SignedStatement => build_statement_to_sign;
+            fn statement(phase: VotePhase, view: View, number: SequenceNumber, digest: Digest) -> SignedStatement => statement_to_sign;
             fn signed(&self) -> SignedStatement => signed_statement;
-            fn matches(&self, other: &Vote) -> bool => has_same_view_number_digest;
+            fn matches(&self, other: &Vote) -> bool => matches_slot_and_digest;
         }
         impl Request {
             fn text(&self) -> Arc<str> => short_label;
-            fn statement(client: ActorId, timestamp: u64, digest: Digest, direct: bool) -> SignedStatement => build_statement_to_sign;
+            fn statement(client: ActorId, timestamp: u64, digest: Digest, direct: bool) -> SignedStatement => statement_to_sign;
         }
         impl Reply { fn signed(&self) -> SignedStatement => signed_statement; }
         impl ViewChange {
-            fn statement(view: View, stable: SequenceNumber, proof: &[Vote], prepared: &[Arc<PreparedCertificate>]) -> SignedStatement => build_statement_to_sign;
+            fn statement(view: View, stable: SequenceNumber, proof: &[Vote], prepared: &[Arc<PreparedCertificate>]) -> SignedStatement => statement_to_sign;
             fn votes(&self) -> usize => vote_count;
             fn signed(&self) -> SignedStatement => signed_statement;
         }
         impl NewView {
-            fn statement(view: View, changes: &[Arc<ViewChange>], proposals: &[Vote]) -> SignedStatement => build_statement_to_sign;
+            fn statement(view: View, changes: &[Arc<ViewChange>], proposals: &[Vote]) -> SignedStatement => statement_to_sign;
             fn votes(&self) -> usize => vote_count;
             fn signed(&self) -> SignedStatement => signed_statement;
         }
     } };
     (raft) => { sim::renamed! {
         use members => configuration;
-        impl Timer {
-            Transfer => TransferTimeout;
-            Operate => NextMembershipChange;
-        }
+        impl Timer { Transfer => TransferTimeout; Operate => NextMembershipChange; }
     } };
     (raft::client) => { sim::renamed! { struct Asker => RaftClient; } };
     (raft::configuration) => { sim::renamed! {
         struct Members => Configuration;
         impl Configuration {
-            fn first(count: u16) -> Self => with_first_n_nodes;
+            fn first(count: u16) -> Self => with_first_nodes;
             fn has(&self, node: ActorId) -> bool => is_voter;
             fn with(&self, node: ActorId) -> Self => with_voter;
             fn without(&self, node: ActorId) -> Self => without_voter;
             fn majority(&self) -> usize => majority_size;
             fn are_majority(&self, nodes: &SortedSet<ActorId>) -> bool => has_majority;
-            fn reached<T: Ord + Copy>(&self, value_of: impl Fn(ActorId) -> T) -> Option<T> => highest_value_reached_by_majority;
+            fn reached<T: Ord + Copy>(&self, value_of: impl Fn(ActorId) -> T) -> Option<T> => majority_value;
         }
     } };
     (raft::durable) => { sim::renamed! {
@@ -373,17 +355,10 @@ macro_rules! aliases {
         }
     } };
     (raft::fact) => { sim::renamed! {
-        use Why => BecameFollowerReason;
+        use Why => FollowerReason;
         use Sure => ReadConfirmation;
-        impl BecameFollowerReason {
-            Started => NodeStarted;
-            Removed => RemovedFromCluster;
-        }
-        impl ReadConfirmation {
-            Asked => ReadIndex;
-            Lease => LeaderLease;
-            NotAtAll => Unconfirmed;
-        }
+        impl FollowerReason { Started => NodeStarted; Removed => RemovedFromCluster; }
+        impl ReadConfirmation { Asked => ReadIndex; Lease => LeaderLease; NotAtAll => Unconfirmed; }
     } };
     (raft::invariants) => { sim::renamed! {
         impl Invariant {
@@ -396,7 +371,7 @@ macro_rules! aliases {
             Survives => AcknowledgedWriteSurvives;
             Replaced => LeaderReplacementObserved;
             Split => SplitVoteObserved;
-            Overwritten => ConflictingEntryOverwriteObserved;
+            Overwritten => EntryOverwriteObserved;
             Installed => SnapshotInstallObserved;
             Added => MemberAdditionObserved;
             Removed => MemberRemovalObserved;
@@ -410,10 +385,7 @@ macro_rules! aliases {
     } };
     (raft::log) => { sim::renamed! {
         use Payload => EntryPayload;
-        impl EntryPayload {
-            Start => NoOp;
-            fn text(&self) -> Arc<str> => short_label;
-        }
+        impl EntryPayload { Start => NoOp; fn text(&self) -> Arc<str> => short_label; }
         impl Log {
             fn base(&self) -> EntryId => last_compacted;
             fn last(&self) -> EntryId => last_entry_id;
@@ -439,7 +411,7 @@ macro_rules! aliases {
     (raft::node) => { sim::renamed! {
         struct Votes => VoteTally;
         struct Leader => LeaderState;
-        struct Instants => MonotonicAndWallTime;
+        struct Instants => ClockReadings;
         struct Waiting => WaitingClient;
         struct Transfer => LeadershipTransfer;
         struct Joining => JoiningServer;
@@ -460,10 +432,7 @@ macro_rules! aliases {
     } };
     (raft::settings) => { sim::renamed! {
         use Reads => ReadMode;
-        impl ReadMode {
-            Index => ReadIndex;
-            Lease => LeaderLease;
-        }
+        impl ReadMode { Index => ReadIndex; Lease => LeaderLease; }
         impl Settings {
             fn drift_ppb(&self) -> i64 => max_drift_ppb;
             fn lease(&self) -> Span => lease_duration;
@@ -474,11 +443,11 @@ macro_rules! aliases {
         struct Request => StoreRequest;
         struct Habits => WorkloadMix;
         struct Knowledge => WorkloadGenerator;
-        const PUT: LabCommandSpec => PUT_COMMAND;
-        const GET: LabCommandSpec => GET_COMMAND;
-        const CAS: LabCommandSpec => CAS_COMMAND;
-        const APPEND: LabCommandSpec => APPEND_COMMAND;
-        const PUSH: LabCommandSpec => PUSH_COMMAND;
+        const PUT: CommandSpec => PUT_COMMAND;
+        const GET: CommandSpec => GET_COMMAND;
+        const CAS: CommandSpec => CAS_COMMAND;
+        const APPEND: CommandSpec => APPEND_COMMAND;
+        const PUSH: CommandSpec => PUSH_COMMAND;
         fn read(verb: &str, args: &[Arc<str>]) -> Result<StoreRequest, String> => parse_request;
         fn by_hand(operation: &timeline_data::OperationRecord) -> Option<String> => to_user_command;
         impl StoreRequest {
@@ -500,14 +469,14 @@ macro_rules! aliases {
         struct Session => ClientSession;
         struct Store => KeyValueStore;
         impl Operation {
-            fn function(&self) -> &'static str => history_function_name;
+            fn function(&self) -> &'static str => history_function;
             fn input(&self) -> Vec<Value> => history_arguments;
             fn text(&self) -> String => short_label;
         }
-        impl Response { Late => SupersededByLaterRequest; }
+        impl Response { Late => Superseded; }
         impl KeyValueStore {
             fn entries(&self) -> usize => entry_count;
-            fn seen(&self, client: ActorId, sequence: u64) -> Option<Response> => cached_response_if_duplicate;
+            fn seen(&self, client: ActorId, sequence: u64) -> Option<Response> => cached_response;
             fn written(&self, key: &str) -> u64 => last_write_number;
             fn writes(&self) -> impl Iterator<Item = (&Arc<str>, &u64)> => last_write_numbers;
             fn note_write(&mut self, key: &Arc<str>, number: u64) => record_write_number;

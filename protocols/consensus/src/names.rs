@@ -7,8 +7,8 @@ macro_rules! with_store_names {
             $($own,)*
             Name::setting("keys", "Keys"),
             Name::setting("cas_share", "Share of compare-and-sets"),
-            Name::coverage_goal("a retry is recognised", "A duplicate request is detected").with_alias("duplicate-detected"),
-            Name::coverage_goal("a client gives up", "A client gives up"),
+            Name::goal("a retry is recognised", "A duplicate request is detected").with_alias("duplicate-detected"),
+            Name::goal("a client gives up", "A client gives up"),
             Name::measure("availability", "Availability"),
             Name::measure("messages", "Messages per operation"),
             Name::fact("asked", "Request sent").with_alias("request-sent"),
@@ -21,10 +21,10 @@ macro_rules! with_store_names {
             Name::message("cas", "compare-and-set request"),
             Name::message("extend", "append request").with_alias("append-request"),
             Name::message("reply", "response"),
-            Name::lab_command("put", "Write", "{who} writes {1}"),
-            Name::lab_command("get", "Read", "{who} reads the key “{1}” | {who} reads the list"),
-            Name::lab_command("cas", "Compare and set", "{who} tries to change the key “{1}” from {2} to {3} | {who} sends the compare-and-set {1}"),
-            Name::lab_command("append", "Append", "{who} sends the append request {1}"),
+            Name::command("put", "Write", "{who} writes {1}"),
+            Name::command("get", "Read", "{who} reads the key “{1}” | {who} reads the list"),
+            Name::command("cas", "Compare and set", "{who} tries to change the key “{1}” from {2} to {3} | {who} sends the compare-and-set {1}"),
+            Name::command("append", "Append", "{who} sends the append request {1}"),
         ]
     };
 }

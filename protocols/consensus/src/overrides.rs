@@ -4,17 +4,13 @@ use sim::Span;
 use std::fmt::Display;
 
 /// The assignment that a run uses, such as `batch=1`, if it differs from the one requested.
-pub(crate) fn format_setting_if_changed<T: PartialEq + Display>(
-    id: &str,
-    requested: T,
-    used: T,
-) -> Option<String> {
+pub(crate) fn format_if_changed<T: PartialEq + Display>(id: &str, requested: T, used: T) -> Option<String> {
     (requested != used).then(|| format!("{id}={used}"))
 }
 
-/// Like [`format_setting_if_changed`], for a duration.
+/// Like [`format_if_changed`], for a duration.
 pub(crate) fn format_span_if_changed(id: &str, requested: Span, used: Span) -> Option<String> {
-    format_setting_if_changed(id, requested.to_command_syntax(), used.to_command_syntax())
+    format_if_changed(id, requested.to_command_syntax(), used.to_command_syntax())
 }
 
 /// Returns `on` or `off`, as a switch's value is written in an assignment.
@@ -23,7 +19,7 @@ pub(crate) fn format_on_off(on: bool) -> &'static str {
 }
 
 /// A note that `cause` overrides other settings, or `None` if it changes none of them.
-pub(crate) fn overridden_settings_note(
+pub(crate) fn overrides_note(
     cause: &str,
     changes: impl IntoIterator<Item = Option<String>>,
 ) -> Option<String> {
@@ -32,7 +28,7 @@ pub(crate) fn overridden_settings_note(
 }
 
 /// The assignments of the potholes that are on, joined with “and”.
-pub(crate) fn format_enabled_pothole_assignments(potholes: &[(&str, bool)]) -> String {
+pub(crate) fn format_enabled_potholes(potholes: &[(&str, bool)]) -> String {
     let on = potholes.iter().filter(|(_, on)| *on).map(|(id, _)| format!("{id}=on"));
     on.collect::<Vec<_>>().join(" and ")
 }

@@ -2,8 +2,8 @@
 
 use crate::store::{ABSENT_VALUE_TEXT, DEFAULT_KEY, LIST_ITEM_SEPARATOR, Operation, Response};
 use serde::Serialize;
-use sim::client::{UniqueValueGenerator, split_target_node, truncate_for_error};
-use sim::lab::LabCommandSpec;
+use sim::client::{UniqueValues, excerpt, split_target_node};
+use sim::lab::CommandSpec;
 use sim::ordered::SortedMap;
 use sim::rand::RngExt;
 use sim::random::KeyedRng;
@@ -26,7 +26,7 @@ impl StoreRequest {
     pub fn record_invocation<P: sim::Protocol>(&self, context: &mut sim::Context<'_, P>) -> sim::OperationId {
         let asked = &self.operation;
         context.invoke_operation(
-            asked.history_function_name(),
+            asked.history_function(),
             asked.key(),
             asked.history_arguments(),
             asked.label(),
@@ -54,7 +54,7 @@ pub struct WorkloadMix {
 
 impl WorkloadMix {
     /// A setting note for shares that add up to more than 100 %.
-    pub(crate) fn warning_if_shares_exceed_total(self) -> Option<String> {
+    pub(crate) fn excess_share_warning(self) -> Option<String> {
         let rest = 100u64.saturating_sub(self.reads);
         (self.swaps > rest).then(|| {
             format!("reads_share and cas_share add up to more than 100%, so the run uses cas_share={rest}.")
@@ -65,7 +65,7 @@ impl WorkloadMix {
 /// A client's workload state. Each generated value is unique, which makes histories easy to check.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct WorkloadGenerator {
-    value_generator: UniqueValueGenerator,
+    value_generator: UniqueValues,
     /// The last value that the client saw for each key. A compare-and-set expects this value.
     last_seen_values: SortedMap<Arc<str>, Arc<str>>,
 }
@@ -104,7 +104,7 @@ impl WorkloadGenerator {
             None => self.last_seen_values.remove(key),
         };
         match response {
-            Response::Done | Response::SupersededByLaterRequest => (OperationOutcome::Ok, None),
+            Response::Done | Response::Superseded => (OperationOutcome::Ok, None),
             Response::Value(seen) => (OperationOutcome::Ok, Some(seen.to_value())),
             Response::Mismatch(seen) => (OperationOutcome::Failed, Some(seen.to_value())),
         }
@@ -120,24 +120,24 @@ fn key_name(index: u64, key_count: u16) -> &'static str {
 
 // --- user commands ---
 
-pub const PUT_COMMAND: LabCommandSpec = LabCommandSpec::client_request(
+pub const PUT_COMMAND: CommandSpec = CommandSpec::request(
     "put",
     "put c1 list=milk [to n1]",
     "The client writes a value. With “to n1”, it sends the request to that node only.",
 );
-pub const GET_COMMAND: LabCommandSpec =
-    LabCommandSpec::client_request("get", "get c1 [list] [to n1]", "The client reads a key.");
-pub const CAS_COMMAND: LabCommandSpec = LabCommandSpec::client_request(
+pub const GET_COMMAND: CommandSpec =
+    CommandSpec::request("get", "get c1 [list] [to n1]", "The client reads a key.");
+pub const CAS_COMMAND: CommandSpec = CommandSpec::request(
     "cas",
     "cas c1 list=milk→tea [to n1]",
     "The client sends a compare-and-set, which writes the new value only if the key has the expected value.",
 );
-pub const APPEND_COMMAND: LabCommandSpec = LabCommandSpec::client_request(
+pub const APPEND_COMMAND: CommandSpec = CommandSpec::request(
     "append",
     "append c1 list=milk [to n1]",
     "The client appends text to the value of a key.",
 );
-pub const PUSH_COMMAND: LabCommandSpec = LabCommandSpec::client_request(
+pub const PUSH_COMMAND: CommandSpec = CommandSpec::request(
     "push",
     "push c1 list=milk [to n1]",
     "The client adds an item to the end of a list.",
@@ -150,7 +150,7 @@ pub const PUSH_COMMAND: LabCommandSpec = LabCommandSpec::client_request(
 pub fn parse_request(verb: &str, args: &[Arc<str>]) -> Result<StoreRequest, String> {
     let (args, only) = split_target_node(args)?;
     if let Some(long) = args.iter().find(|word| word.len() > MAX_KEY_OR_VALUE_BYTES) {
-        let start = truncate_for_error(long);
+        let start = excerpt(long);
         return Err(format!(
             "“{start}…” is too long. Keys and values can have at most {MAX_KEY_OR_VALUE_BYTES} bytes."
         ));

@@ -50,7 +50,7 @@ impl Operation {
     }
 
     /// The operation's name in a history.
-    pub fn history_function_name(&self) -> &'static str {
+    pub fn history_function(&self) -> &'static str {
         match self {
             Operation::Get { .. } => "read",
             Operation::Put { .. } => "write",
@@ -125,7 +125,7 @@ pub enum Response {
     /// The client's session has already applied a later request, so this one will not be applied.
     #[says("superseded")]
     #[named("late")]
-    SupersededByLaterRequest,
+    Superseded,
 }
 
 impl Response {
@@ -135,7 +135,7 @@ impl Response {
             Response::Done => "ok".to_owned(),
             Response::Value(value) => format_optional_value(value).into_owned(),
             Response::Mismatch(value) => format!("no: {}", format_optional_value(value)),
-            Response::SupersededByLaterRequest => "too late".to_owned(),
+            Response::Superseded => "too late".to_owned(),
         }
     }
 }
@@ -180,12 +180,12 @@ impl KeyValueStore {
         self.sessions.iter()
     }
 
-    /// Detects a duplicate. Returns the saved response for the client's latest request, [`Response::SupersededByLaterRequest`] for an older
+    /// Detects a duplicate. Returns the saved response for the client's latest request, [`Response::Superseded`] for an older
     /// request, and `None` for a new one.
-    pub fn cached_response_if_duplicate(&self, client: ActorId, sequence: u64) -> Option<Response> {
+    pub fn cached_response(&self, client: ActorId, sequence: u64) -> Option<Response> {
         let session = self.sessions.get(&client)?;
         match sequence.cmp(&session.sequence) {
-            std::cmp::Ordering::Less => Some(Response::SupersededByLaterRequest),
+            std::cmp::Ordering::Less => Some(Response::Superseded),
             std::cmp::Ordering::Equal => Some(session.response.clone()),
             std::cmp::Ordering::Greater => None,
         }
@@ -250,14 +250,14 @@ mod tests {
             to: to.into(),
         };
         let client = ActorId::client(1);
-        assert_eq!(store.cached_response_if_duplicate(client, 1), None);
+        assert_eq!(store.cached_response(client, 1), None);
         assert_eq!(store.apply(&command(1, swap(None, "a"))), Response::Done);
-        assert_eq!(store.cached_response_if_duplicate(client, 1), Some(Response::Done));
+        assert_eq!(store.cached_response(client, 1), Some(Response::Done));
         let mismatch = Response::Mismatch(Some("a".into()));
         assert_eq!(store.apply(&command(2, swap(Some("b"), "c"))), mismatch);
-        assert_eq!(store.cached_response_if_duplicate(client, 2), Some(mismatch));
-        assert_eq!(store.cached_response_if_duplicate(client, 1), Some(Response::SupersededByLaterRequest));
-        assert_eq!(store.cached_response_if_duplicate(client, 3), None);
+        assert_eq!(store.cached_response(client, 2), Some(mismatch));
+        assert_eq!(store.cached_response(client, 1), Some(Response::Superseded));
+        assert_eq!(store.cached_response(client, 3), None);
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Drawing helpers that the whiteboards of this crate's labs share.
 
-use sim::kit::join_with_and;
+use sim::kit::join_and;
 use sim::prelude::*;
 use sim::whiteboard::{DiagramItem, Grid, ItemStyle, Lane, Panel, TraceSoFar};
 use std::ops::RangeInclusive;
@@ -42,19 +42,15 @@ pub(crate) fn explain_violation(panel: &mut Panel, past: &TraceSoFar<'_>) {
             format!(
                 "{} read {}{server}, although {}'s “{}” had already been acknowledged",
                 read.client,
-                sim::kit::quote_client_result(&value),
+                sim::kit::quote_result(&value),
                 write.client,
                 write.label
             )
         }
         _ => {
-            let requests = proof
-                .iter()
-                .rev()
-                .take(4)
-                .rev()
-                .map(|it| format!("{}'s “{}”", it.client, it.label_with_result()));
-            format!("no single order of requests explains {}", join_with_and(requests))
+            let requests =
+                proof.iter().rev().take(4).rev().map(|it| format!("{}'s “{}”", it.client, it.result_label()));
+            format!("no single order of requests explains {}", join_and(requests))
         }
     };
     panel.add_note(&format!("At {}, {text}.", violation.at), ItemStyle::Violation);
@@ -74,9 +70,8 @@ pub(crate) fn client_lanes(past: &TraceSoFar<'_>, period: (Time, Time), clients:
     requests.drain(..requests.len().saturating_sub(MAX_SHOWN_REQUESTS));
     let mut lanes = Vec::new();
     for client in (1..=clients).map(ActorId::client) {
-        let mut lane = Lane::new(
-            DiagramItem::new(&format!("client {client}"), ItemStyle::Plain).select_on_click(client),
-        );
+        let mut lane =
+            Lane::new(DiagramItem::new(&format!("client {client}"), ItemStyle::Plain).selecting(client));
         for (index, request) in
             proof.iter().chain(&requests).enumerate().filter(|(_, it)| it.client == client)
         {
@@ -86,7 +81,7 @@ pub(crate) fn client_lanes(past: &TraceSoFar<'_>, period: (Time, Time), clients:
                 OperationOutcome::Unknown => (ItemStyle::Down, ": timed out"),
                 OperationOutcome::Ok | OperationOutcome::Failed => (ItemStyle::Plain, ""),
             };
-            let text = format!("{}{result}", request.label_with_result());
+            let text = format!("{}{result}", request.result_label());
             let is_crowded = style == ItemStyle::Plain && requests.len() > MAX_LABELLED_REQUESTS;
             let item = if is_crowded {
                 DiagramItem::new("", style).tooltip(&text)

@@ -18,7 +18,7 @@
 
 use sim::ActorId;
 use sim::timeline_data::RoleCategory;
-use sim::view::{ClusterView, Emphasis, LogCellState, StripBody};
+use sim::view::{ClusterView, Emphasis, LogCellState, StatePanelBody};
 use std::path::{Path, PathBuf};
 use tests::script::{ScriptConfig, ScriptRunner, assert_script_outputs_match, run_script_and_fill_outputs};
 
@@ -197,7 +197,7 @@ fn print_slots(script: &mut ScriptRunner) {
 
 fn print_votes(script: &mut ScriptRunner) {
     let view = script.view();
-    let StripBody::Table(table) = &view.strips[1].body else { panic!("not a table") };
+    let StatePanelBody::Table(table) = &view.strips[1].body else { panic!("not a table") };
     for row in &table.rows {
         let entries = table.columns.iter().zip(&row.entries).filter(|(_, entry)| !entry.text.is_empty());
         let entries = entries.map(|(column, entry)| {

@@ -107,9 +107,9 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
 /// Generates `report_coverage` from the goals that have a `when` pattern. The patterns begin with the name of the fact type.
 fn generate_coverage_reporter(goals: &[(Ident, TokenStream)]) -> Option<TokenStream> {
     let fact_type = goals.first()?.1.clone().into_iter().next()?;
-    let checks = goals
-        .iter()
-        .map(|(goal, pattern)| quote!(report.report_goal_reached_if(::core::matches!(fact, #pattern), Self::#goal);));
+    let checks = goals.iter().map(
+        |(goal, pattern)| quote!(report.goal_reached_if(::core::matches!(fact, #pattern), Self::#goal);),
+    );
     Some(quote! {
         /// Reports each coverage goal whose `when` pattern matches the fact. The lab's monitor calls this for every fact.
         pub fn report_coverage(fact: &#fact_type, report: &mut ::sim::protocol::MonitorReport) {

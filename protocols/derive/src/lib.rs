@@ -80,7 +80,7 @@ pub fn measures(input: TokenStream) -> TokenStream {
 /// Derives event dispatch for the enum of a lab's nodes and clients, in which each variant wraps one actor's state.
 ///
 /// It generates `handle(&mut self, event, context)`, which calls the state's own `handle`, and one accessor per variant:
-/// `Server(Box<Server>)` gets `fn server(&self) -> Option<&Server>`, which suits `Cluster::running_actors`. The enum must be in the
+/// `Server(Box<Server>)` gets `fn server(&self) -> Option<&Server>`, which suits `Cluster::running`. The enum must be in the
 /// same module as the [`macro@protocol`] block, whose `Event` and `Context` aliases it uses.
 ///
 /// `#[nodes(..)]` on the enum lists steps that run, in the order given, before a node (but not a client) handles an event:
@@ -144,5 +144,5 @@ pub fn to_value(input: TokenStream) -> TokenStream {
 /// ```
 #[proc_macro]
 pub fn renamed(input: TokenStream) -> TokenStream {
-    parse_macro_input!(input as renamed::Aliases).0.into()
+    parse_macro_input!(input as renamed::DeprecatedAliases).0.into()
 }

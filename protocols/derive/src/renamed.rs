@@ -6,20 +6,20 @@ use syn::parse::{Parse, ParseStream};
 use syn::{FnArg, GenericParam, Generics, Ident, Pat, Signature, Token, Type};
 
 /// A list of aliases and `impl` blocks of aliases.
-pub struct Aliases(pub TokenStream);
+pub struct DeprecatedAliases(pub TokenStream);
 
-impl Parse for Aliases {
+impl Parse for DeprecatedAliases {
     fn parse(input: ParseStream<'_>) -> syn::Result<Self> {
         let mut output = TokenStream::new();
         while !input.is_empty() {
             let is_impl = input.peek(Token![impl]);
-            output.extend(if is_impl { parse_impl(input)? } else { parse_alias(input, &quote!())? });
+            output.extend(if is_impl { parse_impl_aliases(input)? } else { parse_alias(input, &quote!())? });
         }
         Ok(Self(output))
     }
 }
 
-fn parse_impl(input: ParseStream<'_>) -> syn::Result<TokenStream> {
+fn parse_impl_aliases(input: ParseStream<'_>) -> syn::Result<TokenStream> {
     input.parse::<Token![impl]>()?;
     let (generics, self_type): (Generics, Type) = (input.parse()?, input.parse()?);
     let where_clause: Option<syn::WhereClause> = input.parse()?;
@@ -35,16 +35,16 @@ fn parse_impl(input: ParseStream<'_>) -> syn::Result<TokenStream> {
 /// Parses `OLD => new;`. `prefix` is the path to the new name: `Self::` in an `impl` block, and otherwise empty.
 fn parse_alias(input: ParseStream<'_>, prefix: &TokenStream) -> syn::Result<TokenStream> {
     let attributes = input.call(syn::Attribute::parse_outer)?;
-    let old: OldItem = input.parse()?;
+    let old: DeprecatedItem = input.parse()?;
     input.parse::<Token![=>]>()?;
     let new: Ident = input.parse()?;
     input.parse::<Token![;]>()?;
     let item = match old {
-        OldItem::Function(signature) => forwarding_function(&signature, &quote!(#prefix #new))?,
-        OldItem::Constant(name, value_type) => quote!(pub const #name: #value_type = #prefix #new;),
-        OldItem::Struct(name) => quote!(pub type #name = #new;),
-        OldItem::Import(name) => quote!(pub use self::#new as #name;),
-        OldItem::UnitVariant(name) => quote!(pub const #name: Self = Self::#new;),
+        DeprecatedItem::Function(signature) => forwarding_function(&signature, &quote!(#prefix #new))?,
+        DeprecatedItem::Constant(name, value_type) => quote!(pub const #name: #value_type = #prefix #new;),
+        DeprecatedItem::Struct(name) => quote!(pub type #name = #new;),
+        DeprecatedItem::Import(name) => quote!(pub use self::#new as #name;),
+        DeprecatedItem::UnitVariant(name) => quote!(pub const #name: Self = Self::#new;),
     };
     let note = format!("renamed to `{new}`");
     Ok(quote! {
@@ -57,7 +57,7 @@ fn parse_alias(input: ParseStream<'_>, prefix: &TokenStream) -> syn::Result<Toke
 }
 
 /// An item as it was released.
-enum OldItem {
+enum DeprecatedItem {
     Function(Box<Signature>),
     Constant(Ident, Box<Type>),
     Struct(Ident),
@@ -65,7 +65,7 @@ enum OldItem {
     UnitVariant(Ident),
 }
 
-impl Parse for OldItem {
+impl Parse for DeprecatedItem {
     fn parse(input: ParseStream<'_>) -> syn::Result<Self> {
         if input.peek(Token![fn]) || input.peek2(Token![fn]) {
             return Ok(Self::Function(input.parse()?));

@@ -38,7 +38,7 @@ const fn copy_and_count_lab_terms(lab: &str, selected: &mut [(&'static str, &'st
     while let [topic, later_topics @ ..] = topics {
         let mut terms: &[Term] = topic;
         while let [term, later_terms @ ..] = terms {
-            if has_word(term.lab_ids.as_bytes(), lab.as_bytes()) {
+            if list_contains_word(term.lab_ids.as_bytes(), lab.as_bytes()) {
                 if count < selected.len() {
                     selected[count] = (term.name, term.definition);
                 }
@@ -52,7 +52,7 @@ const fn copy_and_count_lab_terms(lab: &str, selected: &mut [(&'static str, &'st
 }
 
 /// Whether a list of words separated by spaces contains `word`. It reads each byte of the list once.
-const fn has_word(mut list: &[u8], word: &[u8]) -> bool {
+const fn list_contains_word(mut list: &[u8], word: &[u8]) -> bool {
     // The part of `word` that is still to be matched, or `None` once the list's current word differs from it.
     let mut unmatched = Some(word);
     while let [byte, rest @ ..] = list {
@@ -82,7 +82,7 @@ mod tests {
 
     #[test]
     fn only_whole_ids_match() {
-        let has = |word: &str| has_word(b"blocks clocks lock", word.as_bytes());
+        let has = |word: &str| list_contains_word(b"blocks clocks lock", word.as_bytes());
         assert_eq!(["blocks", "clocks", "lock"].map(has), [true; 3]);
         assert_eq!(["block", "locks", "loc", "clocks lock"].map(has), [false; 4]);
     }

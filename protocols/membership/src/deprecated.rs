@@ -7,17 +7,9 @@ macro_rules! aliases {
         use Write => DiskRecord;
         use belief => member_status;
         use silence => heartbeat_detector;
-        impl Timer {
-            Period => ProtocolPeriod;
-            Patience => PingTimeout;
-        }
+        impl Timer { Period => ProtocolPeriod; Patience => PingTimeout; }
     } };
-    (swim::fact) => { sim::renamed! {
-        impl Fact {
-            DiskFails => DiskErrorOccurred;
-            GaveUp => ClientGaveUp;
-        }
-    } };
+    (swim::fact) => { sim::renamed! { impl Fact { DiskFails => DiskErrorOccurred; GaveUp => ClientGaveUp; } } };
     (swim::heartbeat_detector) => { sim::renamed! {
         struct Heard => HeartbeatHistory;
         impl HeartbeatHistory {
@@ -32,12 +24,12 @@ macro_rules! aliases {
             NoWayBack => NoRevivalByStaleGossip;
             DeadFound => CrashesEventuallyDetected;
             LivingReturn => HealthyMembersRejoin;
-            AliveWorks => PingAckImpliesJobsFinished;
-            Found => CorrectDeathDeclarationObserved;
-            BuriedAlive => FalseDeathDeclarationObserved;
+            AliveWorks => AckImpliesNoStuckJobs;
+            Found => CrashDetectionObserved;
+            BuriedAlive => WronglyDeclaredDeadObserved;
             Returned => DeadMemberRevivalObserved;
             Refuted => SuspicionRefutationObserved;
-            Helped => IndirectProbeSuccessObserved;
+            Helped => IndirectAckObserved;
             Slept => LocalPauseDetectionObserved;
             GaveUp => ClientGiveUpObserved;
         }
@@ -70,10 +62,7 @@ macro_rules! aliases {
     (swim::message) => { sim::renamed! { struct Probe => ProbeId; } };
     (swim::settings) => { sim::renamed! {
         use Detector => FailureDetector;
-        impl FailureDetector {
-            Timeout => FixedTimeout;
-            Phi => PhiAccrual;
-        }
+        impl FailureDetector { Timeout => FixedTimeout; Phi => PhiAccrual; }
         impl Settings {
             fn all(&self) -> impl Iterator<Item = ActorId> + Clone + use<> => member_ids;
             fn wait(&self) -> Span => effective_ping_timeout;
@@ -81,7 +70,7 @@ macro_rules! aliases {
             fn tellings(&self) -> u32 => gossip_retransmit_count;
             fn lasts(&self, confirmations: usize) -> u64 => suspicion_timeout_periods;
             fn finding(&self) -> u64 => max_detection_periods;
-            fn is_timely(&self) -> bool => has_timeouts_above_round_trip;
+            fn is_timely(&self) -> bool => timeouts_cover_rtt;
             fn reunion(&self) -> Span => max_convergence_time;
             fn recovery(&self) -> Span => recovery_time_bound;
         }

@@ -1,7 +1,7 @@
 //! Parses the keys and values in the user's requests to the key-value stores.
 
 use sim::ActorId;
-use sim::client::{split_target_node, truncate_for_error};
+use sim::client::{excerpt, split_target_node};
 use std::sync::Arc;
 
 /// The maximum length of a key or value, in bytes.
@@ -15,7 +15,7 @@ pub(crate) fn split_off_target_node(
     if let Some(start) = arguments
         .iter()
         .find(|argument| argument.len() > MAX_ARGUMENT_BYTES)
-        .map(|argument| truncate_for_error(argument))
+        .map(|argument| excerpt(argument))
     {
         return Err(format!(
             "“{start}…” is too long; keys and values can have at most {MAX_ARGUMENT_BYTES} characters"

@@ -5,18 +5,20 @@
 macro_rules! aliases {
     (chain) => { sim::renamed! {
         use history => write_log;
+        use Chain => ChainLab;
         impl Timer { Beat => Heartbeat; }
     } };
     (chain::config) => { sim::renamed! {
         struct Config => ChainConfig;
         use Post => ReplicaRole;
+        use Copies => Topology;
         impl ChainConfig {
             fn has(&self, node: ActorId) -> bool => has_member;
             fn first(&self) -> Option<ActorId> => head_or_primary;
-            fn judge(&self, topology: Copies) -> Option<ActorId> => tail_or_primary;
-            fn followers(&self, node: ActorId, topology: Copies) -> &[ActorId] => downstream_of;
-            fn source(&self, node: ActorId, topology: Copies) -> Option<ActorId> => upstream_of;
-            fn post(&self, node: ActorId, topology: Copies) -> ReplicaRole => role_of;
+            fn judge(&self, topology: Topology) -> Option<ActorId> => tail_or_primary;
+            fn followers(&self, node: ActorId, topology: Topology) -> &[ActorId] => downstream_of;
+            fn source(&self, node: ActorId, topology: Topology) -> Option<ActorId> => upstream_of;
+            fn post(&self, node: ActorId, topology: Topology) -> ReplicaRole => role_of;
         }
         impl ReplicaRole {
             Alone => OnlyReplica;
@@ -24,16 +26,16 @@ macro_rules! aliases {
             fn leads(self) -> bool => is_leader;
             fn role(self, config_number: u64) -> Role => display_role;
         }
-        impl Copies { Primary => PrimaryBackup; }
+        impl Topology { Primary => PrimaryBackup; }
     } };
     (chain::durable) => { sim::renamed! { use Write => DiskRecord; } };
     (chain::fact) => { sim::renamed! { impl Fact { NoLease => LeaseExpired; } } };
     (chain::invariants) => { sim::renamed! {
         impl Invariant {
             Survives => AckedWriteSurvives;
-            Once => WritesAppliedOnceInOrder;
+            Once => ExactlyOnceInOrder;
             Head => HeadRemovalObserved;
-            Middle => MiddleReplicaRemovalObserved;
+            Middle => MiddleRemovalObserved;
             Tail => TailRemovalObserved;
             Returned => ServerRejoinObserved;
             Asks => VersionQueryObserved;
@@ -63,19 +65,10 @@ macro_rules! aliases {
         use Reads => ReadPolicy;
         use Wait => StandbyAckPolicy;
         use Promote => PromotionPolicy;
-        impl ReadPolicy {
-            Any => AnyReplica;
-            One => TailOrPrimary;
-        }
-        impl StandbyAckPolicy {
-            All => AllStandbys;
-            One => AnyOneStandby;
-            None => NoStandby;
-        }
-        impl PromotionPolicy {
-            Newest => LongestLog;
-            Next => NextInConfig;
-        }
+        use Copies => Topology;
+        impl ReadPolicy { Any => AnyReplica; One => TailOrPrimary; }
+        impl StandbyAckPolicy { All => AllStandbys; One => AnyStandby; None => NoStandby; }
+        impl PromotionPolicy { Newest => LongestLog; Next => NextInConfig; }
         impl Settings {
             fn servers(&self) -> impl Iterator<Item = ActorId> + Clone + use<> => server_ids;
             fn manager(&self) -> ActorId => manager_id;
@@ -105,58 +98,54 @@ macro_rules! aliases {
             fn value(&self, key: &str, max_position: u64) -> Option<&Arc<str>> => value_as_of;
             fn newest(&self, key: &str) -> u64 => last_write_position;
             fn row(&self, actor: ActorId, commit_position: u64, durable_log: &WriteLog) -> LogRow => to_view_row;
-            fn request(&self, client: ActorId) -> Option<(u64, u64)> => latest_request_id_and_position;
+            fn request(&self, client: ActorId) -> Option<(u64, u64)> => last_write_of;
         }
     } };
     (derived) => { sim::renamed! {
         use Derived => DerivedDataLab;
-        impl Timer {
-            Poll => PollStoreForChanges;
-            Embed => EmbedNextDocument;
-            Again => RetryCacheLookup;
-        }
+        impl Timer { Poll => PollStoreForChanges; Embed => EmbedNextDocument; Again => RetryCacheLookup; }
     } };
     (derived::assistant) => { sim::renamed! {
         struct Vectors => EmbeddingIndex;
-        struct Given => CachedAssistantAnswer;
+        struct Given => CachedAnswer;
         struct Assistant => RetrievalAugmentedAssistant;
     } };
     (derived::cache) => { sim::renamed! {
         impl Cache {
-            fn row(&self, document: DocumentId) -> Option<&VersionedDocumentRow> => cached_row;
+            fn row(&self, document: DocumentId) -> Option<&VersionedRow> => cached_row;
             fn is_fetched(&self, document: DocumentId) -> bool => has_outstanding_lease;
         }
     } };
-    (derived::client) => { sim::renamed! { impl Request { fn label(&self) -> String => hashed_label; } } };
+    (derived::client) => { sim::renamed! { impl DocumentRequest { fn label(&self) -> String => short_label; } } };
     (derived::document) => { sim::renamed! {
-        const SUBJECTS: [&str; 4] => DOCUMENT_SUBJECT_NAMES;
+        const SUBJECTS: [&str; 4] => SUBJECT_NAMES;
         struct Document => DocumentId;
         fn subject(subject: u8) -> &'static str => subject_name;
         fn read_subject(name: &str) -> Result<u8, String> => parse_subject_index;
-        fn embed(model: u64, subject: u8) -> u8 => embed_subject_under_model;
-        struct Row => VersionedDocumentRow;
+        fn embed(model: u64, subject: u8) -> u8 => subject_embedding;
+        struct Row => VersionedRow;
         impl DocumentId {
             fn customer(self) -> &'static str => tenant_name;
             fn subject(self) -> &'static str => subject_name;
         }
-        impl VersionedDocumentRow { fn is_none(&self) -> bool => is_absent_or_deleted; }
+        impl VersionedRow { fn is_none(&self) -> bool => is_absent_or_deleted; }
     } };
     (derived::fact) => { sim::renamed! {
-        use Kind => DataServiceKind;
+        use Kind => ServiceKind;
         use Why => StoreReadReason;
-        fn node_of(kind: DataServiceKind) -> ActorId => node_id_of;
-        impl DataServiceKind {
+        fn node_of(kind: ServiceKind) -> ActorId => node_id_of;
+        impl ServiceKind {
             Store => PrimaryStore;
             Index => SearchIndex;
-            fn of(node: ActorId) -> Option<DataServiceKind> => of_node;
+            fn of(node: ActorId) -> Option<ServiceKind> => of_node;
             fn name(self) -> &'static str => id;
             fn role(self) -> Role => display_role;
         }
         impl StoreReadReason {
             Missing => CacheMiss;
             Behind => DerivedCopyTooStale;
-            Older => CopyOlderThanClientHasSeen;
-            Waited => CacheFillWaitTimedOut;
+            Older => CopyOlderThanSeen;
+            Waited => FillWaitTimedOut;
         }
     } };
     (derived::follower) => { sim::renamed! {
@@ -165,44 +154,44 @@ macro_rules! aliases {
             fn place(self) -> u64 => applied_change_log_position;
             fn age(self, now: Time, settings: &Settings) -> Option<Span> => estimated_staleness;
             fn ask(self, context: &mut Context<'_>) => poll_store_for_changes;
-            fn hears(&mut self, poll_sent_at: Time, after_position: u64, end_position: u64, context: &mut Context<'_>) -> bool => advance_if_changes_contiguous;
-            fn may_answer(self, client: ActorId, request_id: u64, context: &mut Context<'_>) -> bool => check_fresh_or_reject_read;
+            fn hears(&mut self, poll_sent_at: Time, after_position: u64, end_position: u64, context: &mut Context<'_>) -> bool => try_advance;
+            fn may_answer(self, client: ActorId, request_id: u64, context: &mut Context<'_>) -> bool => admit_read;
         }
     } };
     (derived::index) => { sim::renamed! {
         struct Index => SearchIndex;
         impl SearchIndex {
-            fn row(&self, document: DocumentId) -> VersionedDocumentRow => row_or_default;
+            fn row(&self, document: DocumentId) -> VersionedRow => row_or_default;
             fn documents(&self) -> impl Iterator<Item = DocumentId> => document_ids;
         }
     } };
     (derived::invariants) => { sim::renamed! {
         impl Invariant {
             Own => TenantIsolation;
-            Asked => ResponseMatchesRequestedDocument;
-            Behind => StaleCopyReadRejectionObserved;
-            Refused => StaleCacheFillRejectionObserved;
+            Asked => ResponseMatchesRequest;
+            Behind => StaleCopyRejected;
+            Refused => StaleFillRejected;
             Waited => CacheWaitTimeoutObserved;
-            Late => IgnoredOutdatedUpdateObserved;
+            Late => OutdatedUpdateIgnored;
             Reused => CachedAnswerReuseObserved;
-            Switched => EmbeddingModelSwitchObserved;
+            Switched => ModelSwitchObserved;
             GaveUp => ClientGiveUpObserved;
         }
     } };
     (derived::message) => { sim::renamed! { impl Message { fn answers(&self) -> Option<u64> => answered_request_id; } } };
     (derived::settings) => { sim::renamed! {
-        use Fresh => FreshnessGuarantee;
-        const LOOKS: u32 => MAX_CACHE_LOOKUP_RETRIES;
+        use Fresh => Freshness;
+        const LOOKS: u32 => MAX_LOOKUP_RETRIES;
         const LOOK_AGAIN: Span => CACHE_RETRY_INTERVAL;
         use node_of => node_id_of;
-        impl FreshnessGuarantee {
+        impl Freshness {
             Bounded => BoundedStaleness;
-            Session => BoundedStalenessWithSessionGuarantees;
+            Session => BoundedWithSession;
             Any => UnboundedStaleness;
         }
         impl Settings {
             fn customer_of(&self, client: ActorId) -> u8 => tenant_index_of;
-            fn oldest(&self) -> Span => real_time_staleness_bound;
+            fn oldest(&self) -> Span => real_staleness_bound;
             fn recovery(&self) -> Span => max_recovery_time;
             fn is_timely(&self) -> bool => can_guarantee_progress;
         }
@@ -212,10 +201,10 @@ macro_rules! aliases {
         use Write => DiskRecord;
         struct Store => PrimaryStore;
         impl DurableState {
-            fn head(&self) -> u64 => last_change_position;
-            fn row(&self, document: DocumentId) -> VersionedDocumentRow => row_or_default;
+            fn head(&self) -> u64 => last_position;
+            fn row(&self, document: DocumentId) -> VersionedRow => row_or_default;
         }
-        impl PrimaryStore { fn stored(&self) -> &DurableState => state_including_unsynced; }
+        impl PrimaryStore { fn stored(&self) -> &DurableState => working_state; }
     } };
     (documents) => { sim::renamed! {
         use Documents => DocumentsLab;
@@ -232,7 +221,7 @@ macro_rules! aliases {
             fn of(&self, device: ActorId) -> u64 => sequence_of;
             fn has(&self, id: ChangeId) -> bool => contains;
             fn covers(&self, other: &Self) -> bool => dominates;
-            fn add(&mut self, id: ChangeId) => include_change;
+            fn add(&mut self, id: ChangeId) => include;
             fn joined(self, other: &Self) -> Self => union;
             fn common(self, other: &Self) -> Self => intersection;
             fn beyond(&self, other: &Self) -> u64 => count_missing_from;
@@ -241,7 +230,7 @@ macro_rules! aliases {
         impl Edit { fn told(&self) -> String => to_trace_text; }
     } };
     (documents::device) => { sim::renamed! {
-        const BATCH: usize => MAX_CHANGES_PER_BATCH;
+        const BATCH: usize => MAX_BATCH_CHANGES;
         impl Device {
             fn only_here(&self) -> u64 => unreplicated_change_count;
             fn waiting(&self) -> u64 => buffered_change_count;
@@ -262,8 +251,8 @@ macro_rules! aliases {
             Convergent => StrongConvergence;
             Causal => CausalDelivery;
             NothingLost => NoLostEdits;
-            LaterWins => CausallyLaterWriteWins;
-            Whole => ConcurrentInsertsNeverInterleave;
+            LaterWins => LaterWriteWins;
+            Whole => NoInterleaving;
             Deleted => DeletedStaysDeleted;
             Arrives => EventualDelivery;
             AtOnce => ConcurrentEditsObserved;
@@ -326,51 +315,48 @@ macro_rules! aliases {
         use coordinate => coordinator;
         use pbs => staleness_model;
         use tree => merkle_tree;
-        impl Timer {
-            Compare => AntiEntropy;
-            Lag => ReadBackOwnWrite;
-        }
+        use Dynamo => DynamoLab;
+        impl Timer { Compare => AntiEntropy; Lag => ReadBackOwnWrite; }
     } };
     (dynamo::client) => { sim::renamed! {
         use What => ClientOperation;
         struct Customer => ClientState;
         use KEY => DEFAULT_KEY;
+        struct Request => ClientRequest;
     } };
     (dynamo::clock) => { sim::renamed! {
         struct Clock => VectorClock;
         impl VectorClock {
-            fn claim_before(&mut self, dot: Dot) => include_earlier_dots_of_actor;
+            fn claim_before(&mut self, dot: Dot) => fill_gaps_before;
             fn covers(&self, other: &VectorClock) -> bool => dominates;
             fn missing_from<'a>(&'a self, other: &'a VectorClock) -> impl Iterator<Item = Dot> + 'a => dots_missing_from;
             fn total(&self) -> u64 => write_count;
+            fn join(&mut self, other: &VectorClock) => merge;
         }
     } };
     (dynamo::coordinator) => { sim::renamed! {
-        use Kind => CoordinatedOperation;
-        use Leg => PerOwnerRequestState;
+        use Kind => QuorumOperation;
+        use Leg => ReplicaRequest;
         use Pending => CoordinatedRequest;
-        use Recent => LatestClientRequest;
+        use Recent => LatestRequest;
     } };
     (dynamo::fact) => { sim::renamed! {
-        use Learned => ResponseVersionInfo;
+        use Learned => ResponseVersion;
         struct Promised => QuorumGuarantees;
         impl QuorumGuarantees { fn narrow(&mut self, other: QuorumGuarantees) => intersect_with; }
-        impl Fact {
-            Serves => IsRingMember;
-            Retired => IsNotRingMember;
-        }
+        impl Fact { Serves => InRing; Retired => NotInRing; }
     } };
     (dynamo::invariants) => { sim::renamed! {
         impl Invariant {
             Survives => AckedWriteSurvives;
-            Gone => ReplacedVersionNeverReturns;
+            Gone => NoResurrectedVersion;
             Alike => ReplicasConverge;
-            Calm => FreshReadsWithoutFaults;
-            Fresh => FreshReadsDespiteFaults;
+            Calm => FaultFreeReadsFresh;
+            Fresh => FreshDespiteFaults;
             Forward => MonotonicReads;
             Undone => ReplacedValueNeverRead;
             Siblings => SiblingsObserved;
-            Reconciled => SiblingReconciliationObserved;
+            Reconciled => ReconciliationObserved;
             Fallback => FallbackInQuorumObserved;
             Delivered => HintDeliveryObserved;
             Repaired => ReadRepairObserved;
@@ -381,7 +367,7 @@ macro_rules! aliases {
             Unavailable => QuorumUnavailableObserved;
             Stale => StaleReadObserved;
             Trusted => SuspicionClearingObserved;
-            Twice => DoubleExecutedPutObserved;
+            Twice => DuplicatePutObserved;
             Lost => UnsyncedWriteLossObserved;
             GaveUp => ClientGiveUpObserved;
         }
@@ -412,16 +398,14 @@ macro_rules! aliases {
         use Answer => ClientResponse;
         use Why => StoreReason;
         fn told(values: &[Arc<str>]) -> String => format_read_values;
-        fn detailed(entry: &VersionSet) -> String => format_versions_with_clocks;
-        impl StoreReason {
-            Write => ClientWrite;
-            Repair => ReadRepair;
-        }
+        fn detailed(entry: &VersionSet) -> String => format_versions;
+        struct Request => KeyRequest;
+        impl StoreReason { Write => ClientWrite; Repair => ReadRepair; }
     } };
     (dynamo::node) => { sim::renamed! {
         impl Node {
             fn suspects(&self) -> &SortedSet<ActorId> => suspected_peers;
-            fn coordinates(&self) -> u64 => coordinated_request_count;
+            fn coordinates(&self) -> u64 => in_flight_count;
         }
     } };
     (dynamo::repair) => { sim::renamed! { use Transfer => Handoff; } };
@@ -443,16 +427,10 @@ macro_rules! aliases {
         use Coordinator => CoordinatorSelection;
         use Links => LatencyDistribution;
         use Load => Workload;
-        impl CoordinatorSelection {
-            Owner => KeyReplica;
-            Asked => ContactedNode;
-        }
-        impl ReadRepair {
-            After => AfterResponse;
-            Before => BeforeResponse;
-        }
+        impl CoordinatorSelection { Owner => KeyReplica; Asked => ContactedNode; }
+        impl ReadRepair { After => AfterResponse; Before => BeforeResponse; Off => Disabled; }
         impl LatencyDistribution { LnkdSsd => LinkedInSsd; }
-        impl Workload { Probe => WriteThenReadBack; }
+        impl Workload { Probe => WriteThenReadBack; Off => ManualOnly; }
         impl Settings {
             fn network(&self) -> Network => network_model;
             fn counts_fallbacks(&self) -> bool => counts_fallbacks_in_quorum;
@@ -460,12 +438,12 @@ macro_rules! aliases {
             fn promises_fresh(&self) -> bool => guarantees_fresh_reads;
             fn promises_monotonic(&self) -> bool => guarantees_monotonic_reads;
             fn promises_siblings(&self) -> bool => guarantees_siblings_kept;
-            fn promises_deletions(&self) -> bool => guarantees_permanent_deletions;
+            fn promises_deletions(&self) -> bool => guarantees_deletions;
             fn promises_convergence(&self) -> bool => guarantees_convergence;
             fn hands_over(&self) -> Option<Span> => handoff_interval;
             fn compares(&self) -> Option<Span> => anti_entropy_interval;
             fn latency(&self) -> Span => max_message_latency;
-            fn is_timely(&self) -> bool => has_timeouts_above_round_trip;
+            fn is_timely(&self) -> bool => timeouts_exceed_rtt;
             fn round_trip(&self) -> Span => max_replica_round_trip;
             fn converges_within(&self) -> Span => max_convergence_time;
             fn key(&self, index: u64) -> &'static str => workload_key;
@@ -476,17 +454,17 @@ macro_rules! aliases {
         const COPIES: usize => DEFAULT_REPLICA_COUNT;
         struct Fit => LatencyModel;
         const FITS: [LatencyModel; 4] => LATENCY_MODELS;
-        struct Trials => StalenessTrialResults;
-        fn trials(model_index: usize, quorums: &[(usize, usize)], trial_count: u64) -> Vec<StalenessTrialResults> => run_trials;
-        fn trials_among(model_index: usize, replica_count: usize, trial_count: u64) -> StalenessTrialResults => run_trials_with_replicas;
+        struct Trials => StalenessResults;
+        fn trials(model_index: usize, quorums: &[(usize, usize)], trial_count: u64) -> Vec<StalenessResults> => run_trials;
+        fn trials_among(model_index: usize, replica_count: usize, trial_count: u64) -> StalenessResults => run_trials_with_replicas;
         fn within_versions(n: u64, r: u64, w: u64, versions: u64, trials: u64) -> f64 => k_staleness_probability;
-        impl StalenessTrialResults { fn fresh_at(&self, delay_ms: f64) -> f64 => fresh_fraction_after; }
+        impl StalenessResults { fn fresh_at(&self, delay_ms: f64) -> f64 => fresh_fraction_after; }
     } };
     (dynamo::store) => { sim::renamed! {
         use Write => DiskRecord;
         const KEY: &str => DEFAULT_KEY;
         impl Durable {
-            fn known(&self, key: &Key, conflicts: super::version::ConflictResolution) -> VersionSet => entry_merged_with_hints;
+            fn known(&self, key: &Key, conflicts: super::version::ConflictResolution) -> VersionSet => entry_with_hints;
             fn hints_of<'a>(&'a self, key: &'a Key) -> impl Iterator<Item = (ActorId, &'a Arc<VersionSet>)> + 'a => hints_for_key;
         }
     } };
@@ -530,14 +508,15 @@ macro_rules! aliases {
     (log::client) => { sim::renamed! {
         use What => ClientOperation;
         struct Memory => ClientState;
+        struct Request => PartitionRequest;
     } };
     (log::consumer) => { sim::renamed! { struct Task => ConsumerPartitionProgress; } };
     (log::controller) => { sim::renamed! { impl Controller { fn map(&self) -> &ClusterMetadata => metadata; } } };
     (log::coordinator) => { sim::renamed! {
-        use Coordinator => VolatileCoordinatorState;
+        use Coordinator => VolatileCoordinator;
         use LOG => COORDINATOR_PARTITION;
-        use State => DurableCoordinatorState;
-        impl DurableCoordinatorState {
+        use State => CoordinatorSnapshot;
+        impl CoordinatorSnapshot {
             fn of(records: &PartitionLog, end_offset: u64) -> Arc<Self> => latest_before_offset;
             fn text(&self) -> String => summary;
         }
@@ -547,12 +526,7 @@ macro_rules! aliases {
         use Write => DiskRecord;
         impl Durable { fn records(&self, partition: u16) -> PartitionLog => partition_log; }
     } };
-    (log::fact) => { sim::renamed! {
-        impl Fact {
-            Decides => ControllerStarted;
-            Consumes => ConsumerStarted;
-        }
-    } };
+    (log::fact) => { sim::renamed! { impl Fact { Decides => ControllerStarted; Consumes => ConsumerStarted; } } };
     (log::group) => { sim::renamed! {
         use Group => ConsumerGroup;
         use Members => MemberSessions;
@@ -570,12 +544,12 @@ macro_rules! aliases {
             Cut => LogTruncationObserved;
             Again => FollowerIsrRejoinObserved;
             Known => DuplicateRecordDetected;
-            Lags => NewLeaderWatermarkLagObserved;
+            Lags => WatermarkLagObserved;
             Leaderless => LeaderlessPartitionObserved;
             TooFew => MinInsyncRejectionObserved;
             Aborted => TransactionAbortObserved;
-            GoesOn => PartitionReassignmentObserved;
-            Outdated => StaleGenerationRejectionObserved;
+            GoesOn => ReassignmentObserved;
+            Outdated => StaleGenerationRejected;
             GaveUp => ClientGiveUpObserved;
         }
     } };
@@ -583,22 +557,19 @@ macro_rules! aliases {
         use Leader => LeaderState;
         use Progress => FollowerProgress;
         use Waiting => DeferredRequest;
-        use Wants => DeferredResponseKind;
+        use Wants => DeferredKind;
     } };
     (log::message) => { sim::renamed! {
         use Ask => BrokerRequest;
         use Answer => BrokerResponse;
-        impl BrokerRequest {
-            Join => JoinGroup;
-            Begin => BeginTransaction;
-        }
+        impl BrokerRequest { Join => JoinGroup; Begin => BeginTransaction; }
         impl BrokerResponse {
             Nothing => NoVisibleRecord;
             TooFew => NotEnoughReplicas;
             OutOfOrder => OutOfOrderSequence;
-            Fine => NothingNew;
+            Fine => NoChanges;
             Committed => OffsetCommitted;
-            NotYet => PreviousTransactionPending;
+            NotYet => TransactionPending;
             fn found(argument1: (u64, &Record)) -> Self => from_polled_record;
         }
     } };
@@ -626,14 +597,11 @@ macro_rules! aliases {
             fn text(&self) -> Arc<str> => display_text;
             fn transaction(&self) -> Option<ActorId> => transactional_producer;
         }
-        impl SequenceCheckResult {
-            Next => InOrder;
-            Refused => OutOfOrder;
-        }
+        impl SequenceCheckResult { Next => InOrder; Refused => OutOfOrder; }
         impl PartitionLog {
             fn end(&self) -> u64 => end_offset;
             fn cut(&mut self, end_offset: u64) => truncate;
-            fn end_of(&self, epoch: u64) -> (u64, u64) => latest_epoch_and_end_offset;
+            fn end_of(&self, epoch: u64) -> (u64, u64) => end_offset_for_epoch;
             fn admits(&self, producer: ActorId, sequence: ProducerSequence) -> SequenceCheckResult => check_sequence;
             fn newest_in_transaction(&self, producer: ActorId) -> Option<&Record> => latest_transactional_record;
             fn readable(&self, from: u64, last_stable_offset: u64) -> Option<(u64, &Record)> => first_readable_record;
@@ -661,7 +629,7 @@ macro_rules! aliases {
     } };
     (regions::durable) => { sim::renamed! {
         use Write => DiskRecord;
-        use Change => RangeDurableUpdate;
+        use Change => RangeUpdate;
         struct Log => RangeDurableState;
     } };
     (regions::fact) => { sim::renamed! {
@@ -675,12 +643,12 @@ macro_rules! aliases {
         impl Invariant {
             OneLeader => DeposedLeaderNeverAcks;
             Survives => AckedWriteSurvives;
-            AtHome => DataResidencyAlwaysRespected;
+            AtHome => DataResidency;
             TakenOver => CrossRegionFailoverObserved;
-            BackHome => LeaderHomeRegionReturnObserved;
+            BackHome => LeaderFailbackObserved;
             Stops => LeaderLeaseExpiryObserved;
             Refused => StaleReadRejectionObserved;
-            ThrownAway => DivergentWriteDiscardObserved;
+            ThrownAway => DivergenceObserved;
             Recognised => DuplicateRequestDetected;
             GaveUp => ClientGiveUpObserved;
         }
@@ -710,26 +678,23 @@ macro_rules! aliases {
     (regions::region) => { sim::renamed! {
         const NODES: u16 => NODE_COUNT;
         use Rows => RowRange;
+        use Copies => VoterPlacement;
         impl Region {
             fn of(actor: ActorId) -> Self => of_actor;
             fn name(self) -> &'static str => short_id;
             fn doors(self) -> [ActorId; 7] => gateway_preference_order;
         }
         impl RowRange {
-            Open => StorableAnywhere;
+            Open => Unrestricted;
             Bound => EuOnly;
             fn of(key: &str) -> Self => of_key;
             fn home(self) -> Region => home_region;
             fn may_be_at(self, node: ActorId) -> bool => may_be_stored_on;
-            fn voters(self, placement: Copies) -> &'static [ActorId] => voter_nodes;
-            fn readers(self, placement: Copies) -> &'static [ActorId] => non_voter_nodes;
-            fn leader(self, placement: Copies, epoch: u64) -> ActorId => leader_of_epoch;
+            fn voters(self, placement: VoterPlacement) -> &'static [ActorId] => voter_nodes;
+            fn readers(self, placement: VoterPlacement) -> &'static [ActorId] => non_voter_nodes;
+            fn leader(self, placement: VoterPlacement, epoch: u64) -> ActorId => leader_of_epoch;
         }
-        impl Copies {
-            Regions => AcrossRegions;
-            Zones => AcrossHomeRegionZones;
-            Standby => AsyncStandby;
-        }
+        impl VoterPlacement { Regions => AcrossRegions; Zones => AcrossHomeZones; Standby => AsyncStandby; }
     } };
     (regions::replica) => { sim::renamed! {
         impl Replica {
@@ -747,15 +712,13 @@ macro_rules! aliases {
             fn on_updates(&mut self, from: ActorId, epoch: u64, previous_write: WriteId, updates: &[LogEntry], commit_position: u64, sent_at: Time, closed_timestamp: Option<ClosedTimestamp>, context: &mut Context<'_>) => on_log_entries;
             fn on_copy(&mut self, from: ActorId, epoch: u64, history: Arc<WriteLog>, commit_position: u64, sent_at: Time, context: &mut Context<'_>) => on_snapshot;
             fn near(&self, client: ActorId, key: &str, context: &mut Context<'_>) -> Option<ClientResponse> => try_follower_read;
-            fn is_at_home(&self, me: ActorId) -> bool => complies_with_data_residency;
+            fn is_at_home(&self, me: ActorId) -> bool => respects_residency;
         }
     } };
     (regions::settings) => { sim::renamed! {
         use Reads => ReadPolicy;
-        impl ReadPolicy {
-            Near => NearestReplica;
-            Home => LeaderOnly;
-        }
+        use Copies => VoterPlacement;
+        impl ReadPolicy { Near => NearestReplica; Home => LeaderOnly; }
         impl Settings {
             fn voters(&self, range: RowRange) -> &'static [ActorId] => voter_nodes;
             fn majority(&self, range: RowRange) -> usize => majority_size;
@@ -763,9 +726,9 @@ macro_rules! aliases {
             fn says_ok_alone(&self, range: RowRange) -> bool => acks_without_replication;
             fn reads_near(&self) -> bool => allows_follower_reads;
             fn lease(&self) -> Span => lease_duration;
-            fn max_age_shown(&self) -> Span => drift_adjusted_staleness_bound;
+            fn max_age_shown(&self) -> Span => local_staleness_bound;
             fn is_timely(&self) -> bool => can_guarantee_progress;
-            fn recovery(&self) -> Span => max_client_recovery_time;
+            fn recovery(&self) -> Span => max_recovery_time;
         }
     } };
 }

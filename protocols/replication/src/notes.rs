@@ -21,16 +21,16 @@ impl<'a> SettingNotes<'a> {
     }
 
     /// If the user has changed `setting_id`, notes that it has no effect because of the setting `overruling_id`.
-    pub fn add_overruled(&mut self, setting_id: &str, overruling_id: &str, actual_behaviour: &str) {
+    pub fn note_if_overridden(&mut self, setting_id: &str, overruling_id: &str, actual_behaviour: &str) {
         if differs_from_default(self.parameters, setting_id) {
-            self.add(&format!(
+            self.add_note(&format!(
                 "{{{setting_id}}} has no effect with {{{overruling_id}}}: {actual_behaviour}."
             ));
         }
     }
 
     /// Adds a note. A setting's ID in braces, such as `{brokers}`, stands for its assignment, such as `brokers=3`.
-    pub fn add(&mut self, template: &str) {
+    pub fn add_note(&mut self, template: &str) {
         let mut note = template.to_owned();
         for (index, spec) in self.parameters.specs().iter().enumerate() {
             let value = spec.format_value(self.parameters.value_at(index).unwrap_or(spec.default));

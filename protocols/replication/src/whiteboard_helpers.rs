@@ -1,8 +1,8 @@
 //! Helpers shared by the whiteboards of the replicated stores: lanes for clients and nodes, and detection of stale reads.
 
-use sim::kit::{capitalized, join_with_and};
-use sim::timeline_data::{ActorTimelineState, OperationOutcome, OperationRecord, RoleCategory, Value};
-use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Lane, LaneDiagram, Panel, TraceSoFar};
+use sim::kit::{capitalized, join_and};
+use sim::timeline_data::{OperationOutcome, OperationRecord, RoleCategory, TimelineState, Value};
+use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Lane, Panel, Swimlanes, TraceSoFar};
 use sim::{ActorId, OperationId, Span, Time};
 
 /// How far back a whiteboard searches for an anomaly.
@@ -12,11 +12,11 @@ const MAX_EXAMINED_OPERATIONS: usize = 120;
 
 /// Returns the period that a whiteboard searches for the causes of what it shows. It ends at the present.
 pub(crate) fn lookback_period(past: &TraceSoFar<'_>) -> (Time, Time) {
-    (Time(past.violation_time_or_now().0.saturating_sub(ANOMALY_LOOKBACK.0)), past.now())
+    (Time(past.focus_time().0.saturating_sub(ANOMALY_LOOKBACK.0)), past.now())
 }
 
 /// Returns true if the whiteboard is focused on a violation of the guarantee `guarantee_id`.
-pub(crate) fn is_focused_on_violation(past: &TraceSoFar<'_>, guarantee_id: &str) -> bool {
+pub(crate) fn is_violation_focused(past: &TraceSoFar<'_>, guarantee_id: &str) -> bool {
     past.shown_violation().is_some_and(|violation| violation.id == guarantee_id)
 }
 
@@ -29,7 +29,7 @@ pub(crate) fn describe_focused_violation(past: &TraceSoFar<'_>) -> Option<String
             proof.iter().rev().take(3).rev().map(|it| format!("{}'s “{}”", it.client, operation_label(it)));
         return Some(format!(
             "A single copy of the data could not have given these results: {}.",
-            join_with_and(descriptions)
+            join_and(descriptions)
         ));
     }
     let mut reported = past.trace().violations.iter();
@@ -48,7 +48,7 @@ pub(crate) fn draw_leadership_lane(
 ) -> Lane {
     let mut lane = past.lane_with_downtime(heading, node, period);
     for (from, to, state) in past.actor_states(node, period) {
-        if let ActorTimelineState::Role(role) = state
+        if let TimelineState::Role(role) = state
             && role.rank == RoleCategory::Leader
         {
             let label = role.label.replace("copy", "replica");
@@ -68,7 +68,7 @@ pub(crate) struct RequestTimeline {
     /// The operations to mark as wrong, each with a word for the reason.
     flagged_operations: Vec<(OperationId, &'static str)>,
     /// An explanation of the anomaly, shown below the lanes.
-    pub anomaly_note: Option<String>,
+    pub anomaly_caption: Option<String>,
 }
 
 impl RequestTimeline {
@@ -80,7 +80,7 @@ impl RequestTimeline {
         let mut operations = past.operations((lookback_period(past).0, shown_period.1));
         operations.drain(..operations.len().saturating_sub(MAX_EXAMINED_OPERATIONS));
         let mut requests =
-            Self { operations, shown_period, flagged_operations: Vec::new(), anomaly_note: None };
+            Self { operations, shown_period, flagged_operations: Vec::new(), anomaly_caption: None };
         if !has_background_load && let Some(first) = requests.operations.iter().rev().take(6).next_back() {
             requests.extend_period_to(first.invoked);
         }
@@ -108,7 +108,7 @@ impl RequestTimeline {
         let (read, write) = reads
             .take(12)
             .find_map(|read| Some((read, find_missed_write(&self.operations, read, allowed_staleness)?)))?;
-        self.anomaly_note.get_or_insert(format!(
+        self.anomaly_caption.get_or_insert(format!(
             "Stale read: {} got {}, although {}'s “{}” had been acknowledged {} before the read began.",
             read.client,
             format_read_result(read),
@@ -132,9 +132,8 @@ impl RequestTimeline {
     ) -> Panel {
         let last = self.operations.iter().map(|it| it.client.number()).max().unwrap_or(1);
         for client in (1..=last).map(ActorId::client) {
-            let mut lane = Lane::new(
-                DiagramItem::new(&client_heading(client), ItemStyle::Plain).select_on_click(client),
-            );
+            let mut lane =
+                Lane::new(DiagramItem::new(&client_heading(client), ItemStyle::Plain).selecting(client));
             for operation in self.operations.iter().filter(|it| it.client == client) {
                 let mark = self.flagged_operations.iter().find(|(id, _)| *id == operation.id);
                 let text = operation_label(operation);
@@ -152,10 +151,10 @@ impl RequestTimeline {
                 lanes.push(lane);
             }
         }
-        let mut lanes = LaneDiagram { lanes, ..LaneDiagram::new(self.shown_period) };
+        let mut lanes = Swimlanes { lanes, ..Swimlanes::new(self.shown_period) };
         past.add_partition_bars(&mut lanes);
         let mut panel = Panel::new(title, Diagram::Lanes(lanes));
-        if let Some(note) = self.anomaly_note.clone().or_else(|| describe_focused_violation(past)) {
+        if let Some(note) = self.anomaly_caption.clone().or_else(|| describe_focused_violation(past)) {
             panel.add_note(&note, ItemStyle::Violation);
         }
         panel
@@ -176,7 +175,7 @@ fn returned_values(read: &OperationRecord) -> &[Value] {
 }
 
 fn format_read_result(read: &OperationRecord) -> String {
-    if returned_values(read).is_empty() { "nothing".to_owned() } else { join_with_and(returned_values(read)) }
+    if returned_values(read).is_empty() { "nothing".to_owned() } else { join_and(returned_values(read)) }
 }
 
 fn operation_label(operation: &OperationRecord) -> String {

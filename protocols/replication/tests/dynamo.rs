@@ -70,11 +70,11 @@ fn potholes_break_what_they_are_known_for() {
             (0..300).any(|seed| one(seed).violations().iter().any(|(name, _)| *name == invariant.name()));
         assert!(found, "{set} never broke “{}”", invariant.name());
     };
-    breaks("weak_quorum=on", Invariant::FreshReadsDespiteFaults);
-    breaks("fallbacks_count=on", Invariant::FreshReadsDespiteFaults);
+    breaks("weak_quorum=on", Invariant::FreshDespiteFaults);
+    breaks("fallbacks_count=on", Invariant::FreshDespiteFaults);
     breaks("newest_wins=on", Invariant::AckedWriteSurvives);
     breaks("no_repair=on", Invariant::ReplicasConverge);
-    breaks("no_tombstones=on", Invariant::ReplacedVersionNeverReturns);
+    breaks("no_tombstones=on", Invariant::NoResurrectedVersion);
     breaks("no_dots=on", Invariant::AckedWriteSurvives);
     breaks("ack_before_fsync=on", Invariant::AckedWriteSurvives);
 }
@@ -125,7 +125,7 @@ fn a_value_that_returns_after_its_tombstone_is_purged_is_reported_with_the_cause
     assert_eq!(last_output(&played).as_deref(), Some("milk"));
     assert_eq!(
         broken(&played),
-        [Invariant::ReplacedVersionNeverReturns.name(), Invariant::ReplacedValueNeverRead.name()]
+        [Invariant::NoResurrectedVersion.name(), Invariant::ReplacedValueNeverRead.name()]
     );
     assert!(played.violations().iter().all(|(_, sentence)| sentence.contains("tombstone was purged")));
     assert_eq!(broken(&scripted(&LAB, 15, &format!("{set} grace=10s"), &commands)), [""; 0]);
@@ -148,7 +148,7 @@ fn a_stale_read_after_a_membership_change_is_reported() {
         let leave = format!("2s leave {node}");
         let played = scripted(&LAB, 6, set, &["1s put c1 list=milk", &leave, "4s get c2 list"]);
         let is_stale = last_output(&played).as_deref() != Some("milk");
-        assert_eq!(broken(&played).contains(&Invariant::FreshReadsDespiteFaults.name()), is_stale, "{leave}");
+        assert_eq!(broken(&played).contains(&Invariant::FreshDespiteFaults.name()), is_stale, "{leave}");
         is_stale
     });
     assert!(stale.contains(&true));

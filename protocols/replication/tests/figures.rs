@@ -2,7 +2,7 @@
 
 use replication::dynamo::{LAB, staleness_model};
 use sim::chaos::ChaosLevel;
-use sim::figure::FigureComputationMethod;
+use sim::figure::FigureMethod;
 use sim::{Lab, Time};
 use testkit::every_nth_unless_deep;
 use tests::run_helpers::{build_run_setup, run_to_end};
@@ -23,9 +23,7 @@ fn point(set: &[&str], measure: &str, seeds: u64, length: Time) -> f64 {
 #[test]
 fn reads_are_as_fresh_as_the_model_and_the_paper_say() {
     let figure = LAB.figures().iter().find(|figure| figure.id == "freshness").unwrap();
-    let FigureComputationMethod::Along { values, measure, settings, seeds, length, .. } = figure.ours else {
-        panic!()
-    };
+    let FigureMethod::Along { values, measure, settings, seeds, length, .. } = figure.ours else { panic!() };
     for (setting, quorum) in every_nth_unless_deep(settings.iter().zip([(1, 1), (1, 2), (2, 1), (2, 2)]), 4) {
         let model = &staleness_model::run_trials(0, &[quorum], 100_000)[0];
         let curve = figure.published.iter().find(|curve| curve.name == setting.name);

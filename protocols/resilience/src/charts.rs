@@ -1,6 +1,6 @@
 //! Helpers for the labs' whiteboards: a window over the last few seconds of a run, and charts of that window.
 
-use sim::timeline_data::ActorTimelineState;
+use sim::timeline_data::TimelineState;
 use sim::whiteboard::{Chart, DiagramItem, ItemStyle, TraceSoFar};
 use sim::{ActorId, Span, Time};
 
@@ -94,8 +94,8 @@ impl<'a> ChartTimeWindow<'a> {
             self.trace_so_far.actor_states(node, (self.starts_at, self.trace_so_far.now()))
         {
             let state = match state {
-                ActorTimelineState::Down => "down",
-                ActorTimelineState::Paused => "paused",
+                TimelineState::Down => "down",
+                TimelineState::Paused => "paused",
                 _ => continue,
             };
             let label = DiagramItem::new(&format!("{node} {state}"), ItemStyle::Down);

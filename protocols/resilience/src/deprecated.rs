@@ -7,10 +7,7 @@ macro_rules! aliases {
         use Calls => OverloadLab;
         use guard => overload_protection;
         impl Actor { fn caller(&self) -> &OutboundCallManager => outbound_calls; }
-        impl Timer {
-            Next => WorkSliceDone;
-            Calm => SurgeEnd;
-        }
+        impl Timer { Next => WorkSliceDone; Calm => SurgeEnd; }
     } };
     (calls::cache) => { sim::renamed! {
         impl Cache {
@@ -18,7 +15,7 @@ macro_rules! aliases {
             fn keep(&mut self, key: ItemKey, expires_at: Time) => insert;
             fn kept(&self) -> u32 => cached_key_count;
             fn waiting(&self) -> u32 => waiter_count;
-            fn joined(&mut self, job: ReceivedRequest) -> bool => add_waiter_and_check_coalesced;
+            fn joined(&mut self, job: ReceivedRequest) -> bool => join_waiters;
             fn turn(&mut self) -> Option<ItemKey> => pop_pending_read;
             fn waiters(&mut self, key: ItemKey) -> Vec<ReceivedRequest> => take_waiters;
         }
@@ -31,7 +28,7 @@ macro_rules! aliases {
         impl CallPurpose { Cache => CacheFill; }
         impl OutboundCallManager {
             fn open(&self) -> u32 => open_call_count;
-            fn oldest(&self) -> Option<(ItemKey, u32)> => oldest_call_key_and_attempts;
+            fn oldest(&self) -> Option<(ItemKey, u32)> => oldest_call_summary;
             fn keys(&self) -> impl Iterator<Item = ItemKey> => open_call_keys;
             fn budget(&self) -> &RetryBudget => retry_budget;
             fn gates(&self) -> impl Iterator<Item = (ActorId, &CalleeOverloadGuard)> => callee_guards;
@@ -75,13 +72,13 @@ macro_rules! aliases {
             Bulkhead => BulkheadRespected;
             Budget => RetriesWithinBudget;
             Gone => NoExpiredRequestServed;
-            Open => BreakerStaysOpenForCooldown;
+            Open => BreakerHonoursCooldown;
             Returns => GoodputRecoveryObserved;
             TurnedAway => LoadSheddingObserved;
             Expired => ExpiredRequestDropObserved;
             Retried => SuccessfulRetryObserved;
             Hedged => HedgeWinObserved;
-            Unaffordable => RetryBudgetExhaustionObserved;
+            Unaffordable => BudgetExhaustedObserved;
             Opens => BreakerOpeningObserved;
             Closes => BreakerClosingObserved;
             Shared => CacheMissCoalescingObserved;
@@ -105,14 +102,14 @@ macro_rules! aliases {
         use Part => Tier;
         impl Tier {
             fn of(node: ActorId, settings: &Settings) -> Self => of_node;
-            fn manners(self, settings: &Settings) -> RequestServingConfig => serving_policy;
+            fn manners(self, settings: &Settings) -> ServingConfig => serving_config;
         }
         impl Node {
             fn part(&self) -> Tier => tier;
             fn server(&self) -> &RequestProcessor => request_processor;
             fn caller(&self) -> &OutboundCallManager => outbound_calls;
-            fn bulkhead(&self) -> u32 => max_concurrent_store_reads;
-            fn held(&self) -> u32 => requests_awaiting_downstream_count;
+            fn bulkhead(&self) -> u32 => bulkhead_limit;
+            fn held(&self) -> u32 => awaiting_callee_count;
             fn flush(&mut self, context: &mut Context<'_>) => flush_cache;
         }
     } };
@@ -133,14 +130,14 @@ macro_rules! aliases {
         impl BreakerTransition { Stays => Unchanged; }
         impl CalleeOverloadGuard {
             fn state(&self) -> BreakerState => breaker_state;
-            fn throttled(&self) -> u32 => throttle_rejection_basis_points;
-            fn admits(&mut self, now: Time, settings: &Settings, draw: &mut KeyedRng) -> Option<u32> => admit_and_get_breaker_generation;
+            fn throttled(&self) -> u32 => rejection_basis_points;
+            fn admits(&mut self, now: Time, settings: &Settings, draw: &mut KeyedRng) -> Option<u32> => try_admit;
             fn outcome(&mut self, generation: Option<u32>, is_success: bool, now: Time, settings: &Settings) -> BreakerTransition => record_outcome;
         }
     } };
     (calls::server) => { sim::renamed! {
         struct Job => ReceivedRequest;
-        struct Manners => RequestServingConfig;
+        struct Manners => ServingConfig;
         const SLICE: Span => WORK_SLICE_DURATION;
         struct Server => RequestProcessor;
         fn job(from: ActorId, call: u64, attempt: u32, key: ItemKey, left: Option<Span>, context: &Context<'_>) -> ReceivedRequest => build_received_request;
@@ -151,8 +148,8 @@ macro_rules! aliases {
         impl RequestProcessor {
             fn waiting(&self) -> u32 => queue_len;
             fn busy(&self) -> bool => is_busy;
-            fn arrive(&mut self, job: ReceivedRequest, awaiting_downstream: u32, policy: &RequestServingConfig, context: &mut Context<'_>) => enqueue_or_shed;
-            fn begin(&mut self, policy: &RequestServingConfig, context: &mut Context<'_>) => serve_next_if_idle;
+            fn arrive(&mut self, job: ReceivedRequest, awaiting_downstream: u32, policy: &ServingConfig, context: &mut Context<'_>) => enqueue_or_shed;
+            fn begin(&mut self, policy: &ServingConfig, context: &mut Context<'_>) => serve_next_if_idle;
             fn on_slice(&mut self, context: &mut Context<'_>) -> Option<ReceivedRequest> => on_work_slice_done;
             fn tell(&mut self, awaiting_downstream: u32, context: &mut Context<'_>) => report_backlog;
             fn tell_work(&mut self, context: &mut Context<'_>) => report_busy_state;
@@ -166,23 +163,20 @@ macro_rules! aliases {
         const UNTOLD: Span => DEFAULT_DEADLINE;
         const BURST: u64 => INITIAL_RETRY_BUDGET;
         fn left(now: Time, deadline: Time) -> Span => time_until;
-        impl RetryingLayers { Devices => DevicesOnly; }
-        impl OverloadGuardKind {
-            Breaker => CircuitBreaker;
-            Throttle => AdaptiveThrottle;
-        }
+        impl RetryingLayers { Devices => DevicesOnly; Everywhere => AllLayers; }
+        impl OverloadGuardKind { Breaker => CircuitBreaker; Throttle => AdaptiveThrottle; Off => Unguarded; }
         impl Settings {
             fn services(&self) -> impl DoubleEndedIterator<Item = ActorId> + use<> => service_ids;
             fn store(&self) -> ActorId => store_node;
-            fn targets(&self, caller: ActorId) -> (u16, u16) => first_callee_and_count;
+            fn targets(&self, caller: ActorId) -> (u16, u16) => callee_id_start_and_len;
             fn attempts(&self, caller: ActorId) -> u32 => max_attempts_for;
             fn attempt(&self, caller: ActorId) -> Span => attempt_timeout;
             fn guards(&self) -> OverloadGuardKind => effective_overload_guard;
             fn around(&self, wait: Span, draw: &mut KeyedRng) -> Span => apply_jitter;
             fn back_off(&self, attempts: u32, draw: &mut KeyedRng) -> Span => jittered_backoff;
             fn reconnect(&self, draw: &mut KeyedRng) -> Span => reconnect_delay;
-            fn asked(&self) -> u64 => offered_millirequests_per_second;
-            fn suffices(&self) -> bool => has_capacity_for_normal_load;
+            fn asked(&self) -> u64 => offered_milli_rps;
+            fn suffices(&self) -> bool => can_handle_normal_load;
             fn recovery(&self) -> Span => goodput_recovery_time;
             fn recovery_of_each(&self) -> Span => client_recovery_time;
         }
@@ -205,13 +199,13 @@ macro_rules! aliases {
         impl Autoscaler {
             fn note(&mut self, count: u64, now: Time) => record_concurrency;
             fn computed(&mut self, span: Span) => add_cpu_time;
-            fn sample(&mut self, ready: u32, starting: u32, now: Time, settings: &Settings) -> Fact => sample_and_update_desired_count;
+            fn sample(&mut self, ready: u32, starting: u32, now: Time, settings: &Settings) -> Fact => take_sample;
         }
     } };
     (functions::client) => { sim::renamed! {
         use Verb => UserCommand;
         impl Client {
-            fn open(&self) -> (u32, Option<(String, ActorId)>) => pending_count_and_oldest_request;
+            fn open(&self) -> (u32, Option<(String, ActorId)>) => pending_summary;
             fn surge(&self) -> u32 => load_surge_factor;
         }
         impl UserCommand {
@@ -223,7 +217,7 @@ macro_rules! aliases {
         impl Database {
             fn store(&self) -> &DurableOrderStore => order_store;
             fn held(&self, actor: ActorId) -> u32 => connections_held_by;
-            fn taken(&self) -> (u32, u32) => instance_and_other_connection_counts;
+            fn taken(&self) -> (u32, u32) => connection_counts;
             fn waiting(&self) -> u32 => waiting_query_count;
         }
     } };
@@ -247,14 +241,14 @@ macro_rules! aliases {
         impl Invariant {
             SlotLeft => ConnectionsNeverExhausted;
             GoodOnes => NoValidOrderDeadLettered;
-            OnlyAfterRun => DeadLetteredOnlyAfterAttempt;
+            OnlyAfterRun => TriedBeforeDeadLetter;
             FollowsLoad => InstanceCountTracksLoad;
             Cold => ColdStartObserved;
             TurnedAway => ThrottlingObserved;
             Twice => OrderRerunObserved;
-            Aside => MalformedOrderDeadLetterObserved;
+            Aside => DeadLetterObserved;
             Waits => ConnectionWaitObserved;
-            Silent => UnresponsiveInstanceObserved;
+            Silent => HungInstanceObserved;
             GaveUp => ClientGiveUpObserved;
         }
     } };
@@ -267,45 +261,38 @@ macro_rules! aliases {
         use Ask => DatabaseQuery;
         use Answer => DatabaseResponse;
         impl InvocationTask { Start => WarmUp; }
-        impl InvocationResult { Ready => WarmedUp; }
+        impl InvocationResult { Ready => WarmedUp; Error => FunctionFailed; }
         impl DatabaseQuery { Count => CountOrders; }
-        impl DatabaseResponse {
-            Added => OrderStored;
-            Refused => ConnectionRefused;
-        }
+        impl DatabaseResponse { Added => OrderStored; Refused => ConnectionRefused; }
     } };
     (functions::platform) => { sim::renamed! {
         use Seat => InstanceSlotState;
         struct Platform => FaasPlatform;
-        impl InstanceSlotState {
-            Gone => NotRunning;
-            Free => Idle;
-            Lost => Unresponsive;
-        }
+        impl InstanceSlotState { Gone => NotRunning; Free => Idle; Lost => Unresponsive; }
         impl FaasPlatform {
             fn store(&self) -> &DurableOrderStore => order_store;
             fn seats(&self) -> &[InstanceSlotState] => instance_slots;
             fn task(&self, slot: InstanceSlotState) -> Option<&InvocationTask> => task_in_slot;
-            fn holder(&self, order: OrderId) -> Option<ActorId> => instance_processing_order;
+            fn holder(&self, order: OrderId) -> Option<ActorId> => instance_handling;
             fn instances(&self) -> u32 => running_instance_count;
-            fn waiting(&self) -> u32 => tasks_awaiting_instance_count;
+            fn waiting(&self) -> u32 => waiting_task_count;
         }
     } };
     (functions::settings) => { sim::renamed! {
         use Scaling => ScalingMode;
         const PLATFORM: ActorId => PLATFORM_NODE;
         const DATABASE: ActorId => DATABASE_NODE;
-        const OWN: u32 => CONNECTIONS_PER_INSTANCE_POOL;
+        const OWN: u32 => INSTANCE_POOL_SIZE;
         fn instance(slot_index: u16) -> ActorId => instance_node;
         impl ScalingMode { Requests => OnDemand; }
         impl Settings {
             fn seats(&self) -> impl Iterator<Item = ActorId> + use<> => instance_nodes;
-            fn office(&self) -> ActorId => direct_database_client_id;
+            fn office(&self) -> ActorId => back_office_client;
             fn is_scaled(&self) -> bool => uses_autoscaler;
             fn handling(&self) -> Span => query_cpu_time;
             fn silence(&self) -> Span => invocation_result_timeout;
-            fn suffices(&self) -> bool => can_handle_batches_and_surges;
-            fn is_patient(&self) -> bool => client_timeouts_allow_progress;
+            fn suffices(&self) -> bool => has_enough_capacity;
+            fn is_patient(&self) -> bool => timeouts_allow_progress;
             fn recovery(&self) -> Span => max_client_recovery_time;
         }
     } };
@@ -313,8 +300,8 @@ macro_rules! aliases {
         struct Letter => QueuedOrder;
         struct Store => DurableOrderStore;
         use Write => OrderStoreDiskWrite;
-        struct Disk => OrderStoreWithUnsyncedWrites;
-        impl OrderStoreWithUnsyncedWrites {
+        struct Disk => BufferedOrderStore;
+        impl BufferedOrderStore {
             fn send(&self, to: ActorId, message: Message, context: &mut Context<'_>) => send_when_durable;
         }
     } };
@@ -322,14 +309,11 @@ macro_rules! aliases {
         use Jobs => JobsLab;
         use program => workflow;
         use tool => external_service;
-        impl Timer {
-            Beat => Heartbeat;
-            Rise => WorkerRestart;
-        }
+        impl Timer { Beat => Heartbeat; Rise => WorkerRestart; }
     } };
     (jobs::client) => { sim::renamed! {
-        impl Request { Order => PlaceOrder; }
-        impl ClientState { fn label(&self, request: Request) -> String => request_label; }
+        impl JobsClientRequest { Order => PlaceOrder; }
+        impl ClientState { fn label(&self, request: JobsClientRequest) -> String => request_label; }
     } };
     (jobs::external_service) => { sim::renamed! {
         struct Tool => ExternalService;
@@ -341,15 +325,15 @@ macro_rules! aliases {
             Ends => EveryWorkflowEnds;
             OthersGoOn => PoisonJobIsolated;
             Replay => ReplayMatchesHistory;
-            NoRepeat => NoDuplicateEmailWithoutFaults;
+            NoRepeat => NoDuplicateEmailIfNoFault;
             Mailed => EmailedAtLeastOnce;
-            Known => PaymentDeduplicationObserved;
+            Known => PaymentDedupObserved;
             Two => TaskOnTwoWorkersObserved;
             Late => IgnoredLateResultObserved;
             Twice => DuplicateEmailObserved;
-            Overdue => TimerExpiryWhileDownObserved;
+            Overdue => OverdueTimerObserved;
             Dies => PoisonJobCrashObserved;
-            Aside => DeadLetteredWorkflowObserved;
+            Aside => DeadLetterObserved;
             GaveUp => ClientGiveUpObserved;
         }
     } };
@@ -369,30 +353,16 @@ macro_rules! aliases {
             fn page(self) -> LedgerPage => ledger_page;
         }
         impl LedgerPage { fn read(text: &str) -> Result<Self, String> => parse; }
-        impl Activity {
-            Ask => AskAiModel;
-            Wait => Sleep;
-        }
-        impl ActivityResult {
-            Now => BuyNow;
-            Later => BuyLater;
-        }
-        impl WorkflowOutcome {
-            Done => Completed;
-            Silent => TaskTimedOut;
-            Misfit => ReplayMismatch;
-        }
+        impl Activity { Ask => AskAiModel; Wait => Sleep; }
+        impl ActivityResult { Now => BuyNow; Later => BuyLater; Done => Succeeded; }
+        impl WorkflowOutcome { Done => Completed; Silent => TaskTimedOut; Misfit => ReplayMismatch; }
         impl HistoryEvent {
             CodeQueued => WorkflowTaskScheduled;
             CodeTaken => WorkflowTaskStarted;
             CodeRun => WorkflowTaskCompleted;
             StepTaken => ActivityStarted;
         }
-        impl PendingTask {
-            Code => ReplayWorkflow;
-            Timer => WaitForTimer;
-            Nothing => NoTask;
-        }
+        impl PendingTask { Code => ReplayWorkflow; Timer => WaitForTimer; Nothing => NoTask; }
         impl Job {
             fn pending(&self) -> PendingTask => pending_task;
             fn steps(&self) -> impl Iterator<Item = RecordedActivity> => completed_activities;
@@ -411,10 +381,7 @@ macro_rules! aliases {
     (jobs::service) => { sim::renamed! {
         use Place => TaskState;
         struct Service => WorkflowService;
-        impl TaskState {
-            Rests => BackingOff;
-            Waits => Sleeping;
-        }
+        impl TaskState { Rests => BackingOff; Waits => Sleeping; }
         impl WorkflowService { fn place(&self, job: JobId) -> Option<TaskState> => task_state; }
     } };
     (jobs::settings) => { sim::renamed! {
@@ -426,7 +393,7 @@ macro_rules! aliases {
             fn hidden(&self) -> Span => effective_visibility_timeout;
             fn beat(&self) -> Span => heartbeat_interval;
             fn rest(&self, delivery_count: u32) -> Span => redelivery_backoff;
-            fn recovery(&self) -> Span => recovery_time;
+            fn recovery(&self) -> Span => recovery_time_bound;
             fn is_timely(&self) -> bool => can_jobs_end_in_time;
         }
     } };
@@ -436,7 +403,7 @@ macro_rules! aliases {
         struct Store => DurableJobStore;
         impl DurableJobStore {
             fn version(&self) -> u32 => workflow_code_version;
-            fn is_old(&self, client: ActorId, job: JobId) -> bool => has_client_started_later_job;
+            fn is_old(&self, client: ActorId, job: JobId) -> bool => is_job_superseded;
             fn next_blank(&self) -> JobId => next_poison_job_id;
             fn page(&self, page: LedgerPage) -> &[LedgerEntry] => ledger_page;
             fn pages(&self) -> impl Iterator<Item = (LedgerPage, &[LedgerEntry])> => ledger_pages;
@@ -464,25 +431,16 @@ macro_rules! aliases {
             fn meter(&self) -> Option<&UtilisationMeter> => utilisation_meter;
             fn books(&self) -> Option<&ShopState> => shop_state;
         }
-        impl Timer {
-            Go => ProcessBatch;
-            Beat => Heartbeat;
-            Second => UtilisationTick;
-        }
+        impl Timer { Go => ProcessBatch; Beat => Heartbeat; Second => UtilisationTick; }
     } };
-    (scale::fact) => { sim::renamed! {
-        impl NodeRole {
-            Front => FrontEnd;
-            fn role(self) -> Role => display_role;
-        }
-    } };
+    (scale::fact) => { sim::renamed! { impl NodeRole { Front => FrontEnd; fn role(self) -> Role => display_role; } } };
     (scale::front_end) => { sim::renamed! {
         struct Front => FrontEnd;
         use Case => OrderRecord;
         use Stage => OrderStage;
         impl FrontEnd {
             fn meter(&self) -> &UtilisationMeter => utilisation_meter;
-            fn open(&self) -> (usize, usize) => running_and_queued_order_counts;
+            fn open(&self) -> (usize, usize) => running_and_queued_counts;
             fn cases(&self) -> impl Iterator<Item = (ActorId, &OrderRecord)> => latest_orders;
         }
     } };
@@ -494,11 +452,11 @@ macro_rules! aliases {
             Forward => MonotonicReads;
             Timely => LatencyTargetMet;
             Grows => ScaleOutDropsNoOrders;
-            Slower => ThroughputDropAfterJoinObserved;
+            Slower => ScaleOutSlowdownObserved;
             Shares => GroupCommitObserved;
             Parks => ReadAwaitingCatchUpObserved;
             Returns => LeaderLogRecoveryObserved;
-            Drops => FollowerLogTruncationObserved;
+            Drops => LogTruncationObserved;
             GaveUp => ClientGiveUpObserved;
         }
     } };
@@ -530,13 +488,10 @@ macro_rules! aliases {
     } };
     (scale::message) => { sim::renamed! {
         use Answer => ClientResponse;
-        impl ClientResponse {
-            Done => OrderCompleted;
-            Undone => OrderRolledBack;
-        }
+        impl ClientResponse { Done => OrderCompleted; Undone => OrderRolledBack; }
     } };
     (scale::order) => { sim::renamed! {
-        const GOODS: u16 => ITEM_KIND_COUNT;
+        const GOODS: u16 => CATALOGUE_ITEM_COUNT;
         const PARTNERS: ItemKey => PARTNER_SUPPLIED_ITEM;
         const MOST_PIECES: u32 => MAX_QUANTITY;
         struct Id => OrderId;
@@ -565,7 +520,7 @@ macro_rules! aliases {
         }
     } };
     (scale::server) => { sim::renamed! {
-        use AT_ONCE => MAX_ENTRIES_APPLIED_PER_BATCH;
+        use AT_ONCE => MAX_APPLY_BATCH;
         impl Server {
             fn meter(&self) -> &UtilisationMeter => utilisation_meter;
             fn books(&self) -> &ShopState => shop_state;
@@ -581,24 +536,18 @@ macro_rules! aliases {
         }
     } };
     (scale::settings) => { sim::renamed! {
-        const AT_ONCE: u64 => MAX_ENTRIES_APPLIED_PER_BATCH;
+        const AT_ONCE: u64 => MAX_APPLY_BATCH;
         use Shape => Architecture;
         use Reads => ReadPolicy;
-        impl Architecture {
-            One => Monolith;
-            Five => Microservices;
-        }
-        impl ReadPolicy {
-            Leader => LeaderOnly;
-            Any => AnyServer;
-        }
+        impl Architecture { One => Monolith; Five => Microservices; }
+        impl ReadPolicy { Leader => LeaderOnly; Any => AnyServer; }
         impl Settings {
             const FIRST: ActorId => ORDER_ENTRY_NODE;
             const fn service(step: OrderStep) -> ActorId => service_node;
             fn population(&self) -> (u16, u16) => node_and_spare_counts;
             fn order(&self) -> Span => order_processing_time;
-            fn shipping(&self) -> (u64, u64, Span) => batch_size_window_and_timeout;
-            fn portion(&self, handled_items: u32, total_items: u32) -> u32 => cumulative_items_for_next_call;
+            fn shipping(&self) -> (u64, u64, Span) => replication_params;
+            fn portion(&self, handled_items: u32, total_items: u32) -> u32 => next_call_item_total;
             fn misreads(&self, shape: Architecture, node: ActorId) -> bool => runs_old_code_version;
             fn limit(&self) -> Span => latency_target;
             fn recovery(&self) -> Span => max_client_recovery_time;
@@ -611,10 +560,7 @@ macro_rules! aliases {
         struct Change => OrderStepChange;
         use Found => OrderStepDecision;
         struct Books => ShopState;
-        impl OrderStepDecision {
-            Known => Duplicate;
-            Over => Superseded;
-        }
+        impl OrderStepDecision { Known => Duplicate; Over => Superseded; }
         impl ShopState {
             fn step(&self, step: OrderStep, id: OrderId, order: &Order, item_count: u32, price: u64, misreads_gift_flag: bool) -> OrderStepDecision => evaluate_step;
             fn undo(&self, step: OrderStep, id: OrderId, order: &Order) -> OrderStepDecision => evaluate_compensation;
@@ -623,13 +569,13 @@ macro_rules! aliases {
             fn newest(&self, client: ActorId) -> Option<&Order> => latest_order;
             fn recorded(&self, client: ActorId) -> u64 => latest_recorded_request_id;
             fn sum(&self) -> u32 => checksum;
-            fn overcharged(&self, id: OrderId, order: &Order) -> Option<(u64, u64)> => charged_and_owed_if_different;
+            fn overcharged(&self, id: OrderId, order: &Order) -> Option<(u64, u64)> => charge_mismatch;
         }
     } };
     (scale::utilisation) => { sim::renamed! {
         struct Done => CpuTimeTotals;
         struct Meter => UtilisationMeter;
-        impl CpuTimeTotals { fn percent(&self) -> (u64, u64) => work_and_coordination_percent; }
+        impl CpuTimeTotals { fn percent(&self) -> (u64, u64) => utilisation_percents; }
         impl UtilisationMeter {
             fn last(&self) -> CpuTimeTotals => last_second_totals;
             fn own(&mut self, span: Span, context: &mut Context<'_>) => spend_cpu_on_client_work;

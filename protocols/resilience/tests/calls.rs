@@ -99,5 +99,5 @@ fn expired_work_is_detected_without_deadline_propagation() {
 #[test]
 fn the_breaker_guarantee_is_not_claimed_without_a_breaker() {
     let claims = LAB.claims(&parameters_with_overrides(&LAB, &["guard=off"]));
-    assert!(claims.iter().all(|claim| claim.guarantee != Invariant::BreakerStaysOpenForCooldown.name()));
+    assert!(claims.iter().all(|claim| claim.guarantee != Invariant::BreakerHonoursCooldown.name()));
 }

@@ -75,7 +75,7 @@ fn partial_batch_responses_retry_only_the_bad_order() {
 fn sqs_counts_a_delivery_that_no_function_ran() {
     let commands = ["500ms crash n3", "1s order c1 milk"];
     let played = play_commands(&["queue=sqs-partial", "instances=1"], &commands);
-    assert!(broken(&played).contains(&Invariant::DeadLetteredOnlyAfterAttempt.name()));
+    assert!(broken(&played).contains(&Invariant::TriedBeforeDeadLetter.name()));
     assert_eq!(broken(&play_commands(&["instances=1"], &commands)), [""; 0]);
 }
 

@@ -103,10 +103,7 @@ fn a_breaker_stays_open_for_its_configured_time() {
         let opened = played.trace.facts.iter().filter(|fact| fact.name == "breaker").count();
         (
             opened,
-            played
-                .violations()
-                .iter()
-                .any(|(name, _)| *name == Invariant::BreakerStaysOpenForCooldown.name()),
+            played.violations().iter().any(|(name, _)| *name == Invariant::BreakerHonoursCooldown.name()),
         )
     };
     let ((sound, early), (hasty, broken)) = (turns(&[]), turns(&["stragglers_close=on"]));

@@ -105,7 +105,7 @@ fn sweep_one_seed_of_raft(bencher: Bencher<'_, '_>) {
     let mut seed = 0;
     bencher.bench_local(|| {
         seed += 1;
-        run::sweep::run_with_seed(&run, seed % 16).events
+        run::sweep::execute_with_seed(&run, seed % 16).events
     });
 }
 

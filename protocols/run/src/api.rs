@@ -38,7 +38,7 @@ pub struct RunRequest {
 
 /// The reason why a request is invalid.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
-pub enum RequestError {
+pub enum ApiRequestError {
     /// One part of the request is invalid.
     #[error("{place}: {cause}")]
     Part {
@@ -64,8 +64,8 @@ fn with_error_context<T>(
     part_name: &str,
     input: &str,
     result: Result<T, ParseRunErrorKind>,
-) -> Result<T, RequestError> {
-    result.map_err(|cause| RequestError::Part {
+) -> Result<T, ApiRequestError> {
+    result.map_err(|cause| ApiRequestError::Part {
         place: format!("{part_name} {}", truncate_for_error(input)).trim().to_owned(),
         cause,
     })
@@ -76,7 +76,7 @@ impl RunRequest {
     ///
     /// # Errors
     /// The error names the invalid part and the reason.
-    pub fn build_run(&self, labs: &LabList) -> Result<Run, RequestError> {
+    pub fn build_run(&self, labs: &LabList) -> Result<Run, ApiRequestError> {
         self.apply_to(Run::new(with_error_context("lab", &self.lab, text_format::find_lab(&self.lab, labs))?))
     }
 
@@ -84,7 +84,7 @@ impl RunRequest {
     ///
     /// # Errors
     /// As [`RunRequest::build_run`].
-    pub fn apply_to(&self, mut run: Run) -> Result<Run, RequestError> {
+    pub fn apply_to(&self, mut run: Run) -> Result<Run, ApiRequestError> {
         let lab = run.lab();
         for set in &self.set {
             with_error_context("set", set, run.parameters.assign(set).map_err(ParseRunErrorKind::from))?;
@@ -94,7 +94,7 @@ impl RunRequest {
                 with_error_context("code", "", Err(ParseRunErrorKind::NoCode(lab.about().id)))?;
             }
             if code.text().len() > sim::code::MAX_PROGRAM_BYTES {
-                with_error_context("code", "", Err(ParseRunErrorKind::CodeTooLong))?;
+                with_error_context("code", "", Err(ParseRunErrorKind::ProgramTooLong))?;
             }
             with_error_context(
                 "code",
@@ -135,7 +135,7 @@ impl RunRequest {
         run.resolve_aliases();
         run.sort_commands();
         if !run.fits_size_limit(0) {
-            with_error_context("at", "", Err(ParseRunErrorKind::TooLong))?;
+            with_error_context("at", "", Err(ParseRunErrorKind::TextTooLong))?;
         }
         Ok(run)
     }
@@ -145,30 +145,33 @@ impl RunRequest {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct JsonRequest {
-    lab: String,
+    #[serde(rename = "lab")]
+    lab_id: String,
     seed: Option<u64>,
     #[serde(rename = "for")]
-    length: Option<String>,
+    run_length: Option<String>,
     #[serde(default)]
     #[serde(rename = "set")]
     parameter_values: SortedMap<String, Value>,
     #[serde(default)]
     #[serde(rename = "at")]
     timed_commands: Vec<String>,
-    chaos: Option<String>,
-    code: Option<String>,
+    #[serde(rename = "chaos")]
+    chaos_level: Option<String>,
+    #[serde(rename = "code")]
+    program_source: Option<String>,
 }
 
 /// Parses a JSON request: `{"lab","seed","for","set":{},"at":[],"chaos","code"}`. Only `lab` is required.
 ///
 /// # Errors
 /// Fails if the text is too long, is not JSON or has the wrong structure.
-pub fn parse_request(text: &str) -> Result<RunRequest, RequestError> {
+pub fn parse_request(text: &str) -> Result<RunRequest, ApiRequestError> {
     if text.len() > MAX_TEXT_BYTES {
-        return Err(RequestError::RequestTooLarge);
+        return Err(ApiRequestError::RequestTooLarge);
     }
     let page: JsonRequest =
-        serde_json::from_str(text).map_err(|error| RequestError::Json(format_json_error(&error)))?;
+        serde_json::from_str(text).map_err(|error| ApiRequestError::Json(format_json_error(&error)))?;
     let mut set = Vec::new();
     for (id, value) in page.parameter_values {
         set.push(match value {
@@ -176,21 +179,21 @@ pub fn parse_request(text: &str) -> Result<RunRequest, RequestError> {
             Value::Bool(on) => format!("{id}={}", if on { "on" } else { "off" }),
             Value::Number(number) => format!("{id}={number}"),
             _ => {
-                return Err(RequestError::Json(format!(
+                return Err(ApiRequestError::Json(format!(
                     "set.{} must be a string, a number or a boolean",
                     truncate_for_error(&id)
                 )));
             }
         });
     }
-    let code = page.code.as_deref().map(ProgramSource::new);
+    let code = page.program_source.as_deref().map(ProgramSource::new);
     Ok(RunRequest {
-        lab: page.lab,
+        lab: page.lab_id,
         seed: page.seed,
-        length: page.length,
+        length: page.run_length,
         set,
         at: page.timed_commands,
-        chaos: page.chaos,
+        chaos: page.chaos_level,
         code,
     })
 }
@@ -338,7 +341,7 @@ pub fn fault_class_name(fault: &FaultClass) -> String {
         FaultClass::FullDisk => "full disk".to_owned(),
         FaultClass::WipedDisk => "wiped disk".to_owned(),
         FaultClass::Lies { limit } => {
-            format!("up to {}", sim::kit::count_with_noun((*limit).into(), "Byzantine node"))
+            format!("up to {}", sim::kit::pluralize((*limit).into(), "Byzantine node"))
         }
         FaultClass::Verb(words) => (*words).to_owned(),
     }

@@ -94,7 +94,7 @@ impl CounterfactualTrial {
             return None;
         }
         let SearchGoal::Guarantee(name) = self.goal else { return Some(true) };
-        while !self.execution.advance_verdicts(EVENTS_PER_WORK_SLICE * 20) {
+        while !self.execution.advance_verdicts_and_check_done(EVENTS_PER_WORK_SLICE * 20) {
             self.checker_steps_used += EVENTS_PER_WORK_SLICE * 20;
             *event_budget = event_budget.saturating_sub(EVENTS_PER_WORK_SLICE);
             if self.checker_steps_used > MAX_CHECKER_STEPS {

@@ -5,16 +5,16 @@
 macro_rules! aliases {
     (api) => { sim::renamed! {
         struct Request => RunRequest;
-        use BadRequest => RequestError;
-        fn request(text: &str) -> Result<RunRequest, RequestError> => parse_request;
+        use BadRequest => ApiRequestError;
+        fn request(text: &str) -> Result<RunRequest, ApiRequestError> => parse_request;
         fn run_json(request_json: &str, labs: &LabList) -> String => run_json_request;
         fn labs(labs: &LabList) -> Value => labs_to_json;
         fn lab(lab: &dyn Lab) -> Value => lab_to_json;
         fn fault(fault: &FaultClass) -> String => fault_class_name;
-        impl RequestError { TooLong => RequestTooLarge; }
+        impl ApiRequestError { TooLong => RequestTooLarge; }
         impl RunRequest {
-            fn run(&self, labs: &LabList) -> Result<Run, RequestError> => build_run;
-            fn onto(&self, run: Run) -> Result<Run, RequestError> => apply_to;
+            fn run(&self, labs: &LabList) -> Result<Run, ApiRequestError> => build_run;
+            fn onto(&self, run: Run) -> Result<Run, ApiRequestError> => apply_to;
         }
     } };
     (blame) => { sim::renamed! {
@@ -37,10 +37,7 @@ macro_rules! aliases {
         use Side => CausalRelation;
         struct Cone => CausalCone;
         impl EventSet { fn has(&self, event: EventId) -> bool => contains; }
-        impl CausalRelation {
-            Itself => SelectedEvent;
-            Beside => Concurrent;
-        }
+        impl CausalRelation { Itself => SelectedEvent; Beside => Concurrent; }
         impl CausalCone {
             fn of(trace: &Trace, event: EventId) -> Self => of_event;
             fn between(trace: &Trace, send_event: EventId, delivery_event: EventId) -> Self => of_message;
@@ -77,7 +74,7 @@ macro_rules! aliases {
         use why => explanation;
         use run_json => run_json_request;
         use Evidence => Counterexample;
-        use BadLink => LinkError;
+        use BadLink => DecodeLinkError;
         use Acted => IssuedCommand;
         use Progress => PlaybackProgress;
         use Blame => ViolationCause;
@@ -86,6 +83,7 @@ macro_rules! aliases {
         use Opened => ParsedRun;
         use BadRun => ParseRunError;
         use Step => ExplanationStep;
+        use Branch => TimelineBranch;
     } };
     (explanation) => { sim::renamed! { struct Step => ExplanationStep; } };
     (export) => { sim::renamed! {
@@ -154,7 +152,7 @@ macro_rules! aliases {
             Unknown => TooFewSamples;
             Before => BeforeRunStart;
             AtTheEnd => AtViolation;
-            Slowly => Gradual;
+            Slowly => GradualRise;
         }
         impl ForkedFuturesPlan {
             fn broken(&self) -> Time => first_violation_time;
@@ -226,8 +224,8 @@ macro_rules! aliases {
             fn broken(&self) -> &FoundViolation => violation;
             fn made(&self) -> ShrinkStats => stats;
             fn events(&self) -> u64 => simulated_event_count;
-            fn advance(&mut self, attempts: u64) -> bool => run_attempts;
-            fn work(&mut self, events: u64) -> bool => advance_by_events;
+            fn advance(&mut self, attempts: u64) -> bool => attempt_and_check_done;
+            fn work(&mut self, events: u64) -> bool => advance_and_check_done;
         }
     } };
     (figure) => { sim::renamed! {
@@ -237,7 +235,7 @@ macro_rules! aliases {
         use Place => SweptAxisValueAndLabel;
         struct Plan => FigurePlan;
         fn places(values: &[&str]) -> (Vec<f64>, &'static str) => axis_positions_and_unit;
-        fn words(summary: SummaryStatistic) -> String => summary_label;
+        fn words(summary: Statistic) -> String => summary_label;
         fn suggested_values(run: &Run, parameter: &str) -> Vec<String> => suggested_sweep_values;
         struct Piece => FigureTask;
         use Made => FigureTaskResult;
@@ -247,7 +245,7 @@ macro_rules! aliases {
         impl FigurePlan {
             fn figure(lab: &'static dyn Lab, figure: &Figure, runs: Option<u64>) -> Result<Self, FigurePlanError> => for_figure;
             fn distribution(run: &Run, measure: &str, seeds: u64) -> Result<Self, FigurePlanError> => for_distribution;
-            fn along(run: &Run, measure: &str, parameter: &str, values: &[String], summaries: &[SummaryStatistic], seeds: u64) -> Result<Self, FigurePlanError> => for_parameter_sweep;
+            fn along(run: &Run, measure: &str, parameter: &str, values: &[String], summaries: &[Statistic], seeds: u64) -> Result<Self, FigurePlanError> => for_parameter_sweep;
             fn names(&self) -> &[String] => curve_names;
             fn pieces(&self) -> u64 => task_count;
             fn places(&self) -> &[SweptAxisValueAndLabel] => swept_values;
@@ -275,7 +273,7 @@ macro_rules! aliases {
     (figure::distribution) => { sim::renamed! {
         struct Spread => EmpiricalDistribution;
         struct Bin => HistogramBin;
-        fn summary(values: &[f64], summary: SummaryStatistic) -> Option<f64> => summarize;
+        fn summary(values: &[f64], summary: Statistic) -> Option<f64> => summarize;
         fn round_step(min_step: f64) -> f64 => round_up_to_nice_step;
         impl EmpiricalDistribution {
             fn runs(&self) -> u64 => run_count;
@@ -316,10 +314,10 @@ macro_rules! aliases {
     (ineffective_commands) => { sim::renamed! { struct Idle => IneffectiveCommand; } };
     (link) => { sim::renamed! {
         const LONGEST_LINK: usize => MAX_LINK_CHARS;
-        use BadLink => LinkError;
+        use BadLink => DecodeLinkError;
         fn words(link: &str) -> &str => url_payload;
-        fn unpack(link: &str) -> Result<String, LinkError> => decode_run_text;
-        impl LinkError {
+        fn unpack(link: &str) -> Result<String, DecodeLinkError> => decode_run_text;
+        impl DecodeLinkError {
             Letters => InvalidBase64;
             Packed => DecompressionFailed;
             NotText => InvalidUtf8;
@@ -348,10 +346,11 @@ macro_rules! aliases {
         struct Memory => MemoryUsage;
         use MOST_EVENTS => DEFAULT_MAX_EVENTS;
         use Acted => IssuedCommand;
-        use BadAct => EditError;
+        use BadAct => RunEditError;
         use MEMORY_BUDGET => DEFAULT_MEMORY_BUDGET_BYTES;
         use Matters => SignificantEvent;
         use Progress => PlaybackProgress;
+        use Branch => TimelineBranch;
         impl Playback {
             fn warning(&self) -> Option<&str> => replay_warning;
             fn shown(&self) -> RunPosition => shown_moment;
@@ -395,18 +394,17 @@ macro_rules! aliases {
         }
     } };
     (playback::edit) => { sim::renamed! {
-        impl EditError {
-            TooMany => TooManyCommands;
-            TooLong => RunTooLong;
-        }
+        impl RunEditError { TooMany => TooManyCommands; TooLong => RunTooLong; }
         impl Playback {
             fn check(&self, command: &Command) -> Result<(), CommandError> => validate_command;
-            fn act(&mut self, command: Command) -> Result<IssuedCommand, EditError> => issue_command;
+            fn act(&mut self, command: Command) -> Result<IssuedCommand, RunEditError> => issue_command;
             fn forget_undo(&mut self) => clear_undo_history;
             fn can_undo(&self) -> Option<String> => next_undo_label;
             fn can_redo(&self) -> Option<String> => next_redo_label;
             fn current_branch(&self) -> usize => current_branch_index;
             fn switch_to(&mut self, branch_index: usize) => switch_to_branch;
+            fn set_code(&mut self, code: Option<ProgramSource>) => set_program;
+            fn set_end(&mut self, end: Time) => set_end_time;
         }
     } };
     (playback::lesson_support) => { sim::renamed! {
@@ -436,13 +434,13 @@ macro_rules! aliases {
         fn of_lab(lab: &dyn Lab) -> Vec<Plot> => default_plots;
         fn all(lab: &dyn Lab, trace: &Trace) -> Vec<Plot> => available_plots;
         fn named(lab: &dyn Lab, trace: &Trace, id: &str) -> Option<Plot> => find_plot_by_id;
-        struct Plots => PlotData;
+        struct Plots => PlotDataCache;
         use thin => time_series;
         impl Plot {
             fn fact(name: &'static str, field_index: u8) -> Self => for_fact_field;
             fn measure(lab: &dyn Lab, measure_index: usize) -> Option<Self> => for_measure;
         }
-        impl PlotData {
+        impl PlotDataCache {
             fn keep_up(&mut self, playback: &Playback, selected_plots: &[Plot], max_events: u64) -> bool => update_and_check_work_remains;
         }
     } };
@@ -464,7 +462,7 @@ macro_rules! aliases {
         struct Execution => RunExecution;
         fn execute(run: &Run) -> RunReport => execute_run;
         struct Report => RunReport;
-        struct AtEnd => FinalState;
+        struct AtEnd => FinalClusterState;
         struct Leads => LeaderReport;
         struct Told => LastClientResponse;
         struct Operations => OperationCounts;
@@ -500,17 +498,14 @@ macro_rules! aliases {
         const MOST_EVENTS: u64 => DEFAULT_MAX_EVENTS;
         const MOST_COMMANDS: usize => MAX_COMMANDS;
         struct Opened => ParsedRun;
-        impl Run {
-            fn setup(&self) -> RunSetup => kernel_setup;
-            fn sort(&mut self) => sort_commands;
-        }
+        impl Run { fn setup(&self) -> RunSetup => kernel_setup; fn sort(&mut self) => sort_commands; }
     } };
     (sweep) => { sim::renamed! {
         struct Seeds => SeedRange;
         use NotSeeds => ParseSeedRangeError;
         struct Violation => SweepViolationRecord;
-        fn one(run: &Run, seed: u64) -> SeedResult => run_with_seed;
-        fn whole(run: &Run) -> SeedResult => run_with_own_seed;
+        fn one(run: &Run, seed: u64) -> SeedResult => execute_with_seed;
+        fn whole(run: &Run) -> SeedResult => execute_with_own_seed;
         fn replay(run: &Run) -> String => replay_command_line;
         struct Difference => NondeterminismError;
         fn twice(run: &Run, seed: u64) -> Result<(), NondeterminismError> => check_seed_determinism;
@@ -546,6 +541,8 @@ macro_rules! aliases {
             NoLab => MissingLab;
             Several => MultipleCommands;
             TooMany => TooManyCommands;
+            CodeTooLong => ProgramTooLong;
+            TooLong => TextTooLong;
         }
         impl Run {
             fn fits(&self, extra_bytes: usize) -> bool => fits_size_limit;

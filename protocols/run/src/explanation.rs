@@ -6,12 +6,12 @@
 //! caused the loss.
 
 use sim::ids::{ActorId, EventId, MessageId, OperationId};
-use sim::kit::{join_with_and, with_indefinite_article};
+use sim::kit::{join_and, with_indefinite_article};
 use sim::names::{DisplayNames, NameKind};
 use sim::ordered::SortedSet;
 use sim::time::Time;
 use sim::timeline_data::{
-    ActorTimelineState, MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, RoleCategory, Value,
+    MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, RoleCategory, TimelineState, Value,
 };
 use sim::trace::{EventKind, EventRecord, Trace};
 use std::borrow::Cow;
@@ -63,14 +63,11 @@ fn describe_outcome(operation: &OperationRecord, names: DisplayNames) -> String 
         (OperationOutcome::Unknown, _) => format!("{client}'s request “{label}” times out"),
         (OperationOutcome::Failed, None) => format!("{client}'s request “{label}” fails"),
         (OperationOutcome::Failed, Some(value)) => {
-            format!(
-                "{client}'s request “{label}” fails with “{}”",
-                names.modernize_legacy_wording(&value.to_string())
-            )
+            format!("{client}'s request “{label}” fails with “{}”", names.current_wording(&value.to_string()))
         }
         (OperationOutcome::Ok, None) => format!("{client} gets an acknowledgement{from} for “{label}”"),
         (OperationOutcome::Ok, _) if operation.function == "txn" => {
-            format!("{client}'s transaction “{}” commits", operation.label_with_result())
+            format!("{client}'s transaction “{}” commits", operation.result_label())
         }
         (OperationOutcome::Ok, Some(Value::Nil)) => {
             format!("{client} receives an empty result{from} in response to “{label}”")
@@ -84,7 +81,7 @@ fn describe_outcome(operation: &OperationRecord, names: DisplayNames) -> String 
 /// Describes how a message was lost, as the predicate of a sentence.
 fn describe_loss(end: MessageOutcome) -> &'static str {
     match end {
-        MessageOutcome::Partitioned => "is blocked by a partition",
+        MessageOutcome::LostToPartition => "is blocked by a partition",
         MessageOutcome::DroppedByCommand => "is dropped",
         MessageOutcome::ReceiverDown => "is lost, because the receiver is down",
         MessageOutcome::QueueFull => "is lost, because the receiver's queue is full",
@@ -221,7 +218,7 @@ impl<'a> TraceExplainer<'a> {
         senders.sort_unstable();
         let sentence = format!(
             "{senders} each send {message} to {receiver}",
-            senders = join_with_and(senders),
+            senders = join_and(senders),
             message = with_indefinite_article(&self.message_type_noun(&last)),
             receiver = last.to
         );
@@ -274,7 +271,7 @@ impl<'a> TraceExplainer<'a> {
         let EventKind::Deliver(id) = set.kind else { return None };
         let from = self.message_arrow(id)?.from;
         let band = self.trace.story.state_period_at(from, record.at)?;
-        if !matches!(band.state, ActorTimelineState::Down | ActorTimelineState::Paused) {
+        if !matches!(band.state, TimelineState::Down | TimelineState::Paused) {
             return None;
         }
         let told = self.trace.event(band.event).and_then(|record| self.describe_command(band.event, record));
@@ -330,8 +327,8 @@ impl<'a> TraceExplainer<'a> {
     pub fn explain_stale_leader(&self, actor: ActorId, last_event: EventId) -> Vec<ExplanationStep> {
         let (story, at) =
             (&self.trace.story, self.trace.event(last_event).map_or(Time::ZERO, |record| record.at));
-        let leads = |state: ActorTimelineState| match state {
-            ActorTimelineState::Role(role) if role.rank == RoleCategory::Leader => Some(role.version),
+        let leads = |state: TimelineState| match state {
+            TimelineState::Role(role) if role.rank == RoleCategory::Leader => Some(role.version),
             _ => None,
         };
         let Some((own, version)) =

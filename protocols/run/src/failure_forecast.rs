@@ -110,7 +110,7 @@ pub enum PointOfNoReturn {
     /// The outcome was open until the violation itself: many futures from the last fork point still avoid it.
     AtViolation,
     /// The probability rises gradually, with no large jump.
-    Gradual,
+    GradualRise,
 }
 
 /// Returns the earliest violation of an offered guarantee or an invariant up to the moment shown, with its time and
@@ -343,7 +343,7 @@ impl ForkedFuturesEstimator {
             // The violation itself acts as a final step, after which every future has failed.
             PointOfNoReturn::AtViolation
         } else {
-            PointOfNoReturn::Gradual
+            PointOfNoReturn::GradualRise
         }
     }
 }

@@ -56,7 +56,7 @@ pub fn find_operation(trace: &Trace, id: OperationId) -> Option<&timeline_data::
 }
 
 /// The number of history steps within the first `events` events.
-pub(crate) fn steps_before(trace: &Trace, events: EventId) -> usize {
+pub(crate) fn history_steps_before(trace: &Trace, events: EventId) -> usize {
     trace.history.partition_point(|(event, _)| *event < events)
 }
 

@@ -59,7 +59,7 @@ fn command_rejection_reason(trace: &Trace, command: EventId, now: Time) -> Optio
     let mut facts = trace.facts.range(first..trace.facts.len().min(first + MAX_FACTS_SEARCHED_FOR_REJECTION));
     let answers = |event| trace.event(event).is_some_and(|record| record.trigger == command);
     let fact = facts.find(|fact| fact.name == "declined" && fact.at <= now && answers(fact.event))?;
-    fact.values.first().map(|reason| trace.names().modernize_legacy_wording(&reason.to_string()).into_owned())
+    fact.values.first().map(|reason| trace.names().current_wording(&reason.to_string()).into_owned())
 }
 
 fn describe_run_ended_reason(run: &Run, now: Time) -> String {

@@ -19,7 +19,7 @@ pub const MAX_LINK_CHARS: usize = MAX_TEXT_BYTES / 3 * 4 + 8;
 
 /// A link that cannot be opened.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
-pub enum LinkError {
+pub enum DecodeLinkError {
     /// The URL has no fragment, or the fragment is empty.
     #[error("this link contains no run, because the part after the # is missing. Copy the whole address")]
     Empty,
@@ -65,7 +65,7 @@ impl Run {
     ///
     /// # Errors
     /// Fails if the link is damaged, too long or not a valid run.
-    pub fn from_link(text: &str, labs: &LabList) -> Result<ParsedRun, LinkError> {
+    pub fn from_link(text: &str, labs: &LabList) -> Result<ParsedRun, DecodeLinkError> {
         // A truncated link fails to inflate, but an uncompressed one still decodes and needs the extra check.
         let parse = if encoded_run_part(text).starts_with(UNCOMPRESSED_PREFIX) {
             Run::parse_checking_truncation
@@ -99,29 +99,29 @@ fn encoded_run_part(link: &str) -> &str {
 ///
 /// # Errors
 /// Fails if the link is damaged or too long.
-pub fn decode_run_text(link: &str) -> Result<String, LinkError> {
+pub fn decode_run_text(link: &str) -> Result<String, DecodeLinkError> {
     let body = encoded_run_part(link);
     if body.len() > MAX_LINK_CHARS {
-        return Err(LinkError::TooLong);
+        return Err(DecodeLinkError::TooLong);
     }
     let mut chars = body.chars();
-    let version = chars.next().ok_or(LinkError::Empty)?;
+    let version = chars.next().ok_or(DecodeLinkError::Empty)?;
     if version != UNCOMPRESSED_PREFIX && version != DEFLATED_PREFIX {
-        return Err(LinkError::Version(version));
+        return Err(DecodeLinkError::Version(version));
     }
-    let bytes = URL_SAFE_NO_PAD.decode(chars.as_str()).map_err(|_| LinkError::InvalidBase64)?;
+    let bytes = URL_SAFE_NO_PAD.decode(chars.as_str()).map_err(|_| DecodeLinkError::InvalidBase64)?;
     let bytes = if version == UNCOMPRESSED_PREFIX { bytes } else { inflate(&bytes)? };
     if bytes.len() > MAX_TEXT_BYTES {
-        return Err(LinkError::TooLong);
+        return Err(DecodeLinkError::TooLong);
     }
-    String::from_utf8(bytes).map_err(|_| LinkError::InvalidUtf8)
+    String::from_utf8(bytes).map_err(|_| DecodeLinkError::InvalidUtf8)
 }
 
-fn inflate(bytes: &[u8]) -> Result<Vec<u8>, LinkError> {
+fn inflate(bytes: &[u8]) -> Result<Vec<u8>, DecodeLinkError> {
     use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_with_limit};
     decompress_to_vec_with_limit(bytes, MAX_TEXT_BYTES).map_err(|error| match error.status {
-        TINFLStatus::HasMoreOutput => LinkError::TooLong,
-        _ => LinkError::DecompressionFailed,
+        TINFLStatus::HasMoreOutput => DecodeLinkError::TooLong,
+        _ => DecodeLinkError::DecompressionFailed,
     })
 }
 

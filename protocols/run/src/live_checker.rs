@@ -375,7 +375,7 @@ impl LiveChecker {
         trace: &Trace,
         event_count: EventId,
     ) -> LiveVerdict {
-        let steps = history::steps_before(trace, event_count);
+        let steps = history::history_steps_before(trace, event_count);
         let answered = steps
             .checked_sub(1)
             .and_then(|last| self.cumulative_response_counts.get(last))

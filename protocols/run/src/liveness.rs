@@ -32,11 +32,13 @@ pub(crate) fn are_all_faults_healed(trace: &Trace, event_count: EventId) -> bool
     let marks = &trace.story.marks;
     let upto = marks.partition_point(|mark| mark.event < event_count);
     let breaks = |mark: &&ExecutedCommand| {
-        &*mark.word != "set" && matches!(health_effect(mark, false, 0), CommandHealthEffect::InjectsFault)
+        &*mark.word != "set"
+            && matches!(command_health_effect(mark, false, 0), CommandHealthEffect::InjectsFault)
     };
     let Some(broken) = marks[..upto].iter().rev().find(breaks).map(|mark| mark.event) else { return true };
     let heals = |mark: &&ExecutedCommand| {
-        mark.event > broken && matches!(health_effect(mark, false, 0), CommandHealthEffect::HealsNodes(_))
+        mark.event > broken
+            && matches!(command_health_effect(mark, false, 0), CommandHealthEffect::HealsNodes(_))
     };
     let whole = trace.story.whole.iter().any(|(event, _)| *event >= broken && *event < event_count);
     whole || marks[..upto].iter().rev().any(|mark| heals(&mark))
@@ -75,7 +77,7 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
             }
             continue;
         }
-        match health_effect(mark, claim.partial_heal, nodes) {
+        match command_health_effect(mark, claim.partial_heal, nodes) {
             CommandHealthEffect::HealsNodes(who) => {
                 since.get_or_insert(mark.at.max(over));
                 lying.clear();
@@ -93,7 +95,7 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
                 }
             }
             CommandHealthEffect::InjectsFault => stretches.extend(since.take().map(|since| (since, mark.at))),
-            CommandHealthEffect::StartsLongOperation => {
+            CommandHealthEffect::StartsLongTask => {
                 if let Some(since) = &mut since {
                     stretches.push((*since, mark.at));
                     *since = mark.at.max(over);
@@ -127,11 +129,11 @@ enum CommandHealthEffect {
     MakesByzantine(ActorSelector),
     InjectsFault,
     /// Not a fault, but it may start work that takes as long as recovery does.
-    StartsLongOperation,
+    StartsLongTask,
     NoEffect,
 }
 
-fn health_effect(
+fn command_health_effect(
     mark: &ExecutedCommand,
     allows_partial_heal: bool,
     node_count: usize,
@@ -165,7 +167,7 @@ fn health_effect(
         Ok(Command::Verb { who: ActorSelector::Actor(who), .. }) if who.is_client() => {
             CommandHealthEffect::NoEffect
         }
-        Ok(Command::Verb { .. }) => CommandHealthEffect::StartsLongOperation,
+        Ok(Command::Verb { .. }) => CommandHealthEffect::StartsLongTask,
         _ => CommandHealthEffect::InjectsFault,
     }
 }

@@ -84,7 +84,7 @@ fn could_cause_loss(command: &Command, issued_at: Time, arrow: &MessageArrow) ->
     let (from, to) = (arrow.from, arrow.to);
     let in_effect = |span: Option<Span>| span.is_none_or(|span| issued_at + span >= arrow.ended);
     match (arrow.end, command) {
-        (MessageOutcome::Partitioned, Command::Cut { groups, span }) => {
+        (MessageOutcome::LostToPartition, Command::Cut { groups, span }) => {
             let side =
                 |actor| groups.iter().position(|group| group.iter().any(|who| may_match_actor(who, actor)));
             let (one, other) = (side(from), side(to));
@@ -100,7 +100,7 @@ fn could_cause_loss(command: &Command, issued_at: Time, arrow: &MessageArrow) ->
                 .any(|who| matches!(who, ActorSelector::Role(_) | ActorSelector::RoleAt(..)));
             in_effect(*span) && (apart || role)
         }
-        (MessageOutcome::Partitioned, Command::CutOneWay { from: these, to: those, span }) => {
+        (MessageOutcome::LostToPartition, Command::CutOneWay { from: these, to: those, span }) => {
             let among = |all: &[ActorSelector], actor| all.iter().any(|who| may_match_actor(who, actor));
             in_effect(*span) && among(these, from) && among(those, to)
         }
@@ -191,20 +191,24 @@ mod tests {
     #[test]
     fn a_loss_is_attributed_to_the_matching_fault() {
         for (end, texts, wanted) in [
-            (MessageOutcome::Partitioned, &["cut n1", "pause n5 for 10ms", "crash n3"][..], Some("cut n1")),
-            (MessageOutcome::Partitioned, &["cut n1 | n2 n3", "cut n3 | n4"], Some("cut n1 | n2 n3")),
-            (MessageOutcome::Partitioned, &["cut n1→n2", "cut n2→n1"], Some("cut n1→n2")),
-            (MessageOutcome::Partitioned, &["cut n1", "cut n2", "mend n2"], Some("cut n1")),
-            (MessageOutcome::Partitioned, &["cut n1", "cut n2 for 10ms"], Some("cut n1")),
-            (MessageOutcome::Partitioned, &["cut n1", "mend", "cut n4"], None),
-            (MessageOutcome::Partitioned, &["cut @leader"], Some("cut @leader")),
             (
-                MessageOutcome::Partitioned,
+                MessageOutcome::LostToPartition,
+                &["cut n1", "pause n5 for 10ms", "crash n3"][..],
+                Some("cut n1"),
+            ),
+            (MessageOutcome::LostToPartition, &["cut n1 | n2 n3", "cut n3 | n4"], Some("cut n1 | n2 n3")),
+            (MessageOutcome::LostToPartition, &["cut n1→n2", "cut n2→n1"], Some("cut n1→n2")),
+            (MessageOutcome::LostToPartition, &["cut n1", "cut n2", "mend n2"], Some("cut n1")),
+            (MessageOutcome::LostToPartition, &["cut n1", "cut n2 for 10ms"], Some("cut n1")),
+            (MessageOutcome::LostToPartition, &["cut n1", "mend", "cut n4"], None),
+            (MessageOutcome::LostToPartition, &["cut @leader"], Some("cut @leader")),
+            (
+                MessageOutcome::LostToPartition,
                 &["site a n1", "site b n2 n3", "cut a | b", "cut n3 | n4"],
                 Some("cut a | b"),
             ),
-            (MessageOutcome::Partitioned, &["site a n1", "cut a", "site a n3"], Some("cut a")),
-            (MessageOutcome::Partitioned, &["site a n1", "site b n2", "cut a | b", "mend n1 | n2"], None),
+            (MessageOutcome::LostToPartition, &["site a n1", "cut a", "site a n3"], Some("cut a")),
+            (MessageOutcome::LostToPartition, &["site a n1", "site b n2", "cut a | b", "mend n1 | n2"], None),
             (MessageOutcome::ReceiverDown, &["site a n2 n3", "crash a", "crash n3"], Some("crash a")),
             (MessageOutcome::ReceiverDown, &["crash n2", "crash n1", "cut n2"], Some("crash n2")),
             (MessageOutcome::NeverSent, &["crash n1", "crash n2"], Some("crash n1")),
@@ -221,8 +225,8 @@ mod tests {
             (MessageOutcome::LostOnLink, &["cut n1", "heal", "crash n2"], None),
             (MessageOutcome::LostOnLink, &["link n1 loss 10%", "link n1 ok"], None),
             (MessageOutcome::LostOnLink, &["link n1 loss 10%", "link n3 ok"], Some("link n1 loss 10%")),
-            (MessageOutcome::Partitioned, &["cut n1", "heal n3 n4"], Some("cut n1")),
-            (MessageOutcome::Partitioned, &["cut n1", "heal n2"], None),
+            (MessageOutcome::LostToPartition, &["cut n1", "heal n3 n4"], Some("cut n1")),
+            (MessageOutcome::LostToPartition, &["cut n1", "heal n2"], None),
         ] {
             let marks = marks(texts);
             assert_eq!(

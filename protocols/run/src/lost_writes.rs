@@ -4,7 +4,7 @@ use crate::breach::GuaranteeViolation;
 use sim::ids::{ActorId, EventId, OperationId};
 use sim::ordered::SortedMap;
 use sim::time::Time;
-use sim::timeline_data::{ActorStatePeriod, ActorTimelineState, OperationOutcome, OperationRecord, Value};
+use sim::timeline_data::{ActorStatePeriod, OperationOutcome, OperationRecord, TimelineState, Value};
 use sim::trace::{HistoryStep, Trace};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use std::sync::Arc;
 /// the write or from a node whose role has a later version (such as a Raft term).
 #[derive(Clone, Debug, Default)]
 pub struct LostWriteDetector {
-    writes_by_key: SortedMap<Arc<str>, KeyWrites>,
+    writes_by_key: SortedMap<Arc<str>, KeyWriteHistory>,
     lost_writes: Vec<LostWrite>,
 }
 
@@ -33,7 +33,7 @@ struct LostWrite {
 }
 
 #[derive(Clone, Debug, Default)]
-struct KeyWrites {
+struct KeyWriteHistory {
     /// The acknowledged writes, in order of acknowledgement.
     acknowledged_writes: Vec<AcknowledgedWrite>,
     /// For each value, the number of writes of it and the history index of the latest acknowledgement.
@@ -151,7 +151,7 @@ impl LostWriteDetector {
 
     /// Returns the first write that is missing after the first `event_count` events, as a violation.
     pub fn first_violation(&self, trace: &Trace, event_count: EventId) -> Option<GuaranteeViolation> {
-        let steps = crate::history::steps_before(trace, event_count);
+        let steps = crate::history::history_steps_before(trace, event_count);
         let lost = self.lost_writes.iter().find(|l| {
             l.missing_since_history_index < steps
                 && l.reappeared_at_history_index.is_none_or(|until| until >= steps)
@@ -218,7 +218,7 @@ fn is_read_evidence_about_write(trace: &Trace, write: &OperationRecord, read: &O
         let upto: &[ActorStatePeriod] =
             &bands[..bands.partition_point(|band| Some(band.from) <= history_index)];
         upto.iter().rev().find_map(|band| match band.state {
-            ActorTimelineState::Role(role) => Some(role.version),
+            TimelineState::Role(role) => Some(role.version),
             _ => None,
         })
     };

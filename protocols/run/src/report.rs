@@ -91,7 +91,7 @@ impl RunExecution {
             let mut used = 0;
             match self.world.advance(end, slice, &mut TraceRecorder::for_trace(&mut self.trace)) {
                 StopReason::EventLimit => used = slice,
-                StopReason::ReachedTarget | StopReason::NoMoreEvents => self.is_done = true,
+                StopReason::ReachedTargetTime | StopReason::NoMoreEvents => self.is_done = true,
                 StopReason::Stuck(reason) => {
                     self.stop_reason = Some(reason.to_string());
                     self.is_done = true;
@@ -167,7 +167,7 @@ impl RunExecution {
     }
 
     /// Like [`RunExecution::advance_checkers_and_check_done`], but computes only the verdicts and skips the slower search for evidence.
-    pub(crate) fn advance_verdicts(&mut self, max_steps: u64) -> bool {
+    pub(crate) fn advance_verdicts_and_check_done(&mut self, max_steps: u64) -> bool {
         self.checker.advance_verdicts(max_steps);
         !self.checker.has_pending_work()
     }
@@ -272,7 +272,7 @@ impl RunExecution {
         JsonReportDocument { report, titles, notes: crate::warnings::all_warnings(&self.run, &self.trace) }
     }
 
-    fn final_state(&self) -> FinalState {
+    fn final_state(&self) -> FinalClusterState {
         let view = self.world.view();
         let leads = |actor: &ActorView| {
             let role = actor.role.filter(|role| role.rank == RoleCategory::Leader)?;
@@ -286,12 +286,12 @@ impl RunExecution {
             let last = answered.max_by_key(|one| one.completed_by)?;
             let answer = match (last.outcome, last.output.is_empty()) {
                 (OperationOutcome::Ok, true) => format!("{}: ok", last.label),
-                (OperationOutcome::Ok, false) => last.label_with_result(),
+                (OperationOutcome::Ok, false) => last.result_label(),
                 _ => format!("{}: failed", last.label),
             };
             Some(LastClientResponse { client: client.id.to_string(), answer, at_ns: last.completed?.0 })
         });
-        FinalState { leaders, told: told.collect() }
+        FinalClusterState { leaders, told: told.collect() }
     }
 
     /// The last moment that the run reached.
@@ -337,7 +337,7 @@ impl RunExecution {
         Some(CounterexampleOperation {
             operation: id,
             client: operation.client.to_string(),
-            label: operation.label_with_result(),
+            label: operation.result_label(),
             invoked: operation.invoked,
             answered: operation.completed.filter(|_| operation.outcome != OperationOutcome::Unknown),
             source: false,
@@ -457,7 +457,7 @@ pub struct RunReport {
     /// The outcomes of the client operations.
     pub operations: OperationCounts,
     /// The final state.
-    pub at_end: FinalState,
+    pub at_end: FinalClusterState,
     /// The values of the lab's measures.
     pub measures: MeasureValues,
     /// The lab's claims.
@@ -497,7 +497,7 @@ impl RunReport {
 
 /// The final state of a run.
 #[derive(Clone, Debug, Serialize)]
-pub struct FinalState {
+pub struct FinalClusterState {
     /// The nodes that believe they are leaders. Empty if the lab has no such role.
     pub leaders: Vec<LeaderReport>,
     /// The last response that each client received.

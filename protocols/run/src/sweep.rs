@@ -1,4 +1,4 @@
-//! Repeats a run with many seeds. [`run_with_seed`] is a pure function of the seed, so a caller can distribute a sweep over threads,
+//! Repeats a run with many seeds. [`execute_with_seed`] is a pure function of the seed, so a caller can distribute a sweep over threads,
 //! workers or machines, and [`SweepSummary`] aggregates the results in any order. [`twice`] is a cheap determinism check: it
 //! executes a seed in two different ways and compares the events.
 
@@ -12,7 +12,7 @@ use crate::run::{Run, SEED_UPPER_BOUND};
 use serde::Serialize;
 use serde_json::{Value, json};
 use sim::ids::EventId;
-use sim::kit::{capitalized, join_with_and};
+use sim::kit::{capitalized, join_and};
 use sim::lab::{InvariantMode, MeasureSpec, StopReason};
 use sim::time::{RunPosition, Time};
 use sim::trace::{EventRecord, Trace, TraceRecorder};
@@ -112,12 +112,12 @@ pub struct SeedResult {
 }
 
 /// Executes `run` with this seed. The result depends on nothing else.
-pub fn run_with_seed(run: &Run, seed: u64) -> SeedResult {
-    run_with_own_seed(&run.with_seed(seed))
+pub fn execute_with_seed(run: &Run, seed: u64) -> SeedResult {
+    execute_with_own_seed(&run.with_seed(seed))
 }
 
 /// Executes a run with its own seed, and returns its result for a sweep.
-pub fn run_with_own_seed(run: &Run) -> SeedResult {
+pub fn execute_with_own_seed(run: &Run) -> SeedResult {
     let seed = run.seed;
     let mut execution = RunExecution::new(run);
     while !execution.advance_and_check_ended(u64::MAX) {}
@@ -170,7 +170,7 @@ pub fn run_with_own_seed(run: &Run) -> SeedResult {
         (Some(why), _) => Some(format!("{}\n  Replay:  {}", capitalized(why), replay_command_line(run))),
         (None, false) => {
             let why = execution.uncheckable_reason().map(|why| format!(" ({why})")).unwrap_or_default();
-            let titles = join_with_and(
+            let titles = join_and(
                 undecided.iter().map(|id| crate::guarantees::describe_guarantee(run.lab(), id).title),
             );
             Some(format!("No verdict for {titles}{why}\n  Replay:  {}", replay_command_line(run)))

@@ -113,13 +113,13 @@ pub enum ParseRunErrorKind {
     Code(#[from] code::ProgramError),
     /// The program exceeds its size limit.
     #[error("a program is limited to {} kB", code::MAX_PROGRAM_BYTES / 1024)]
-    CodeTooLong,
+    ProgramTooLong,
     /// The run has too many commands.
     #[error("a run is limited to {MAX_COMMANDS} commands")]
     TooManyCommands,
     /// The text or one of its lines exceeds the size limit.
     #[error("a run file is limited to {} kB, and each line to {} kB", MAX_TEXT_BYTES / 1024, MAX_LINE_BYTES / 1024)]
-    TooLong,
+    TextTooLong,
 }
 
 /// Truncates user input so that it can be quoted in an error message.
@@ -205,15 +205,15 @@ const TRUNCATION_WARNING: &str = "this run may be truncated: a saved run ends wi
 struct RunTextParser {
     run: Option<Run>,
     warning: Option<String>,
-    has_seed: bool,
-    has_chaos: bool,
-    has_length: bool,
-    digest: Option<u64>,
+    has_seed_line: bool,
+    has_chaos_line: bool,
+    has_length_line: bool,
+    expected_digest: Option<u64>,
     shown_moment: Option<RunPosition>,
     /// The lines of the program read so far.
     program_source: Option<String>,
     /// The parts of the recording read so far.
-    recording: Option<String>,
+    program_recording: Option<String>,
     /// The line number of each command. Commands are validated at the end, once all parameters are known.
     command_line_numbers: Vec<u32>,
 }
@@ -283,7 +283,7 @@ impl RunTextParser {
             None => self.program_source = Some(text.to_owned()),
         }
         let is_long = self.program_source.as_ref().is_some_and(|code| code.len() > code::MAX_PROGRAM_BYTES);
-        if is_long { Err(ParseRunErrorKind::CodeTooLong) } else { Ok(()) }
+        if is_long { Err(ParseRunErrorKind::ProgramTooLong) } else { Ok(()) }
     }
 
     fn parse_statement(&mut self, text: &str, line: u32, labs: &LabList) -> Result<(), ParseRunErrorKind> {
@@ -292,16 +292,16 @@ impl RunTextParser {
             "lab" => self.parse_lab_line(rest, labs)?,
             "set" => self.run_mut()?.parameters.assign(rest)?,
             "seed" => {
-                reject_duplicate_statement(!std::mem::replace(&mut self.has_seed, true), "seed")?;
+                reject_duplicate_statement(!std::mem::replace(&mut self.has_seed_line, true), "seed")?;
                 self.run_mut()?.seed = parse_seed(rest)?;
             }
             "chaos" => {
-                reject_duplicate_statement(!std::mem::replace(&mut self.has_chaos, true), "chaos")?;
+                reject_duplicate_statement(!std::mem::replace(&mut self.has_chaos_line, true), "chaos")?;
                 self.run_mut()?.chaos = parse_chaos_level(rest)
                     .ok_or_else(|| ParseRunErrorKind::Chaos(truncate_for_error(rest)))?;
             }
             "for" => {
-                reject_duplicate_statement(!std::mem::replace(&mut self.has_length, true), "for")?;
+                reject_duplicate_statement(!std::mem::replace(&mut self.has_length_line, true), "for")?;
                 self.run_mut()?.end = parse_run_length(rest)?;
             }
             "recording"
@@ -311,7 +311,7 @@ impl RunTextParser {
                         .as_ref()
                         .is_some_and(|text| text.starts_with(code::EXTERNAL_PROGRAM_HEADER)) =>
             {
-                self.recording.get_or_insert_default().push_str(rest);
+                self.program_recording.get_or_insert_default().push_str(rest);
             }
             "at" => self.parse_timed_command_line(rest, false, line)?,
             "off" => match split_first_word(rest) {
@@ -319,10 +319,10 @@ impl RunTextParser {
                 _ => return Err(ParseRunErrorKind::UnknownWord(truncate_for_error(text))),
             },
             "digest" => {
-                reject_duplicate_statement(self.digest.is_none(), "digest")?;
+                reject_duplicate_statement(self.expected_digest.is_none(), "digest")?;
                 let hex = rest.len() == 8 && rest.bytes().all(|b| b.is_ascii_hexdigit());
                 let digest = hex.then(|| u64::from_str_radix(rest, 16).ok()).flatten();
-                self.digest = Some(digest.ok_or_else(|| ParseRunErrorKind::Number {
+                self.expected_digest = Some(digest.ok_or_else(|| ParseRunErrorKind::Number {
                     what: "the digest",
                     given: truncate_for_error(rest),
                     range: "eight hexadecimal digits",
@@ -341,7 +341,7 @@ impl RunTextParser {
     fn finish(self, last_line_number: u32) -> Result<ParsedRun, ParseRunError> {
         let at_end = |cause| ParseRunError { line: last_line_number, cause };
         let mut run = self.run.ok_or_else(|| at_end(ParseRunErrorKind::MissingLab))?;
-        run.parameters.set_code(self.program_source.as_deref().map(|text| match &self.recording {
+        run.parameters.set_code(self.program_source.as_deref().map(|text| match &self.program_recording {
             Some(recording) => ProgramSource::external(text, Vec::new(), Some(recording)),
             None => ProgramSource::new(text),
         }));
@@ -359,9 +359,9 @@ impl RunTextParser {
             return Err(at_end(ParseRunErrorKind::AfterEnd(shown)));
         }
         if !run.fits_size_limit(0) {
-            return Err(at_end(ParseRunErrorKind::TooLong));
+            return Err(at_end(ParseRunErrorKind::TextTooLong));
         }
-        Ok(ParsedRun { run, shown, digest: self.digest, warning: self.warning })
+        Ok(ParsedRun { run, shown, digest: self.expected_digest, warning: self.warning })
     }
 }
 
@@ -447,7 +447,7 @@ impl Run {
             let off = if timed.disabled { "off " } else { "" };
             line(format!("{off}at {} {}", timed.at, timed.command));
         }
-        let recording = self.parameters.code().and_then(ProgramSource::recording).unwrap_or_default();
+        let recording = self.parameters.code().and_then(ProgramSource::recorded_output).unwrap_or_default();
         for part in recording.as_bytes().chunks(RECORDING_LINE_BYTES) {
             line(format!("recording {}", String::from_utf8_lossy(part)));
         }
@@ -463,19 +463,19 @@ impl Run {
 
 fn parse(text: &str, labs: &LabList) -> Result<ParsedRun, ParseRunError> {
     if text.len() > MAX_TEXT_BYTES {
-        return Err(ParseRunError { line: 1, cause: ParseRunErrorKind::TooLong });
+        return Err(ParseRunError { line: 1, cause: ParseRunErrorKind::TextTooLong });
     }
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let mut parser = RunTextParser {
         run: None,
         warning: None,
-        has_seed: false,
-        has_chaos: false,
-        has_length: false,
-        digest: None,
+        has_seed_line: false,
+        has_chaos_line: false,
+        has_length_line: false,
+        expected_digest: None,
         shown_moment: None,
         program_source: None,
-        recording: None,
+        program_recording: None,
         command_line_numbers: Vec::new(),
     };
     let mut has_header = false;
@@ -487,7 +487,7 @@ fn parse(text: &str, labs: &LabList) -> Result<ParsedRun, ParseRunError> {
         last = line;
         let at_line = |cause| ParseRunError { line, cause };
         if words.len() > MAX_LINE_BYTES {
-            return Err(at_line(ParseRunErrorKind::TooLong));
+            return Err(at_line(ParseRunErrorKind::TextTooLong));
         }
         if let Some(code) = words.trim_start().strip_prefix('|').filter(|_| has_header) {
             parser.append_program_line(code).map_err(at_line)?;

@@ -101,7 +101,7 @@ pub fn command_warning(run: &Run, command: &Command, trace: Option<&Trace>) -> O
             } else {
                 format!(
                     " The types sent so far are {}.",
-                    sim::kit::join_with_and(sent.iter().map(|kind| shown(kind)))
+                    sim::kit::join_and(sent.iter().map(|kind| shown(kind)))
                 )
             };
             (!sent.contains(&kind))

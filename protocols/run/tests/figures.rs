@@ -4,7 +4,7 @@
 #![allow(clippy::unwrap_used, reason = "helpers of tests: what fails here fails the test")]
 use run::figure::distribution::EmpiricalDistribution;
 use run::figure::{FigureComputation, FigurePlan, SimulatedCurve, provenance};
-use sim::figure::{Figure, FigureComputationMethod, Provenance};
+use sim::figure::{Figure, FigureMethod, Provenance};
 use sim::lab::Lab;
 use testkit::quick_or_deep;
 
@@ -98,9 +98,7 @@ fn short_timeouts_make_short_outages_as_in_the_paper() {
 #[test]
 fn the_election_scenario_matches_the_paper() {
     let (lab, figure) = figure("raft", "election-timeout");
-    let FigureComputationMethod::Distribution { settings, length, .. } = figure.ours else {
-        panic!("a distribution")
-    };
+    let FigureMethod::Distribution { settings, length, .. } = figure.ours else { panic!("a distribution") };
     for (setting, seed) in
         settings.iter().flat_map(|setting| (0..quick_or_deep(2, 20)).map(move |seed| (setting, seed)))
     {
@@ -264,8 +262,8 @@ fn notes_name_the_curves_only_if_their_provenance_differs() {
 /// The comparison table interpolates between a distribution's points, and an interpolated quantile was never published.
 #[test]
 fn published_quantiles_are_points_of_the_source() {
-    for (_, figure) in all_figures()
-        .filter(|(_, figure)| matches!(figure.ours, FigureComputationMethod::Distribution { .. }))
+    for (_, figure) in
+        all_figures().filter(|(_, figure)| matches!(figure.ours, FigureMethod::Distribution { .. }))
     {
         for pair in run::figure::compare::pair_with_reference(figure, &[]) {
             let curve = figure.published.iter().find(|curve| curve.name == pair.curve).unwrap();

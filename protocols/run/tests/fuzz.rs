@@ -8,7 +8,7 @@ use crate::random as fuzz;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use run::playback::EditError;
+use run::playback::RunEditError;
 use run::report::RunExecution;
 use run::sweep::SeedRange;
 use run::text_format::{MAX_LINE_BYTES, MAX_TEXT_BYTES};
@@ -241,7 +241,7 @@ fn commands_are_rejected_once_the_link_would_be_too_long() {
             Err(wrong) => break wrong,
         }
     };
-    assert_eq!(refused, EditError::RunTooLong);
+    assert_eq!(refused, RunEditError::RunTooLong);
     assert!(given > 0, "it was full from the start");
     assert!(Run::from_link(&playback.shareable_link(), catalog::LABS).is_ok());
 }

@@ -63,7 +63,7 @@ fn a_click_edits_the_document_on_that_device() {
         items.iter().filter(|item| item.text == text).map(|item| &item.click_action).collect()
     };
     assert_eq!(clicks("tea"), [&ClickAction::RunCommand("delete c2 tea".to_owned())]);
-    assert_eq!(clicks("+ add item")[2], &ClickAction::PromptThenRun("add c3 {}".to_owned()));
+    assert_eq!(clicks("+ add item")[2], &ClickAction::PromptForCommand("add c3 {}".to_owned()));
 }
 
 #[test]

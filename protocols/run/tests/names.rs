@@ -63,7 +63,7 @@ fn the_summary_of_a_sweep_has_the_same_titles_as_a_run() {
     let mut run = lock("");
     run.end = Time::millis(500);
     let mut summary = SweepSummary::new(&run);
-    summary.add_result(&sweep::run_with_seed(&run, 1));
+    summary.add_result(&sweep::execute_with_seed(&run, 1));
     let titles = &summary.to_json(0)["summary"]["titles"];
     assert_eq!(titles["guarantees"]["a-lease-lasts"], "Mutual exclusion");
     assert_eq!(titles["guarantees"]["linearizable"], "Linearizability");

@@ -159,7 +159,7 @@ fn perform(playback: &mut Playback, action: &Action) {
         }
         Action::Set(which) => drop(playback.set_parameter(SETTINGS[which])),
         Action::Switch(branch) => playback.switch_to_branch(branch),
-        Action::End(millis) => playback.set_end(Time::millis(millis)),
+        Action::End(millis) => playback.set_end_time(Time::millis(millis)),
     }
 }
 

@@ -7,7 +7,7 @@ use crate::support;
 use proptest::prelude::*;
 use run::run::{MAX_COMMANDS, MAX_RUN_LENGTH, SEED_UPPER_BOUND, short_digest};
 use run::text_format::{MAX_TEXT_BYTES, ParseRunErrorKind};
-use run::{LinkError, Run};
+use run::{DecodeLinkError, Run};
 use sim::chaos::LEVEL_NAMES;
 use sim::command::parse_timed_command;
 use sim::{RunPosition, Time};
@@ -124,8 +124,8 @@ fn a_decompression_bomb_is_rejected() {
     use base64::Engine as _;
     let packed = miniz_oxide::deflate::compress_to_vec(&vec![b'#'; 40 << 20], 9);
     let link = format!("2{}", base64::engine::general_purpose::URL_SAFE_NO_PAD.encode(packed));
-    assert_eq!(Run::from_link(&link, catalog::LABS), Err(LinkError::TooLong));
-    assert_eq!(Run::from_link(&"1".repeat(MAX_TEXT_BYTES * 2), catalog::LABS), Err(LinkError::TooLong));
+    assert_eq!(Run::from_link(&link, catalog::LABS), Err(DecodeLinkError::TooLong));
+    assert_eq!(Run::from_link(&"1".repeat(MAX_TEXT_BYTES * 2), catalog::LABS), Err(DecodeLinkError::TooLong));
 }
 
 #[test]
@@ -177,7 +177,7 @@ fn errors_say_where_and_why() {
     let refused = Run::parse(&many, &[&support::LAB]).unwrap_err();
     assert_eq!((refused.cause, refused.line), (ParseRunErrorKind::TooManyCommands, MAX_COMMANDS as u32 + 3));
     let long = format!("{head}at 1s put c1 {}", "1".repeat(30_000));
-    assert_eq!(Run::parse(&long, &[&support::LAB]).unwrap_err().cause, ParseRunErrorKind::TooLong);
+    assert_eq!(Run::parse(&long, &[&support::LAB]).unwrap_err().cause, ParseRunErrorKind::TextTooLong);
 }
 
 #[test]

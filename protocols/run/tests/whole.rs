@@ -21,13 +21,13 @@ fn a_sweep_of_a_sound_lab_finds_nothing_and_is_deterministic() {
     run.chaos = sim::chaos::ChaosLevel::High;
     let mut summary = SweepSummary::new(&run);
     for seed in 0..120 {
-        let result = sweep::run_with_seed(&run, seed);
+        let result = sweep::execute_with_seed(&run, seed);
         assert_eq!(result.violations, [], "seed {seed}");
         assert_eq!(result.stopped, None);
         summary.add_result(&result);
         if seed % 10 == 0 {
             sweep::check_seed_determinism(&run, seed).unwrap();
-            assert_eq!(format!("{:?}", sweep::run_with_seed(&run, seed)), format!("{result:?}"));
+            assert_eq!(format!("{:?}", sweep::execute_with_seed(&run, seed)), format!("{result:?}"));
         }
     }
     assert_eq!(summary.exit_code(), 0);
@@ -46,7 +46,7 @@ fn a_sweep_finds_the_pothole_and_its_replay_shows_it_again() {
     run.parameters.assign("ack_early=on").unwrap();
     let mut broken = std::collections::BTreeSet::new();
     for seed in 0..200 {
-        for violation in sweep::run_with_seed(&run, seed).violations {
+        for violation in sweep::execute_with_seed(&run, seed).violations {
             broken.insert(violation.guarantee.or(violation.invariant).unwrap());
             assert!(violation.blame.contains("pothole"), "{violation:?}");
             assert!(violation.replay.starts_with(&format!(
@@ -73,8 +73,9 @@ fn liveness_is_violated_only_by_a_stall_without_faults() {
     run.commands.push(parse_timed_command("1s heal").unwrap());
     run.parameters.assign("loss=5000").unwrap();
     run.parameters.assign("clients=1").unwrap();
-    let missed =
-        (0..300).map(|seed| sweep::run_with_seed(&run, seed)).find(|result| !result.violations.is_empty());
+    let missed = (0..300)
+        .map(|seed| sweep::execute_with_seed(&run, seed))
+        .find(|result| !result.violations.is_empty());
     let violation = &missed.expect("half of all messages are lost: some seed stalls").violations[0];
     assert_eq!(violation.guarantee, Some("progress"));
     assert!(violation.blame.contains("a bug in Potholes"), "{violation:?}");
@@ -86,7 +87,7 @@ fn a_fault_outside_the_claim_is_named() {
     for command in ["1.5s disk n1 wipe", "1.6s restart n1"] {
         run.commands.push(parse_timed_command(command).unwrap());
     }
-    let violations = sweep::run_with_seed(&run, 3).violations;
+    let violations = sweep::execute_with_seed(&run, 3).violations;
     assert!(!violations.is_empty());
     for violation in violations {
         assert!(violation.blame.contains("outside the fault model: n1's disk is wiped"), "{violation:?}");

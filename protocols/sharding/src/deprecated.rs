@@ -22,12 +22,7 @@ macro_rules! aliases {
             fn busy_with(&self) -> Option<ActorId> => restarting_server;
         }
     } };
-    (index::fact) => { sim::renamed! {
-        impl Fact {
-            Serves => IndexLoaded;
-            Failed => ClientGaveUp;
-        }
-    } };
+    (index::fact) => { sim::renamed! { impl Fact { Serves => IndexLoaded; Failed => ClientGaveUp; } } };
     (index::server) => { sim::renamed! {
         impl IndexServer {
             fn is_away_by_order(&self) -> bool => is_in_planned_restart;
@@ -42,7 +37,7 @@ macro_rules! aliases {
             fn is_index(&self, actor: ActorId) -> bool => is_index_server;
             fn is_sound(&self) -> bool => can_guarantee_progress;
             fn patience(&self) -> Span => client_retry_timeout;
-            fn answers_within(&self) -> Span => max_client_recovery_time;
+            fn answers_within(&self) -> Span => max_recovery_time;
         }
     } };
     (index::storage) => { sim::renamed! {
@@ -54,8 +49,8 @@ macro_rules! aliases {
     } };
     (placement) => { sim::renamed! {
         use Scheme => PlacementScheme;
-        struct Tuning => PlacementParameters;
-        fn place(scheme: PlacementScheme, shard_count: u32, nodes: &[u32], tuning: PlacementParameters) -> Vec<u32> => assign_shards;
+        struct Tuning => PlacementTuning;
+        fn place(scheme: PlacementScheme, shard_count: u32, nodes: &[u32], tuning: PlacementTuning) -> Vec<u32> => assign_shards;
         impl PlacementScheme {
             Bounded => BoundedLoads;
             const SHOWN: [PlacementScheme; 7] => DISPLAY_ORDER;
@@ -65,7 +60,7 @@ macro_rules! aliases {
     } };
     (placement::bounded) => { sim::renamed! {
         fn capacity(balls: u32, bins: u32, load_factor_percent: u32) -> u32 => bin_capacity;
-        fn fill(ring: &HashRing, positions: &[u64], capacity: u32) -> Vec<(u32, u32)> => assign_balls_to_bins;
+        fn fill(ring: &HashRing, positions: &[u64], capacity: u32) -> Vec<(u32, u32)> => assign_balls;
     } };
     (placement::hash) => { sim::renamed! { const fn pair(first: u64, second: u64) -> u64 => hash_pair; } };
     (placement::jump) => { sim::renamed! { fn jump(key: u64, buckets: u32) -> u32 => jump_consistent_hash; } };
@@ -82,7 +77,7 @@ macro_rules! aliases {
         struct Ring => HashRing;
         const fn place_of(node: u32, virtual_node_index: u32) -> u64 => virtual_node_position;
         impl HashRing {
-            fn points(&self) -> &[(u64, u32)] => virtual_node_positions_and_owners;
+            fn points(&self) -> &[(u64, u32)] => virtual_nodes;
             fn next(&self, position: u64) -> Option<usize> => successor_index;
             fn clockwise(&self, position: u64) -> impl Iterator<Item = u32> => owners_clockwise_from;
             fn shares(&self, node_count: u32) -> Vec<f64> => ownership_fractions;
@@ -92,20 +87,18 @@ macro_rules! aliases {
         use Sharding => ShardingLab;
         use keeper => metadata_service;
         use map => shard_map;
-        impl Timer {
-            Drive => AdvanceReconfigurations;
-            Window => LoadWindowEnd;
-        }
+        impl Timer { Drive => AdvanceReconfigurations; Window => LoadWindowEnd; }
     } };
     (store::client) => { sim::renamed! {
         struct Memory => ClientState;
         fn read_key(word: &str) -> Result<u16, String> => parse_key;
+        struct Request => ClientRequest;
         impl ClientState { fn map(&self) -> &ShardMap => cached_shard_map; }
     } };
     (store::durable) => { sim::renamed! {
         impl ShardStatus { Gone => Deleted; }
         impl StoredShard { fn serves(&self, position: u16) -> bool => serves_key_position; }
-        impl DurableShardState {
+        impl DurableShards {
             fn held(&self, shard: ShardId) -> Option<&StoredShard> => stored_shard;
             fn serving(&self) -> impl Iterator<Item = &StoredShard> => serving_shards;
             fn handing(&self) -> usize => pending_handoff_count;
@@ -117,26 +110,22 @@ macro_rules! aliases {
         struct Keeper => MetadataService;
         impl MetadataService {
             fn map(&self) -> &ShardMap => shard_map;
-            fn heat(&self) -> &SortedMap<u16, u32> => request_count_by_key_position;
-            fn asked(&self, shard: &Shard) -> u32 => request_count_for;
+            fn heat(&self) -> &SortedMap<u16, u32> => load_by_position;
+            fn asked(&self, shard: &Shard) -> u32 => shard_load;
         }
     } };
     (store::server) => { sim::renamed! {
         impl Server {
-            fn written(&self) -> &DurableShardState => state_with_unsynced_writes;
+            fn written(&self) -> &DurableShards => working_state;
             fn rate(&self) -> u64 => requests_per_second;
         }
     } };
     (store::settings) => { sim::renamed! {
-        impl KeyDistribution {
-            Even => Uniform;
-            Celebrity => SingleHotKey;
-            Off => NoRequests;
-        }
+        impl KeyDistribution { Even => Uniform; Celebrity => SingleHotKey; Off => NoRequests; }
         impl Settings {
             const KEEPER: ActorId => METADATA_SERVICE;
-            fn scheme(&self) -> PlacementScheme => effective_placement_scheme;
-            fn tuning(&self) -> PlacementParameters => placement_parameters;
+            fn scheme(&self) -> PlacementScheme => effective_scheme;
+            fn tuning(&self) -> PlacementTuning => placement_parameters;
             fn servers(&self) -> impl Iterator<Item = ActorId> + use<> => server_ids;
             fn by_range(&self) -> bool => is_range_partitioned;
             fn space(&self) -> u16 => key_position_count;
@@ -144,15 +133,15 @@ macro_rules! aliases {
             fn first_map(&self) -> ShardMap => initial_map;
             fn placed(&self, shard_count: u16, members: &[ActorId]) -> Vec<ActorId> => owners_by_scheme;
             fn exchange(&self) -> Span => max_message_exchange_time;
-            fn is_timely(&self) -> bool => timeouts_exceed_fault_free_latency;
-            fn answers_within(&self) -> Span => max_client_recovery_time;
+            fn is_timely(&self) -> bool => timeouts_exceed_latency;
+            fn answers_within(&self) -> Span => max_recovery_time;
             fn promises_progress(&self) -> bool => can_guarantee_progress;
             fn promises_splits(&self) -> bool => can_guarantee_splits;
             fn splits_within(&self) -> Span => max_split_delay;
         }
     } };
     (store::shard_map) => { sim::renamed! {
-        use Task => ShardReconfiguration;
+        use Task => Reconfiguration;
         impl Shard {
             fn covers(&self, position: u16) -> bool => contains_key_position;
             fn is_settled(&self) -> bool => is_at_planned_placement;
@@ -160,11 +149,12 @@ macro_rules! aliases {
         impl ShardMap {
             fn at(&self, position: u16) -> Option<&Shard> => shard_at_position;
             fn wanted_at(&self, node: ActorId) -> usize => planned_shard_count;
-            fn busy(&self) -> usize => active_reconfiguration_count;
-            fn hole(&self, position_count: u16) -> Option<u16> => first_gap_or_overlap_position;
+            fn busy(&self) -> usize => reconfiguring_count;
+            fn hole(&self, position_count: u16) -> Option<u16> => first_gap_or_overlap;
             fn arrived(&mut self, id: ShardId, new_owner: ActorId, epoch: u64) -> bool => complete_move;
             fn was_split(&mut self, id: ShardId, split_epoch: u64, upper_owner: ActorId) -> bool => complete_split;
         }
+        impl Reconfiguration { None => Idle; }
     } };
 }
 

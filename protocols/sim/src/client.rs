@@ -111,7 +111,7 @@ pub trait Requests: Clone + Debug + Serialize + Send + Sync + 'static {
     /// Called when the client abandons a request, typically to report a fact.
     fn gave_up(&mut self, open: &OpenRequest<Self::Request>, context: &mut Context<'_, Self::Protocol>);
 
-    /// Handles a message. For the response to the open request, call [`Client::take_request_if_current`] and then [`Client::record_response_and_finish_request`].
+    /// Handles a message. For the response to the open request, call [`Client::take_request_if_current`] and then [`Client::complete_request`].
     fn on_message(
         client: &mut Client<Self>,
         from: ActorId,
@@ -279,7 +279,7 @@ impl<M: Requests> Client<M> {
     }
 
     /// Removes the open request, for a lab that matches responses to requests in its own way. The caller must then call
-    /// [`Client::record_response_and_finish_request`].
+    /// [`Client::complete_request`].
     pub fn take_open_request(&mut self) -> Option<OpenRequest<M::Request>> {
         self.open_request.take()
     }
@@ -292,7 +292,7 @@ impl<M: Requests> Client<M> {
         self.send_open_request(false, context);
     }
 
-    /// Like [`Client::open_request_if_current`], but removes the request. The caller must then call [`Client::record_response_and_finish_request`].
+    /// Like [`Client::open_request_if_current`], but removes the request. The caller must then call [`Client::complete_request`].
     pub fn take_request_if_current(
         &mut self,
         number: u64,
@@ -303,7 +303,7 @@ impl<M: Requests> Client<M> {
     }
 
     /// Records the response of node `responder` in the history, and moves on to the next request.
-    pub fn record_response_and_finish_request(
+    pub fn complete_request(
         &mut self,
         id: OperationId,
         outcome: OperationOutcome,
@@ -333,7 +333,7 @@ impl<M: Requests> Client<M> {
 // --- parsing the user's requests ---
 
 /// Truncates user input, so that it can be quoted in an error message.
-pub fn truncate_for_error(word: &str) -> String {
+pub fn excerpt(word: &str) -> String {
     word.chars().take(20).collect()
 }
 
@@ -341,10 +341,10 @@ pub fn truncate_for_error(word: &str) -> String {
 ///
 /// # Errors
 /// Fails if `word` is not a node ID.
-pub fn parse_node_id(word: &str) -> Result<ActorId, String> {
+pub fn parse_node(word: &str) -> Result<ActorId, String> {
     match word.parse::<ActorId>() {
         Ok(node) if node.is_node() => Ok(node),
-        _ => Err(format!("“{}” is not a node. Use a node ID such as n1", truncate_for_error(word))),
+        _ => Err(format!("“{}” is not a node. Use a node ID such as n1", excerpt(word))),
     }
 }
 
@@ -353,14 +353,13 @@ pub fn parse_node_id(word: &str) -> Result<ActorId, String> {
 /// # Errors
 /// Fails if the target is not a node ID.
 pub fn split_target_node(args: &[Arc<str>]) -> Result<(&[Arc<str>], Option<ActorId>), String> {
-    let wrong =
-        |word: &str| format!("“{}” is not a node. Use a node ID, as in “to n2”", truncate_for_error(word));
+    let wrong = |word: &str| format!("“{}” is not a node. Use a node ID, as in “to n2”", excerpt(word));
     match args {
         [rest @ .., to, name] if matches!(&**to, "to" | "@") => {
-            Ok((rest, Some(parse_node_id(name).map_err(|_| wrong(name))?)))
+            Ok((rest, Some(parse_node(name).map_err(|_| wrong(name))?)))
         }
         [rest @ .., name] if name.starts_with('@') => {
-            Ok((rest, Some(parse_node_id(&name[1..]).map_err(|_| wrong(&name[1..]))?)))
+            Ok((rest, Some(parse_node(&name[1..]).map_err(|_| wrong(&name[1..]))?)))
         }
         all => Ok((all, None)),
     }
@@ -407,18 +406,18 @@ pub fn unique_value(number: u64) -> Arc<str> {
 
 /// Generates one client's share of the [`unique_value`] values, so that no two writes in a run have the same value.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
-pub struct UniqueValueGenerator {
+pub struct UniqueValues {
     generated_count: u64,
 }
 
-impl UniqueValueGenerator {
+impl UniqueValues {
     /// Returns a number that none of the run's `client_count` clients has had before. `me` is the calling client.
     pub fn next_number(&mut self, me: ActorId, client_count: u16) -> u64 {
         self.generated_count += 1;
         (self.generated_count - 1) * u64::from(client_count) + u64::from(me.number()) - 1
     }
 
-    /// Returns the [`unique_value`] value for [`UniqueValueGenerator::next_number`].
+    /// Returns the [`unique_value`] value for [`UniqueValues::next_number`].
     pub fn next_value(&mut self, me: ActorId, client_count: u16) -> Arc<str> {
         unique_value(self.next_number(me, client_count))
     }
@@ -433,7 +432,7 @@ mod tests {
     #[test]
     fn clients_share_the_numbers_without_overlap() {
         let share = |client| {
-            let mut values = UniqueValueGenerator::default();
+            let mut values = UniqueValues::default();
             [(); 3].map(|()| values.next_number(ActorId::client(client), 2))
         };
         assert_eq!([share(1), share(2)], [[0, 2, 4], [1, 3, 5]]);

@@ -15,16 +15,16 @@ pub const EXTERNAL_PROGRAM_HEADER: &str = "//! The nodes run an external program
 
 /// A program's source. Clones are cheap and share the parsed form, so a sweep parses the program only once.
 #[derive(Clone)]
-pub struct ProgramSource(Arc<SharedProgram>);
+pub struct ProgramSource(Arc<ProgramSourceInner>);
 
-struct SharedProgram {
+struct ProgramSourceInner {
     source: Box<str>,
     /// The file it was loaded from, if any.
     file_name: Option<Box<str>>,
     /// The command-line options that selected an external program.
-    options: Vec<String>,
+    command_line_options: Vec<String>,
     /// An external program's saved output, in its lab's encoding.
-    recording: Option<Box<str>>,
+    recorded_output: Option<Box<str>>,
     parsed_cache: OnceLock<Arc<dyn Any + Send + Sync>>,
 }
 
@@ -59,15 +59,15 @@ impl ProgramSource {
     fn from_parts(
         text: &str,
         file_name: Option<Box<str>>,
-        options: Vec<String>,
-        recording: Option<Box<str>>,
+        command_line_options: Vec<String>,
+        recorded_output: Option<Box<str>>,
     ) -> Self {
         let text = text.replace("\r\n", "\n").replace('\r', "\n");
-        Self(Arc::new(SharedProgram {
+        Self(Arc::new(ProgramSourceInner {
             source: text.into(),
             file_name,
-            options,
-            recording,
+            command_line_options,
+            recorded_output,
             parsed_cache: OnceLock::new(),
         }))
     }
@@ -79,12 +79,12 @@ impl ProgramSource {
 
     /// The command-line options that selected an external program. Empty if the program came from a file or a link.
     pub fn command_line_options(&self) -> &[String] {
-        &self.0.options
+        &self.0.command_line_options
     }
 
     /// An external program's saved output, which lets its run play without the program.
-    pub fn recording(&self) -> Option<&str> {
-        self.0.recording.as_deref()
+    pub fn recorded_output(&self) -> Option<&str> {
+        self.0.recorded_output.as_deref()
     }
 
     /// The file the program was loaded from, if any.
@@ -119,14 +119,14 @@ impl fmt::Debug for ProgramSource {
 /// The timers that a program sets, as far as its text shows.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct TimerNamesInProgram {
+pub struct ProgramTimers {
     /// The names that are written as string literals.
     pub literal_names: Vec<String>,
     /// Whether the program also computes names, so that any name may be valid.
     pub has_computed_names: bool,
 }
 
-impl TimerNamesInProgram {
+impl ProgramTimers {
     /// Finds the calls of `function`, whose first argument is a timer's name.
     pub fn from_source(text: &str, function: &str) -> Self {
         let is_code = |(word, piece): &(&str, TokenKind)| *piece != TokenKind::Comment && !word.is_empty();
@@ -225,7 +225,7 @@ fn string_literal_len(text: &str, quote: char) -> usize {
 }
 
 /// Iterates over a program's identifiers and single-word string literals, including repeats.
-pub fn identifiers_and_single_word_strings(text: &str) -> impl Iterator<Item = &str> {
+pub fn identifier_like_words(text: &str) -> impl Iterator<Item = &str> {
     let word = |(range, piece): (Range<usize>, TokenKind)| {
         let word = text.get(range)?;
         match piece {
@@ -259,15 +259,12 @@ mod tests {
             ["\"n2\"", "`a ${1}`", "'no end", "\"\\\"\""]
         );
         assert_eq!(of(TokenKind::Number).collect::<Vec<_>>(), ["12", "4"]);
-        assert_eq!(
-            identifiers_and_single_word_strings(text).collect::<Vec<_>>(),
-            ["start", "send", "n2", "x1"]
-        );
+        assert_eq!(identifier_like_words(text).collect::<Vec<_>>(), ["start", "send", "n2", "x1"]);
     }
 
     #[test]
     fn timer_names_are_found_in_calls() {
-        let scan = |text| TimerNamesInProgram::from_source(text, "set");
+        let scan = |text| ProgramTimers::from_source(text, "set");
         let literal = scan(r#"set("a", 1); /* set("b", 1) */ set( "c" , 2); set("a", 3); log("d")"#);
         assert_eq!(
             (literal.literal_names, literal.has_computed_names),

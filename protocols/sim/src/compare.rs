@@ -12,9 +12,9 @@ pub enum FieldComparison {
     /// The two values are the same.
     Equal,
     /// The first is a smaller number, or a prefix or subset of the second.
-    Behind,
+    FirstBehind,
     /// The first is a larger number, or extends the second.
-    Ahead,
+    FirstAhead,
     /// Neither value extends the other.
     Conflicting,
 }
@@ -23,8 +23,8 @@ impl FieldComparison {
     /// The relation of the second value to the first.
     pub fn reverse(self) -> Self {
         match self {
-            FieldComparison::Behind => FieldComparison::Ahead,
-            FieldComparison::Ahead => FieldComparison::Behind,
+            FieldComparison::FirstBehind => FieldComparison::FirstAhead,
+            FieldComparison::FirstAhead => FieldComparison::FirstBehind,
             symmetric => symmetric,
         }
     }
@@ -42,9 +42,9 @@ impl FieldComparison {
 impl From<Ordering> for FieldComparison {
     fn from(ordering: Ordering) -> Self {
         match ordering {
-            Ordering::Less => FieldComparison::Behind,
+            Ordering::Less => FieldComparison::FirstBehind,
             Ordering::Equal => FieldComparison::Equal,
-            Ordering::Greater => FieldComparison::Ahead,
+            Ordering::Greater => FieldComparison::FirstAhead,
         }
     }
 }

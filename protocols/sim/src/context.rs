@@ -86,7 +86,7 @@ impl<P: Protocol> Context<'_, P> {
 
     /// Returns a new, independent random number generator.
     pub fn new_rng(&mut self) -> KeyedRng {
-        self.kernel.actor_rng(self.actor_index, RandomPurpose::Handler)
+        self.kernel.actor_rng(self.actor_index, RandomPurpose::ActorHandler)
     }
 
     /// Sends a message. A message to this actor itself has no latency.
@@ -104,7 +104,8 @@ impl<P: Protocol> Context<'_, P> {
         let message = match self.kernel.byzantine_behaviour_towards(self.actor_index, target) {
             None => message,
             Some(how) => {
-                let draw = self.kernel.actor_rng(self.actor_index, RandomPurpose::Tamper).random_u64();
+                let draw =
+                    self.kernel.actor_rng(self.actor_index, RandomPurpose::MessageTampering).random_u64();
                 if P::withholds(&message, &how, to, draw) {
                     return;
                 }
@@ -178,7 +179,7 @@ impl<P: Protocol> Context<'_, P> {
 
     /// Reports that this handler took as much real time as `event_equivalents` typical events, so that a caller that advances the run in
     /// slices can end the slice early. This does not affect the run.
-    pub fn report_wall_time_cost(&mut self, event_equivalents: u64) {
+    pub fn report_cpu_cost(&mut self, event_equivalents: u64) {
         self.kernel.reported_cost_in_event_equivalents =
             self.kernel.reported_cost_in_event_equivalents.saturating_add(event_equivalents);
     }
@@ -245,7 +246,7 @@ impl<P: Protocol> Context<'_, P> {
     /// Asserts a condition that only disk damage, a tampered message or a pothole can violate. If it is false, the node
     /// aborts after this handler, as a real process would, and the run continues. Returns `holds`, so that the handler can
     /// return early.
-    pub fn assert_or_abort_node(&mut self, holds: bool, reason: impl FnOnce() -> String) -> bool {
+    pub fn assert_or_abort(&mut self, holds: bool, reason: impl FnOnce() -> String) -> bool {
         if !holds && self.abort_reason.is_none() {
             self.abort_reason = Some(AbortReason { reason: reason().into(), mistake: None });
         }

@@ -15,8 +15,8 @@ macro_rules! aliases {
         use Timers => ClientTimers;
         struct Pace => RequestPacing;
         use Open => OpenRequest;
-        fn piece(word: &str) -> String => truncate_for_error;
-        fn node(word: &str) -> Result<ActorId, String> => parse_node_id;
+        fn piece(word: &str) -> String => excerpt;
+        fn node(word: &str) -> Result<ActorId, String> => parse_node;
         fn addressee(args: &[Arc<str>]) -> Result<(&[Arc<str>], Option<ActorId>), String> => split_target_node;
         fn can_be_asked(node: Option<ActorId>, accepting_nodes: RangeInclusive<u16>) -> Result<(), String> => check_target_node;
         fn unique(number: u64) -> Arc<str> => unique_value;
@@ -32,7 +32,7 @@ macro_rules! aliases {
             fn send(&mut self, is_retry: bool, context: &mut Context<'_, M::Protocol>) => send_open_request;
             fn asked(&mut self, number: u64, context: &mut Context<'_, M::Protocol>) -> Option<&mut OpenRequest<M::Request>> => open_request_if_current;
             fn take(&mut self, number: u64, context: &mut Context<'_, M::Protocol>) -> Option<OpenRequest<M::Request>> => take_request_if_current;
-            fn complete(&mut self, id: OperationId, outcome: OperationOutcome, output: impl IntoIterator<Item = Value>, responder: ActorId, context: &mut Context<'_, M::Protocol>) => record_response_and_finish_request;
+            fn complete(&mut self, id: OperationId, outcome: OperationOutcome, output: impl IntoIterator<Item = Value>, responder: ActorId, context: &mut Context<'_, M::Protocol>) => complete_request;
         }
     } };
     (clock) => { derive::renamed! {
@@ -54,16 +54,12 @@ macro_rules! aliases {
         struct BadCode => ProgramError;
         use Piece => TokenKind;
         fn pieces(text: &str) -> impl Iterator<Item = (Range<usize>, TokenKind)> => tokenize;
-        fn names(text: &str) -> impl Iterator<Item = &str> => identifiers_and_single_word_strings;
+        fn names(text: &str) -> impl Iterator<Item = &str> => identifier_like_words;
         impl ProgramSource {
             fn file(&self) -> Option<&str> => file_name;
             fn read<T: Send + Sync + 'static>(&self, parse: impl Fn(&str) -> T) -> Arc<T> => parse_cached;
         }
-        impl TokenKind {
-            Name => Identifier;
-            Text => StringLiteral;
-            Mark => Punctuation;
-        }
+        impl TokenKind { Name => Identifier; Text => StringLiteral; Mark => Punctuation; }
     } };
     (command) => { derive::renamed! {
         use check => validate_command;
@@ -97,10 +93,10 @@ macro_rules! aliases {
             fn timer_is_set(&self, timer: P::Timer) -> bool => is_timer_set;
             fn stored(&mut self) -> &P::Durable => disk_contents;
             fn work(&mut self, span: Span) => simulate_processing_time;
-            fn took(&mut self, event_equivalents: u64) => report_wall_time_cost;
+            fn took(&mut self, event_equivalents: u64) => report_cpu_cost;
             fn fact(&mut self, fact: P::Fact) => report_fact;
             fn note(&mut self, text: impl FnOnce() -> String) => note_decision;
-            fn require(&mut self, holds: bool, reason: impl FnOnce() -> String) -> bool => assert_or_abort_node;
+            fn require(&mut self, holds: bool, reason: impl FnOnce() -> String) -> bool => assert_or_abort;
             fn fail(&mut self, error: ProgramError) => abort_with_program_error;
             fn invoke(&mut self, function: &'static str, key: &str, input: impl IntoIterator<Item = Value>, label: String) -> OperationId => invoke_operation;
             fn complete(&mut self, operation: OperationId, outcome: OperationOutcome, output: impl IntoIterator<Item = Value>, answered_by: Option<ActorId>) => complete_operation;
@@ -147,9 +143,9 @@ macro_rules! aliases {
         struct Line => PlotSeries;
         use Quantity => PlottedQuantity;
         struct Curve => ReferenceCurve;
-        use Ours => FigureComputationMethod;
-        struct Setting => CurveSetup;
-        use Summary => SummaryStatistic;
+        use Ours => FigureMethod;
+        struct Setting => CurveScenario;
+        use Summary => Statistic;
         impl PlottedQuantity {
             Answered => SuccessRate;
             Unanswered => FailureRate;
@@ -165,11 +161,11 @@ macro_rules! aliases {
         fn facts(trace: &Trace, name: &str) -> f64 => count_facts_named;
         struct Answers => ResponseStats;
         fn percentile(sorted_nanos: &[u64], thousandths: usize) -> f64 => percentile_ms;
-        use counted => count_with_noun;
+        use counted => pluralize;
         impl UnsyncedWrites {
             fn write<P: Protocol>(&mut self, write: P::Write, context: &mut Context<'_, P>) => write_and_sync;
             fn pending(self) -> Option<SyncId> => pending_sync;
-            fn send<P: Protocol>(self, to: ActorId, message: P::Message, context: &mut Context<'_, P>) => send_when_durable;
+            fn send<P: Protocol>(self, to: ActorId, message: P::Message, context: &mut Context<'_, P>) => send_after_sync;
         }
         impl ResponseStats {
             fn of(trace: &Trace, end: Time, is_success: impl Fn(&OperationRecord) -> bool) -> Self => from_trace;
@@ -192,27 +188,17 @@ macro_rules! aliases {
         use Claim => GuaranteeClaim;
         use Measure => MeasureSpec;
         use Mode => InvariantMode;
-        use Verb => LabCommandSpec;
-        impl StopReason {
-            Reached => ReachedTarget;
-            Budget => EventLimit;
-            Quiet => NoMoreEvents;
-        }
+        use Verb => CommandSpec;
+        impl StopReason { Reached => ReachedTargetTime; Budget => EventLimit; Quiet => NoMoreEvents; }
     } };
     (lab::info) => { derive::renamed! {
         impl LabDescription { const NONE: LabDescription => EMPTY; }
         impl LabInfo { const fn of(about: LabDescription) -> Self => from_description; }
-        impl LabCommandSpec {
-            const fn request(name: &'static str, usage: &'static str, doc: &'static str) -> Self => client_request;
-            const fn order(name: &'static str, usage: &'static str, doc: &'static str) -> Self => operator_command;
-        }
-        impl FaultClass {
-            OneWay => OneWayPartition;
-            Slow => SlowNode;
-        }
+        impl CommandSpec { const fn order(name: &'static str, usage: &'static str, doc: &'static str) -> Self => operator; }
+        impl FaultClass { OneWay => OneWayPartition; Slow => SlowNode; }
         impl GuaranteeClaim {
-            fn within(guarantee: &'static str, time_bound: Span, tolerated_faults: &[FaultClass]) -> Self => within_time_bound;
-            fn progress(recovery_time: Span, partial_heal: bool, tolerated_faults: &[FaultClass]) -> Self => progress_after_healing;
+            fn within(guarantee: &'static str, time_bound: Span, tolerated_faults: &[FaultClass]) -> Self => time_bounded;
+            fn progress(recovery_time: Span, partial_heal: bool, tolerated_faults: &[FaultClass]) -> Self => liveness;
         }
     } };
     (names::name) => { derive::renamed! {
@@ -271,24 +257,23 @@ macro_rules! aliases {
         impl RecoveryInfo { fn first_number(&self) -> u64 => first_request_number; }
         impl<'a, P: Protocol> Cluster<'a, P> {
             fn state(&self, id: ActorId) -> Option<&P::Actor> => actor_state;
-            fn clocks(&self, id: ActorId) -> Option<(Time, Time)> => clock_readings;
+            fn clocks(&self, id: ActorId) -> Option<(Time, Time)> => monotonic_and_wall_time;
         }
     } };
     (protocol::monitor) => { derive::renamed! {
         impl MonitorReport {
             fn at(actor_clock: Time, reference_clock: Option<Time>) -> Self => with_clocks;
-            fn clock(&self) -> Time => actor_clock;
-            fn reference(&self) -> Option<Time> => reference_clock;
+            fn clock(&self) -> Time => actor_monotonic_time;
+            fn reference(&self) -> Option<Time> => reference_clock_time;
             fn in_a_whole(self, is_healthy: bool) -> Self => with_cluster_health;
             fn whole(&self) -> bool => is_cluster_healthy;
-            fn broken(&mut self, invariant: impl Place, sentence: String) => report_violation;
+            fn broken(&mut self, invariant: impl Place, sentence: String) => violation;
             fn all_broken(&self) -> impl Iterator<Item = (usize, &str)> => all_violations;
-            fn reached(&mut self, invariant: impl Place) => report_goal_reached;
+            fn reached(&mut self, invariant: impl Place) => goal_reached;
         }
     } };
     (protocol::storage) => { derive::renamed! {
         impl<P: Protocol> Disk<P> {
-            fn durable(&self) -> &P::Durable => durable_state;
             fn written(&self) -> u64 => total_write_count;
             fn unsynced(&self) -> u32 => unsynced_write_count;
             fn latest(&mut self) -> &P::Durable => contents_with_unsynced;
@@ -301,7 +286,14 @@ macro_rules! aliases {
         struct Draw => KeyedRng;
         impl RandomPurpose {
             SecondLatency => DuplicateLatency;
-            Bend => Tamper;
+            Bend => MessageTampering;
+            Handler => ActorHandler;
+            Latency => MessageLatency;
+            Loss => MessageLoss;
+            Duplicate => MessageDuplication;
+            Reorder => MessageReordering;
+            Sync => DiskSyncLatency;
+            Clock => ClockError;
         }
         impl KeyedRng {
             fn word(&mut self) -> u64 => random_u64;
@@ -332,7 +324,7 @@ macro_rules! aliases {
         use Rank => RoleCategory;
         struct Lane => TimelineLane;
         struct Band => ActorStatePeriod;
-        use BandState => ActorTimelineState;
+        use BandState => TimelineState;
         use ArrowEnd => MessageOutcome;
         struct Arrow => MessageArrow;
         struct Arrows => MessageArrows;
@@ -342,13 +334,13 @@ macro_rules! aliases {
         struct Story => TimelineData;
         impl MessageOutcome {
             Flying => InFlight;
-            Cut => Partitioned;
+            Cut => LostToPartition;
             Dropped => DroppedByCommand;
             fn lost(self) -> bool => is_lost;
             fn words(self) -> &'static str => description;
         }
         impl OperationOutcome { Open => Pending; }
-        impl OperationRecord { fn told(&self) -> String => label_with_result; }
+        impl OperationRecord { fn told(&self) -> String => result_label; }
         impl ExecutedCommand { fn is_request(&self) -> bool => is_client_request; }
         impl TimelineData {
             fn band_at(&self, actor: ActorId, at: Time) -> Option<&ActorStatePeriod> => state_period_at;
@@ -363,11 +355,7 @@ macro_rules! aliases {
         struct Note => DecisionNote;
         use Recorder => TraceRecorder;
         use Facts => FactLog;
-        impl EventKind {
-            Start => ActorStarted;
-            Synced => DiskSynced;
-            Verb => LabCommand;
-        }
+        impl EventKind { Start => ActorStarted; Synced => DiskSynced; Verb => LabCommand; }
         impl CausalLinksBlock<'_> { fn all_that_is_of(&self, actors: &ActorSet) -> Option<u64> => mask_if_causally_closed; }
         impl ActorSet {
             fn none_of(all_actors: impl IntoIterator<Item = ActorId>) -> Self => empty_for;
@@ -395,29 +383,27 @@ macro_rules! aliases {
         use CellState => LogCellState;
         struct Cell => LogCell;
         struct Row => LogRow;
-        use Body => StripBody;
+        use Body => StatePanelBody;
         use Tone => Emphasis;
         struct Entry => TableEntry;
         struct Ring => HashRingView;
-        struct RingPoint => RingToken;
+        struct RingPoint => HashRingToken;
         struct Bars => BarChart;
         struct Scale => ClockOffsetChart;
         struct ScaleRow => ClockOffsetRow;
         struct ScaleMark => ClockReading;
         struct Pending => PendingOperation;
         struct View => ClusterView;
+        struct Strip => StatePanel;
+        struct RingKey => HashRingKey;
         impl ActorStatus { Off => NotStarted; }
         impl ActorView {
             fn field(&mut self, id: &'static str, name: &'static str, value: impl ToString, changed_by_fact: &'static str) => add_field;
         }
-        impl Strip { fn entry(&self, actor: ActorId, column: &str) -> Option<&TableEntry> => table_entry; }
-        impl Emphasis {
-            Leading => Leader;
-            Changing => InTransition;
-            Odd => Divergent;
-        }
+        impl StatePanel { fn entry(&self, actor: ActorId, column: &str) -> Option<&TableEntry> => table_entry; }
+        impl Emphasis { Leading => Leader; Changing => InTransition; Odd => Divergent; }
         impl TableEntry {
-            fn tone(self, tone: Emphasis) -> Self => with_emphasis;
+            fn tone(self, tone: Emphasis) -> Self => emphasised;
             fn version(self, version: u64) -> Self => with_version;
             fn detail(self, detail: impl Into<Arc<str>>) -> Self => with_tooltip;
         }

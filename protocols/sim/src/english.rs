@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 /// A count with its noun: "1 key", "3 keys", "2 entries", "4 batches". The noun must have a regular plural.
-pub fn count_with_noun(count: u64, noun: &str) -> String {
+pub fn pluralize(count: u64, noun: &str) -> String {
     if count == 1 { format!("1 {noun}") } else { format!("{count} {}", plural(noun)) }
 }
 
@@ -24,7 +24,7 @@ pub fn plural(noun: &str) -> String {
 }
 
 /// A list in prose: "n1", "n1 and n2", "n1, n2 and n3". Empty if there are no items.
-pub fn join_with_and(items: impl IntoIterator<Item = impl Display>) -> String {
+pub fn join_and(items: impl IntoIterator<Item = impl Display>) -> String {
     join_strings_with_and(items.into_iter().map(|item| item.to_string()).collect())
 }
 
@@ -58,7 +58,7 @@ pub fn with_indefinite_article(noun: &str) -> String {
 }
 
 /// Describes a client's result in a sentence: in quotation marks, unless it is "nothing", which stands for an absent value.
-pub fn quote_client_result(text: &str) -> String {
+pub fn quote_result(text: &str) -> String {
     if text == "nothing" { "an empty result".to_owned() } else { format!("“{text}”") }
 }
 
@@ -81,15 +81,12 @@ mod tests {
     fn nouns_agree_with_their_counts() {
         let counts = [(1, "key"), (2, "key"), (0, "entry"), (2, "batch"), (2, "epoch"), (3, "process")];
         let expected = ["1 key", "2 keys", "0 entries", "2 batches", "2 epochs", "3 processes"];
-        assert_eq!(counts.map(|(count, noun)| count_with_noun(count, noun)), expected);
+        assert_eq!(counts.map(|(count, noun)| pluralize(count, noun)), expected);
     }
 
     #[test]
     fn lists_ordinals_articles_and_capitals() {
-        assert_eq!(
-            [join_with_and([1]), join_with_and([1, 2]), join_with_and([1, 2, 3])],
-            ["1", "1 and 2", "1, 2 and 3"]
-        );
+        assert_eq!([join_and([1]), join_and([1, 2]), join_and([1, 2, 3])], ["1", "1 and 2", "1, 2 and 3"]);
         assert_eq!([2, 4, 11, 21, 22, 103].map(ordinal), ["second", "4th", "11th", "21st", "22nd", "103rd"]);
         assert_eq!(["acceptor", "user"].map(with_indefinite_article), ["an acceptor", "a user"]);
         assert_eq!(["the leader", "n1 leads", ""].map(capitalized), ["The leader", "n1 leads", ""]);

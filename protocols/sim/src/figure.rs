@@ -73,7 +73,7 @@ pub struct Figure {
     /// or ours.
     pub published: &'static [ReferenceCurve],
     /// How the simulated curves, which are compared with the reference curves, are computed.
-    pub ours: FigureComputationMethod,
+    pub ours: FigureMethod,
     /// The deviation from the published values that a test allows: `medians within a quarter`.
     pub tolerance: &'static str,
 }
@@ -124,18 +124,18 @@ pub struct CurveProvenance {
 }
 
 /// A computed point of a figure: the index of its curve, x and y.
-pub type CurveIndexAndPoint = (usize, f64, f64);
+pub type CurvePoint = (usize, f64, f64);
 
 /// How Potholes computes its own version of a published figure.
 #[derive(Clone, Copy, Debug)]
-pub enum FigureComputationMethod {
+pub enum FigureMethod {
     /// The cumulative distribution of a measure over many seeds, with one curve per setting and the fraction of runs on the
     /// vertical axis. A run without a value, such as one that ends before a leader is elected, counts as infinite.
     Distribution {
         /// The ID of the lab's measure to plot.
         measure: &'static str,
         /// The curves.
-        settings: &'static [CurveSetup],
+        settings: &'static [CurveScenario],
         /// The number of runs per curve.
         seeds: u64,
         /// How long each run is.
@@ -150,9 +150,9 @@ pub enum FigureComputationMethod {
         /// The ID of the lab's measure to plot.
         measure: &'static str,
         /// The statistic to plot.
-        summary: SummaryStatistic,
+        summary: Statistic,
         /// The curves.
-        settings: &'static [CurveSetup],
+        settings: &'static [CurveScenario],
         /// The number of runs per point.
         seeds: u64,
         /// How long each run is.
@@ -165,13 +165,13 @@ pub enum FigureComputationMethod {
         /// The number of parts.
         parts: u32,
         /// Computes the points of one part.
-        part: fn(u32) -> Vec<CurveIndexAndPoint>,
+        part: fn(u32) -> Vec<CurvePoint>,
     },
 }
 
 /// The parameters and commands of a curve.
 #[derive(Clone, Copy, Debug)]
-pub struct CurveSetup {
+pub struct CurveScenario {
     /// The curve's name, which matches the published curve's if there is one.
     pub name: &'static str,
     /// Parameter assignments, such as `election_min=150ms`.
@@ -182,7 +182,7 @@ pub struct CurveSetup {
 
 /// The statistic that reduces the values of many runs to one point.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SummaryStatistic {
+pub enum Statistic {
     /// The mean.
     Mean,
     /// A percentile, in basis points.

@@ -32,8 +32,7 @@ mod showing;
 mod slots;
 
 pub use crate::english::{
-    capitalized, count_with_noun, join_with_and, ordinal, plural, quote_client_result,
-    with_indefinite_article,
+    capitalized, join_and, ordinal, plural, pluralize, quote_result, with_indefinite_article,
 };
 pub use charts::enumerate_as_points;
 pub use defaults::{LabSettings, NoFacts, NoMonitor, TickTimer};
@@ -195,7 +194,7 @@ impl UnsyncedWrites {
     }
 
     /// Sends a message as soon as all writes so far are durable.
-    pub fn send_when_durable<P: Protocol>(
+    pub fn send_after_sync<P: Protocol>(
         self,
         to: ActorId,
         message: P::Message,
@@ -212,12 +211,12 @@ impl UnsyncedWrites {
 /// unsynced writes have been lost.
 pub fn abort_on_disk_failure<P: Protocol>(is_disk_full: bool, context: &mut Context<'_, P>) {
     let reason = if is_disk_full { "its disk is full" } else { "its disk failed" };
-    context.assert_or_abort_node(false, || reason.to_owned());
+    context.assert_or_abort(false, || reason.to_owned());
 }
 
 /// The part of a request or lease number that is shown to users. The high 32 bits count the node's restarts; see
 /// [`RecoveryInfo::first_request_number`](crate::RecoveryInfo::first_request_number).
-pub fn strip_incarnation_bits(number: u64) -> u64 {
+pub fn strip_incarnation(number: u64) -> u64 {
     number & u64::from(u32::MAX)
 }
 

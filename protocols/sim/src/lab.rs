@@ -5,7 +5,7 @@ pub(crate) mod info;
 pub(crate) mod pothole;
 
 pub use info::{
-    ClusterLayout, FaultClass, GuaranteeClaim, Invariant, InvariantMode, LabCommandSpec, LabDescription,
+    ClusterLayout, CommandSpec, FaultClass, GuaranteeClaim, Invariant, InvariantMode, LabDescription,
     LabInfo, MeasureSpec, Quorum,
 };
 pub use pothole::Pothole;
@@ -19,7 +19,7 @@ use crate::ids::{ActorId, EventId, MessageId};
 use crate::names::DisplayNames;
 use crate::parameter::{Parameter, Parameters};
 use crate::protocol::{ActorCounts, Protocol};
-use crate::roster::ActorRoster;
+use crate::roster::Roster;
 use crate::rules::RuleFiring;
 use crate::sites::Sites;
 use crate::time::{RunPosition, Time};
@@ -50,7 +50,7 @@ pub struct RunSetup {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StopReason {
     /// The requested moment was reached.
-    ReachedTarget,
+    ReachedTargetTime,
     /// The limit on the number of events was reached.
     EventLimit,
     /// No events remain.
@@ -170,8 +170,8 @@ pub trait Lab: Sync + Send {
         false
     }
     /// Each actor's function under these parameters, such as broker or consumer, for display.
-    fn cast(&self, _parameters: &Parameters) -> ActorRoster {
-        ActorRoster::default()
+    fn cast(&self, _parameters: &Parameters) -> Roster {
+        Roster::default()
     }
     /// The initial value of a plotted fact that reports only changes, and the actor that reports it.
     fn initial_value(&self, _quantity: PlottedQuantity, _parameters: &Parameters) -> Option<(ActorId, f64)> {
@@ -192,7 +192,7 @@ pub trait Lab: Sync + Send {
         &[]
     }
     /// The commands that the lab adds to the kernel's.
-    fn verbs(&self) -> &'static [LabCommandSpec];
+    fn verbs(&self) -> &'static [CommandSpec];
     /// The metrics that the lab computes from a run.
     fn measures(&self) -> &'static [MeasureSpec];
     /// The guarantees that the lab offers with these parameters.
@@ -319,7 +319,7 @@ impl<P: Protocol> Lab for ProtocolLab<P> {
     fn has_whiteboard(&self) -> bool {
         P::WHITEBOARD.is_some()
     }
-    fn cast(&self, parameters: &Parameters) -> ActorRoster {
+    fn cast(&self, parameters: &Parameters) -> Roster {
         P::cast(&P::settings(parameters))
     }
     fn initial_value(&self, quantity: PlottedQuantity, parameters: &Parameters) -> Option<(ActorId, f64)> {
@@ -340,7 +340,7 @@ impl<P: Protocol> Lab for ProtocolLab<P> {
     fn only_claimed(&self) -> &'static [&'static str] {
         P::only_claimed()
     }
-    fn verbs(&self) -> &'static [LabCommandSpec] {
+    fn verbs(&self) -> &'static [CommandSpec] {
         P::verbs()
     }
     fn measures(&self) -> &'static [MeasureSpec] {

@@ -1,16 +1,27 @@
-//! The names that a lab's `impl Protocol` block and metadata need: `use sim::prelude::*;`.
+//! The names that most of a lab's files need: `use sim::prelude::*;`.
 
-pub use crate::kit::{TickTimer, ToleratedFaults};
-pub use crate::lab::{ClusterLayout, FaultClass, GuaranteeClaim, LabCommandSpec, LabDescription, Quorum};
-pub use crate::protocol::Cluster;
-pub use crate::roster::{ActorIcon, ActorRoster};
-pub use crate::timeline_data::{OperationOutcome, OperationRecord, Value};
+pub use crate::client::{Client, OpenRequest, Requests};
+pub use crate::kit::{
+    TickTimer, ToleratedFaults, UnsyncedWrites, join_and, join_or, join_with, percent, pluralize,
+};
+pub use crate::lab::{ClusterLayout, CommandSpec, FaultClass, GuaranteeClaim, LabDescription, Quorum};
+pub use crate::ordered::{SortedMap, SortedSet};
+pub use crate::protocol::{Cluster, MonitorReport};
+pub use crate::roster::{ActorIcon, Roster, client_ids, node_ids};
+pub use crate::timeline_data::{OperationOutcome, OperationRecord, Role, RoleCategory, Value};
 pub use crate::view::ActorView;
-pub use crate::{ActorId, OperationId, Parameters, Protocol, RecoveryInfo, Span, Time};
+pub use crate::{
+    ActorId, ChunkedVec, OperationId, Parameters, Protocol, RecoveryInfo, Span, SyncId, Time, Trace,
+};
+pub use serde::Serialize;
 
-/// The names that a lab's picture needs: `use sim::prelude::drawing::*;`.
+// These traits are imported only for their methods, so a lab can name its own enum `Message`.
+pub use crate::protocol::Message as _;
+pub use crate::timeline_data::ToValue as _;
+pub use rand::RngExt as _;
+
+/// The prelude, plus the names that a lab's picture needs: `use sim::prelude::drawing::*;`.
 pub mod drawing {
-    pub use crate::protocol::Cluster;
+    pub use super::*;
     pub use crate::whiteboard::*;
-    pub use crate::{ActorId, Span, Time};
 }

@@ -11,25 +11,25 @@ pub use data::{Fact, FactValues, Message, Timer};
 pub use monitor::{Monitor, MonitorEvent, MonitorReport, Place};
 
 use crate::clock::{Clock, InherentClockError};
-use crate::code::{ProgramError, TimerNamesInProgram};
+use crate::code::{ProgramError, ProgramTimers};
 use crate::context::Context;
 use crate::figure::{CurveProvenance, Figure, Plot, PlottedQuantity};
 use crate::ids::{ActorId, SyncId};
 use crate::lab::info::{
-    ClusterLayout, FaultClass, GuaranteeClaim, Invariant, LabCommandSpec, LabDescription, LabInfo,
-    MeasureSpec, Quorum,
+    ClusterLayout, CommandSpec, FaultClass, GuaranteeClaim, Invariant, LabDescription, LabInfo, MeasureSpec,
+    Quorum,
 };
 use crate::lab::pothole::Pothole;
 use crate::names::{DisplayNames, Name};
 use crate::network::Network;
 use crate::parameter::{Parameter, Parameters};
 use crate::random::KeyedRng;
-use crate::roster::ActorRoster;
+use crate::roster::Roster;
 use crate::sites::Sites;
 use crate::time::{Span, Time};
 use crate::timeline_data::OperationRecord;
 use crate::trace::Trace;
-use crate::view::{ActorView, Strip};
+use crate::view::{ActorView, StatePanel};
 use crate::whiteboard::{TraceSoFar, Whiteboard};
 use serde::Serialize;
 use std::fmt::Debug;
@@ -101,7 +101,7 @@ pub struct Cluster<'a, P: Protocol> {
 
 impl<'a, P: Protocol> Cluster<'a, P> {
     /// The actors of one kind that are up, with their states: `cluster.running(Actor::server)`.
-    pub fn running_actors<T: 'a>(
+    pub fn running<T: 'a>(
         &self,
         kind: fn(&P::Actor) -> Option<&T>,
     ) -> impl DoubleEndedIterator<Item = (ActorId, &'a T)> + Clone {
@@ -114,7 +114,7 @@ impl<'a, P: Protocol> Cluster<'a, P> {
     }
 
     /// The current readings of an actor's monotonic clock and wall clock.
-    pub fn clock_readings(&self, id: ActorId) -> Option<(Time, Time)> {
+    pub fn monotonic_and_wall_time(&self, id: ActorId) -> Option<(Time, Time)> {
         let (_, clock) = self.clocks.iter().find(|(actor, _)| *actor == id)?;
         Some((clock.monotonic_time(self.now), clock.wall_time(self.now)))
     }
@@ -192,7 +192,7 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         Self::INFO.only_claimed
     }
     /// The commands that the lab adds to the kernel's.
-    fn verbs() -> &'static [LabCommandSpec] {
+    fn verbs() -> &'static [CommandSpec] {
         Self::INFO.verbs
     }
     /// The metrics that the lab computes from a run.
@@ -244,7 +244,7 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         Self::INFO.timers
     }
     /// The timers that `fire` accepts besides [`Protocol::timers`], in a lab whose nodes run a program.
-    fn program_timers(_parameters: &Parameters) -> Option<TimerNamesInProgram> {
+    fn program_timers(_parameters: &Parameters) -> Option<ProgramTimers> {
         None
     }
     /// The timer to which an actor's program has given this name.
@@ -386,13 +386,13 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     fn view(actor: ActorId, state: Option<&Self::Actor>, durable: &Self::Durable, view: &mut ActorView);
 
     /// The lab's tables below the cluster diagram, such as Raft's logs. The first one is shown by default.
-    fn strips(_cluster: &Cluster<'_, Self>) -> Vec<Strip> {
+    fn strips(_cluster: &Cluster<'_, Self>) -> Vec<StatePanel> {
         Vec::new()
     }
 
     /// Each actor's function, such as broker or consumer, for display.
-    fn cast(_settings: &Self::Settings) -> ActorRoster {
-        ActorRoster::default()
+    fn cast(_settings: &Self::Settings) -> Roster {
+        Roster::default()
     }
 
     /// The initial value of a plotted fact that reports only changes, and the actor that reports it.

@@ -31,27 +31,27 @@ pub const fn finalize_hash(mut hash: u64) -> u64 {
 #[repr(u64)]
 pub enum RandomPurpose {
     /// A handler called [`Context::new_rng`](crate::Context::new_rng).
-    Handler = 1,
+    ActorHandler = 1,
     /// Latency of a message.
-    Latency,
+    MessageLatency,
     /// Whether a message is lost.
-    Loss,
+    MessageLoss,
     /// Whether a message is duplicated.
-    Duplicate,
+    MessageDuplication,
     /// The latency of a duplicate.
     DuplicateLatency,
     /// Whether a message is reordered, and its extra delay.
-    Reorder,
+    MessageReordering,
     /// How long a sync takes.
-    Sync,
+    DiskSyncLatency,
     /// How many unsynced writes survive a crash.
     Crash,
     /// How a message is tampered with.
-    Tamper,
+    MessageTampering,
     /// The random faults that are injected into a run.
     Chaos,
     /// A clock's initial skew and drift.
-    Clock,
+    ClockError,
     /// A workload generator's choices.
     Workload,
 }
@@ -173,7 +173,7 @@ mod tests {
     #[test]
     fn a_range_is_the_upper_half_of_a_word_times_its_length() {
         for time in 0..20_000 {
-            let draw = KeyedRng::new(3, RandomPurpose::Handler, 1, time, 0);
+            let draw = KeyedRng::new(3, RandomPurpose::ActorHandler, 1, time, 0);
             let bound = 1 + { draw }.random_u64() % 1_000_000_007;
             let expected = ((u128::from({ draw }.random_u64()) * u128::from(bound)) >> 64) as u64;
             assert_eq!({ draw }.random_range(0..bound), expected);
@@ -185,11 +185,11 @@ mod tests {
 
     #[test]
     fn draws_depend_on_every_part_of_the_key() {
-        let first = |a, b, c, d| KeyedRng::new(a, RandomPurpose::Latency, b, c, d).random_u64();
+        let first = |a, b, c, d| KeyedRng::new(a, RandomPurpose::MessageLatency, b, c, d).random_u64();
         let base = first(1, 2, 3, 4);
         assert_eq!(base, first(1, 2, 3, 4));
         let keys = RandomKeys::new(1);
-        assert_eq!(base, keys.rng_for(RandomPurpose::Latency, 2, 3, 4).random_u64());
+        assert_eq!(base, keys.rng_for(RandomPurpose::MessageLatency, 2, 3, 4).random_u64());
         assert_eq!(
             keys.rng_for(RandomPurpose::Workload, 2, 3, 4),
             KeyedRng::new(1, RandomPurpose::Workload, 2, 3, 4)
@@ -203,12 +203,12 @@ mod tests {
     fn draws_are_even() {
         let mut counts = [0u32; 10];
         for time in 0..10_000 {
-            counts[KeyedRng::new(7, RandomPurpose::Loss, 1, time, 0).random_below(10) as usize] += 1;
+            counts[KeyedRng::new(7, RandomPurpose::MessageLoss, 1, time, 0).random_below(10) as usize] += 1;
         }
         for count in counts {
             assert!((850..1150).contains(&count), "{counts:?}");
         }
-        let mut draw = KeyedRng::new(7, RandomPurpose::Loss, 1, 0, 0);
+        let mut draw = KeyedRng::new(7, RandomPurpose::MessageLoss, 1, 0, 0);
         let mean = (0..10_000).map(|_| draw.random_fraction()).sum::<f64>() / 10_000.0;
         assert!((0.48..0.52).contains(&mean), "{mean}");
     }

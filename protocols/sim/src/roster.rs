@@ -74,16 +74,16 @@ pub struct ActorGroup {
 
 /// A lab's architecture, for display: each actor's function, the groups of actors, and which actors talk to each other.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ActorRoster {
+pub struct Roster {
     actor_kinds: Vec<(ActorId, ActorKind)>,
     groups: Vec<ActorGroup>,
     connections: Vec<[Vec<ActorId>; 2]>,
 }
 
-impl ActorRoster {
+impl Roster {
     /// Assigns these actors a [`ActorKind`] with this name and icon. A later call overrides an earlier one.
     #[must_use]
-    pub fn with_actor_kind(mut self, name: &'static str, icon: ActorIcon, actors: &[ActorId]) -> Self {
+    pub fn with_kind(mut self, name: &'static str, icon: ActorIcon, actors: &[ActorId]) -> Self {
         self.actor_kinds.extend(actors.iter().map(|actor| (*actor, ActorKind { name, icon })));
         self
     }
@@ -150,8 +150,8 @@ mod tests {
 
     #[test]
     fn a_later_part_overrides_an_earlier_one() {
-        let cast = ActorRoster::default().with_actor_kind("broker", ActorIcon::Log, &node_ids(1, 3));
-        let cast = cast.with_actor_kind("controller", ActorIcon::Controller, &node_ids(3, 1));
+        let cast = Roster::default().with_kind("broker", ActorIcon::Log, &node_ids(1, 3));
+        let cast = cast.with_kind("controller", ActorIcon::Controller, &node_ids(3, 1));
         let labels =
             [node_ids(2, 3), client_ids(1)].concat().into_iter().map(|actor| cast.kind_name_and_id(actor));
         assert_eq!(labels.collect::<Vec<_>>(), ["broker n2", "controller n3", "node n4", "client c1"]);
@@ -160,8 +160,8 @@ mod tests {
     #[test]
     fn all_actors_are_connected_until_the_lab_declares_connections() {
         let [n1, n2, c1] = [ActorId::node(1), ActorId::node(2), ActorId::client(1)];
-        assert!(ActorRoster::default().are_connected(n1, n2));
-        let cast = ActorRoster::default().with_connections(&[c1], &[n1, n2]);
+        assert!(Roster::default().are_connected(n1, n2));
+        let cast = Roster::default().with_connections(&[c1], &[n1, n2]);
         assert!(cast.are_connected(n2, c1) && cast.are_connected(c1, n1) && !cast.are_connected(n1, n2));
     }
 }

@@ -176,12 +176,12 @@ pub struct ActorStatePeriod {
     /// The event that started it.
     pub event: EventId,
     /// The actor's state during the period.
-    pub state: ActorTimelineState,
+    pub state: TimelineState,
 }
 
 /// An actor's state on the timeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ActorTimelineState {
+pub enum TimelineState {
     /// The actor is running in this role.
     Role(Role),
     /// The actor is running, but has not reported a role yet.
@@ -204,7 +204,7 @@ pub enum MessageOutcome {
     LostOnLink,
     /// Blocked by a network partition.
     #[serde(rename = "Cut")]
-    Partitioned,
+    LostToPartition,
     /// Dropped by a command.
     #[serde(rename = "Dropped")]
     DroppedByCommand,
@@ -228,7 +228,7 @@ impl MessageOutcome {
             MessageOutcome::InFlight => "in flight",
             MessageOutcome::Delivered => "delivered",
             MessageOutcome::LostOnLink => "lost by the network",
-            MessageOutcome::Partitioned => "blocked by a partition",
+            MessageOutcome::LostToPartition => "blocked by a partition",
             MessageOutcome::DroppedByCommand => "dropped by fault injection",
             MessageOutcome::ReceiverDown => "the receiver was down",
             MessageOutcome::QueueFull => "the receiver's queue was full",
@@ -282,7 +282,7 @@ const MESSAGE_OUTCOMES_BY_CODE: [MessageOutcome; 8] = [
     MessageOutcome::InFlight,
     MessageOutcome::Delivered,
     MessageOutcome::LostOnLink,
-    MessageOutcome::Partitioned,
+    MessageOutcome::LostToPartition,
     MessageOutcome::DroppedByCommand,
     MessageOutcome::ReceiverDown,
     MessageOutcome::QueueFull,
@@ -456,7 +456,7 @@ pub struct OperationRecord {
 impl OperationRecord {
     /// Returns the label with the result: `read: milk`. A read-only transaction shows the values it read; other transactions
     /// show no result.
-    pub fn label_with_result(&self) -> String {
+    pub fn result_label(&self) -> String {
         if self.function == "txn" {
             // The last element identifies the version of an append-only list.
             let seen = |step: &Value| match step {
@@ -604,9 +604,9 @@ mod tests {
             answered_by: None,
             label: "x and y".into(),
         };
-        assert_eq!(operation.label_with_result(), "x and y: [a], [… c]");
+        assert_eq!(operation.result_label(), "x and y: [a], [… c]");
         operation.output.push(step(&["append".into(), "x".into(), "d".into()]));
-        assert_eq!(operation.label_with_result(), "x and y");
+        assert_eq!(operation.result_label(), "x and y");
     }
 
     #[test]

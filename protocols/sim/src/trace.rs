@@ -192,7 +192,7 @@ impl PackedEvent {
     }
 }
 
-/// A placeholder for a timer that does not fit in 32 bits, and is stored in [`EventLog::oversized_timers`].
+/// A placeholder for a timer that does not fit in 32 bits, and is stored in [`EventLog::wide_timer_ids`].
 const OVERSIZED_TIMER_MARKER: u32 = u32::MAX;
 
 /// A run's events, indexed by [`EventId`]. They are stored packed and returned by value.
@@ -200,7 +200,7 @@ const OVERSIZED_TIMER_MARKER: u32 = u32::MAX;
 pub struct EventLog {
     packed: PagedVec<PackedEvent>,
     /// The packed timers that need more than 32 bits, sorted by event index.
-    oversized_timers: Vec<(u32, u64)>,
+    wide_timer_ids: Vec<(u32, u64)>,
 }
 
 list!(EventLog, EventRecord);
@@ -302,26 +302,26 @@ impl EventLog {
 
     #[cold]
     fn push_oversized_timer(&mut self, packed: u64) {
-        self.oversized_timers.push((self.packed.len() as u32, packed));
+        self.wide_timer_ids.push((self.packed.len() as u32, packed));
     }
 
     fn unpack_timer(&self, index: usize, payload: u32) -> u64 {
         if payload != OVERSIZED_TIMER_MARKER {
             return payload.into();
         }
-        let found = self.oversized_timers.binary_search_by_key(&(index as u32), |(event, _)| *event);
-        found.map_or(u64::MAX, |at| self.oversized_timers[at].1)
+        let found = self.wide_timer_ids.binary_search_by_key(&(index as u32), |(event, _)| *event);
+        found.map_or(u64::MAX, |at| self.wide_timer_ids[at].1)
     }
 
     /// Keeps the first `len` events and discards the rest.
     pub fn truncate(&mut self, len: usize) {
         self.packed.truncate(len);
-        self.oversized_timers
-            .truncate(self.oversized_timers.partition_point(|(event, _)| (*event as usize) < len));
+        self.wide_timer_ids
+            .truncate(self.wide_timer_ids.partition_point(|(event, _)| (*event as usize) < len));
     }
 
     fn size_bytes(&self) -> u64 {
-        self.packed.size_bytes() + (self.oversized_timers.capacity() * size_of::<(u32, u64)>()) as u64
+        self.packed.size_bytes() + (self.wide_timer_ids.capacity() * size_of::<(u32, u64)>()) as u64
     }
 }
 

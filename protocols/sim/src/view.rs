@@ -247,18 +247,18 @@ pub struct LogRow {
 
 /// A lab-specific view below the canvas, which shows the protocol's main state.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Strip {
+pub struct StatePanel {
     /// The strip's title, such as `Logs`.
     pub title: &'static str,
     /// The legend, which explains the strip's numbers, colours and fills.
     pub legend: &'static str,
     /// The strip's contents.
-    pub body: StripBody,
+    pub body: StatePanelBody,
 }
 
 /// The contents of a strip. A lab picks the kind that fits, and the UI can draw each kind without knowing the lab.
 #[derive(Clone, Debug, PartialEq)]
-pub enum StripBody {
+pub enum StatePanelBody {
     /// Rows of cells in numbered columns: logs, slots, write-ahead logs.
     Cells(Vec<LogRow>),
     /// Named columns: keys on nodes, accounts on shards, readings of clocks.
@@ -273,18 +273,18 @@ pub enum StripBody {
     Scale(ClockOffsetChart),
 }
 
-impl Strip {
-    /// Returns the rows of a [`StripBody::Cells`] strip. Empty for other kinds.
+impl StatePanel {
+    /// Returns the rows of a [`StatePanelBody::Cells`] strip. Empty for other kinds.
     pub fn rows(&self) -> &[LogRow] {
         match &self.body {
-            StripBody::Cells(rows) => rows,
+            StatePanelBody::Cells(rows) => rows,
             _ => &[],
         }
     }
 
     /// Returns the entry in `actor`'s row and the named column, if the strip is a table.
     pub fn table_entry(&self, actor: ActorId, column: &str) -> Option<&TableEntry> {
-        let StripBody::Table(table) = &self.body else { return None };
+        let StatePanelBody::Table(table) = &self.body else { return None };
         let at = table.columns.iter().position(|name| &**name == column)?;
         table.rows.iter().find(|row| row.actor == Some(actor))?.entries.get(at)
     }
@@ -347,7 +347,7 @@ impl TableEntry {
 
     /// Sets the emphasis.
     #[must_use]
-    pub fn with_emphasis(mut self, tone: Emphasis) -> Self {
+    pub fn emphasised(mut self, tone: Emphasis) -> Self {
         self.tone = tone;
         self
     }
@@ -371,14 +371,14 @@ impl TableEntry {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct HashRingView {
     /// The nodes' tokens, sorted by position. With virtual nodes, each node has several.
-    pub points: Vec<RingToken>,
+    pub points: Vec<HashRingToken>,
     /// The keys, sorted by position.
-    pub keys: Vec<RingKey>,
+    pub keys: Vec<HashRingKey>,
 }
 
 /// A node's token on a ring. The node owns the arc that ends here.
 #[derive(Clone, Debug, PartialEq)]
-pub struct RingToken {
+pub struct HashRingToken {
     /// The position on the ring.
     pub at: u32,
     /// The node that owns the token.
@@ -389,7 +389,7 @@ pub struct RingToken {
 
 /// A key on a ring.
 #[derive(Clone, Debug, PartialEq)]
-pub struct RingKey {
+pub struct HashRingKey {
     /// The key's position on the ring.
     pub at: u32,
     /// The key's name.
@@ -493,7 +493,7 @@ pub struct ClusterView {
     /// The active faults and potholes.
     pub broken: Vec<ActiveFault>,
     /// The lab's strips, starting with the default one.
-    pub strips: Vec<Strip>,
+    pub strips: Vec<StatePanel>,
     /// The pairs of actors that can exchange messages, each listed once.
     pub links: Vec<(ActorId, ActorId)>,
 }

@@ -31,9 +31,9 @@ macro_rules! aliases {
             Waits => WaitForLateGradientObserved;
             GivenUp => FailedWorkerRemovalObserved;
             Found => CorruptGradientDetected;
-            NoSamples => WorkerWithoutSamplesObserved;
-            Again => StepsRedoneFromCheckpointObserved;
-            Refused => RejectedTrainingRequestObserved;
+            NoSamples => EmptyBatchShareObserved;
+            Again => RedoneStepsObserved;
+            Refused => TrainRejectionObserved;
             GaveUp => ClientGiveUpObserved;
         }
     } };
@@ -53,7 +53,7 @@ macro_rules! aliases {
     (descent::model) => { sim::renamed! {
         const WEIGHTS: usize => WEIGHT_COUNT;
         const RIGHT: [i64; WEIGHT_COUNT] => GROUND_TRUTH_WEIGHTS;
-        const ONE: i64 => FIXED_POINT_ONE;
+        const ONE: i64 => FIXED_POINT_SCALE;
         impl Model { fn off(&self) -> u64 => loss; }
     } };
     (descent::server) => { sim::renamed! {
@@ -61,23 +61,20 @@ macro_rules! aliases {
         impl ParameterServer {
             fn store(&self) -> &ServerDurableState => stored_state;
             fn members(&self) -> impl ExactSizeIterator<Item = ActorId> => active_workers;
-            fn writing(&self) -> Option<u64> => step_of_unfinished_checkpoint;
+            fn writing(&self) -> Option<u64> => pending_checkpoint_step;
         }
     } };
     (descent::settings) => { sim::renamed! {
         use Exchange => GradientExchange;
         const MOST: u64 => MAX_STEPS_PER_REQUEST;
         const BARRED: Span => QUARANTINE_DURATION;
-        impl GradientExchange {
-            Ring => RingAllReduce;
-            Server => ParameterServer;
-        }
+        impl GradientExchange { Ring => RingAllReduce; Server => ParameterServer; }
         impl Settings {
-            const SERVER: ActorId => PARAMETER_SERVER_ID;
+            const SERVER: ActorId => SERVER_NODE;
             fn all_workers(&self) -> impl Iterator<Item = ActorId> + Clone + use<> => worker_ids;
             fn samples_of(&self, step: u64) -> std::ops::Range<u64> => sample_range_for_step;
             fn recovery(&self) -> Span => recovery_time_bound;
-            fn is_timely(&self) -> bool => do_timeouts_allow_progress;
+            fn is_timely(&self) -> bool => timeouts_allow_progress;
         }
     } };
     (descent::store) => { sim::renamed! {
@@ -90,7 +87,7 @@ macro_rules! aliases {
         }
     } };
     (descent::worker) => { sim::renamed! {
-        struct Step => StepGradientExchange;
+        struct Step => StepExchangeState;
         impl Worker {
             fn takes_part(&self) -> bool => has_joined_generation;
             fn before(&self, me: ActorId) -> ActorId => previous_in_ring;

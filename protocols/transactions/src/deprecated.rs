@@ -17,10 +17,7 @@ macro_rules! aliases {
         use Customer => BankCustomer;
         use Request => AddressedRequest;
         use Disk => WriteAheadLog;
-        impl Account {
-            const TILL: Account => SELLER;
-            fn named(name: &str) -> Option<Self> => from_name;
-        }
+        impl Account { const TILL: Account => SELLER; fn named(name: &str) -> Option<Self> => from_name; }
         impl AccountPlacement {
             fn on(&self, shard: ActorId) -> impl DoubleEndedIterator<Item = Account> + use<> => accounts_on;
             fn total(&self) -> Coins => total_money;
@@ -45,14 +42,14 @@ macro_rules! aliases {
     } };
     (bank::views_and_metrics) => { sim::renamed! {
         fn logs<'a, P: Protocol>(cluster: &'a Cluster<'_, P>, log: LogAndDurableCountFn<P>) -> impl Iterator<Item = (ActorId, &'a P::Durable, u64)> => node_logs;
-        fn answers(trace: &Trace, end: Time) -> (ResponseStats, f64) => response_stats_and_rejected_percent;
+        fn answers(trace: &Trace, end: Time) -> (ResponseStats, f64) => stats_and_reject_percent;
     } };
     (bank::write_ahead_log) => { sim::renamed! {
         use Disk => WriteAheadLog;
         impl<L: Fold> WriteAheadLog<L> {
             fn durable(&self) -> u64 => durable_record_count;
             fn pending(&self) -> Option<SyncId> => pending_sync;
-            fn write<P: Protocol<Write = L::Record>>(&mut self, record: L::Record, context: &mut Context<'_, P>) => append_without_sync;
+            fn write<P: Protocol<Write = L::Record>>(&mut self, record: L::Record, context: &mut Context<'_, P>) => append_unsynced;
             fn force<P>(&mut self, record: L::Record, context: &mut Context<'_, P>) -> SyncId where P: Protocol<Write = L::Record> => append_and_sync;
             fn send<P: Protocol<Write = L::Record>>(&self, to: sim::ActorId, message: P::Message, context: &mut Context<'_, P>) => send_when_durable;
         }
@@ -104,17 +101,17 @@ macro_rules! aliases {
             fn pay(from: Account, to: Account, amount: Coins) -> Self => transfer;
             fn only_looks(&self) -> bool => is_read_only;
             fn booking(&self, account: Account, name: &Arc<str>) -> Option<LedgerEntry> => entry_appended_to;
-            fn lacks(&self, values_read: &SortedMap<Account, LedgerEntries>, opening: Coins) -> Option<Coins> => lowest_insufficient_household_balance;
+            fn lacks(&self, values_read: &SortedMap<Account, LedgerEntries>, opening: Coins) -> Option<Coins> => overdrawn_balance;
             fn read(verb: &str, args: &[Arc<str>]) -> Result<Self, String> => parse;
-            fn steps(&self, name: &Arc<str>, values_read: Option<&[(Account, LedgerEntries)]>) -> Vec<Value> => to_history_micro_ops;
-            fn reads(&self, values_read: &[(Account, LedgerEntries)]) -> impl Iterator<Item = Value> => to_history_read_ops;
+            fn steps(&self, name: &Arc<str>, values_read: Option<&[(Account, LedgerEntries)]>) -> Vec<Value> => to_history_ops;
+            fn reads(&self, values_read: &[(Account, LedgerEntries)]) -> impl Iterator<Item = Value> => to_read_ops;
             fn command(steps: &[Value]) -> Option<(&'static str, String)> => command_from_micro_ops;
         }
     } };
     (household::view) => { sim::renamed! {
         struct Shown => ShownAccount;
         struct Held => ShownLock;
-        fn accounts(shown: &SortedMap<Account, ShownAccount>, shard_of: impl Fn(Account) -> ActorId, opening: Coins) -> Strip => accounts_strip;
+        fn accounts(shown: &SortedMap<Account, ShownAccount>, shard_of: impl Fn(Account) -> ActorId, opening: Coins) -> StatePanel => accounts_strip;
     } };
     (percolator) => { sim::renamed! {
         use stamp => timestamp;
@@ -125,8 +122,8 @@ macro_rules! aliases {
             Atomic => Atomicity;
             Covered => NoHouseholdOverdrawn;
             Finished => LockRollForwardObserved;
-            RolledBack => LockRollbackByReaderObserved;
-            Gone => LiveWorkerLockRollbackObserved;
+            RolledBack => ReaderRollbackObserved;
+            Gone => SlowWorkerRolledBack;
             Anew => TransactionRetryObserved;
             Skew => WriteSkewRejectionObserved;
             NotEnough => InsufficientFundsObserved;
@@ -158,16 +155,13 @@ macro_rules! aliases {
         use Looks => ReadMode;
         use Pace => CommitMode;
         struct Nodes => NodeLayout;
-        impl CommitMode {
-            Together => Parallel;
-            OneByOne => Sequential;
-        }
+        impl CommitMode { Together => Parallel; OneByOne => Sequential; }
         impl NodeLayout { fn count(self) -> u16 => node_count; }
         impl Settings {
             fn nodes(&self) -> NodeLayout => node_layout;
             fn habits(&self) -> WorkloadMix => workload_mix;
             fn recovery(&self) -> Span => recovery_time_bound;
-            fn is_timely(&self) -> bool => do_timeouts_allow_progress;
+            fn is_timely(&self) -> bool => timeouts_allow_progress;
         }
     } };
     (percolator::store) => { sim::renamed! {
@@ -200,10 +194,7 @@ macro_rules! aliases {
     } };
     (saga) => { sim::renamed! {
         impl Actor { fn log(&self) -> Option<(&SagaLog, u64)> => log_and_durable_count; }
-        impl Timer {
-            Relay => OutboxResend;
-            Patience => SagaDeadline;
-        }
+        impl Timer { Relay => OutboxResend; Patience => SagaDeadline; }
     } };
     (saga::invariants) => { sim::renamed! {
         impl Invariant {
@@ -215,10 +206,10 @@ macro_rules! aliases {
             Done => CompletedOrderObserved;
             Undone => CompensatedOrderObserved;
             Cancelled => CancelledOrderObserved;
-            Overtaken => CompensationBeforeStepObserved;
-            Known => SkippedDuplicateStepObserved;
-            Retry => DuplicateClientRequestObserved;
-            Survives => OrderSurvivingCrashObserved;
+            Overtaken => EarlyCompensationObserved;
+            Known => DuplicateStepObserved;
+            Retry => DuplicateRequestObserved;
+            Survives => OrderResumedObserved;
             LostRecord => UnsyncedRecordLossObserved;
             SoldOut => SoldOutShowObserved;
             NotEnough => InsufficientFundsObserved;
@@ -231,21 +222,18 @@ macro_rules! aliases {
         use Contents => OutboxPayload;
         use Stage => OrderStage;
         use Ending => OrderOutcome;
-        use Change => ParticipantStateChange;
+        use Change => ParticipantChange;
         use Record => LogRecord;
-        struct Entry => RecordWithOutboxMessage;
+        struct Entry => AtomicLogWrite;
         struct Open => OpenOrder;
         struct Session => ClientSession;
         struct Mark => StepResult;
         struct Log => SagaLog;
-        impl OrderOutcome {
-            Done => Completed;
-            fn word(self) -> &'static str => label;
-        }
+        impl OrderOutcome { Done => Completed; fn word(self) -> &'static str => label; }
         impl LogRecord { fn order(&self) -> OrderId => order_id; }
         impl SagaLog {
             fn seats(&self, show: TheatreShow, initial_seats: u64) -> u64 => free_seats;
-            fn moved(&self) -> impl Iterator<Item = (Account, Coins)> => balances_of_written_accounts;
+            fn moved(&self) -> impl Iterator<Item = (Account, Coins)> => written_balances;
             fn times(&self, order: OrderId, step: SagaStep, is_compensation: bool) -> u32 => times_step_applied;
         }
     } };
@@ -288,7 +276,7 @@ macro_rules! aliases {
         impl Settings {
             fn branches(&self) -> AccountPlacement => account_placement;
             fn ending(&self) -> Span => max_order_duration;
-            fn keeps_up(&self) -> bool => can_outpace_resends;
+            fn keeps_up(&self) -> bool => keeps_up_with_resends;
         }
     } };
     (saga::shard) => { sim::renamed! {
@@ -297,11 +285,7 @@ macro_rules! aliases {
     (spanner) => { sim::renamed! {
         use base => replica_core;
         use manager => transaction_manager;
-        impl Timer {
-            Stand => ElectionTimeout;
-            Beat => Heartbeat;
-            Pass => CommitWaitOrReadDue;
-        }
+        impl Timer { Stand => ElectionTimeout; Beat => Heartbeat; Pass => CommitWaitOrReadDue; }
     } };
     (spanner::groups) => { sim::renamed! {
         struct Groups => GroupLayout;
@@ -325,24 +309,24 @@ macro_rules! aliases {
             Stays => SnapshotsAreStable;
             Rise => TimestampsIncrease;
             Waits => SafeTimeWaitObserved;
-            Inherited => InheritedPreparedTransactionObserved;
+            Inherited => InheritedPrepareObserved;
             Wounded => WoundWaitAbortObserved;
-            Aborted => PreparedTransactionAbortObserved;
+            Aborted => PreparedAbortObserved;
             Leads => LeaderReelectionObserved;
             GaveUp => ClientGiveUpObserved;
         }
     } };
     (spanner::leader) => { sim::renamed! {
         impl Leader {
-            fn begin(base: &mut ReplicaCore, context: &mut Context<'_>) -> Self => take_over;
+            fn begin(base: &mut ReplicaCore, context: &mut Context<'_>) -> Self => from_election_win;
             fn manager(&self) -> &TransactionManager => transaction_manager;
             fn lease(&self) -> Time => lease_expiry;
-            fn on_stored(&mut self, from: ActorId, length: u64, sent_at: Time, context: &Context<'_>) => on_append_acknowledged;
+            fn on_stored(&mut self, from: ActorId, length: u64, sent_at: Time, context: &Context<'_>) => on_append_ack;
             fn on_lacks(&mut self, from: ActorId, first_missing: u64) => on_missing_records;
             fn beat(&mut self, base: &ReplicaCore, context: &mut Context<'_>) => send_heartbeat;
             fn on_wanted(&mut self, request: Message, base: &mut ReplicaCore, context: &mut Context<'_>) => on_leader_request;
             fn rang(&mut self) => on_wake_timer;
-            fn go_on(&mut self, base: &mut ReplicaCore, context: &mut Context<'_>) => apply_serve_and_replicate;
+            fn go_on(&mut self, base: &mut ReplicaCore, context: &mut Context<'_>) => make_progress;
         }
     } };
     (spanner::log) => { sim::renamed! {
@@ -383,17 +367,14 @@ macro_rules! aliases {
     } };
     (spanner::settings) => { sim::renamed! {
         use Looks => ReadMode;
-        impl ReadMode {
-            Now => Strong;
-            Past => Stale;
-        }
+        impl ReadMode { Now => Strong; Past => Stale; }
         impl Settings {
             fn groups(&self) -> GroupLayout => group_layout;
             fn habits(&self) -> WorkloadMix => workload_mix;
             fn now(&self, wall: Time) -> TimeInterval => truetime_interval;
             fn crystal(&self, draw: &mut KeyedRng) -> InherentClockError => random_clock_error;
             fn recovery(&self) -> Span => recovery_time_bound;
-            fn is_timely(&self) -> bool => do_timeouts_allow_progress;
+            fn is_timely(&self) -> bool => timeouts_allow_progress;
         }
     } };
     (spanner::store) => { sim::renamed! {
@@ -408,14 +389,11 @@ macro_rules! aliases {
         use Phase => TransactionPhase;
         struct Open => OpenTransaction;
         struct Manager => TransactionManager;
-        impl TransactionPhase {
-            Waits => WaitingForLocks;
-            Holds => HoldingLocks;
-        }
+        impl TransactionPhase { Waits => WaitingForLocks; Holds => HoldingLocks; }
         impl OpenTransaction { fn claim(&self) -> &LockSet => lock_set; }
         impl TransactionManager {
             fn open(&self) -> impl Iterator<Item = (&TransactionAttempt, &OpenTransaction)> => open_transactions;
-            fn go_on(&mut self, term: BallotAndLease, base: &mut ReplicaCore, context: &mut Context<'_>) -> Option<Span> => advance_transactions_and_safe_time;
+            fn go_on(&mut self, term: BallotAndLease, base: &mut ReplicaCore, context: &mut Context<'_>) -> Option<Span> => advance_all;
         }
     } };
     (spanner::txn) => { sim::renamed! {
@@ -447,11 +425,7 @@ macro_rules! aliases {
         }
     } };
     (two_phase::fact) => { sim::renamed! {
-        impl AbortCause {
-            Idle => PrepareTimedOut;
-            Again => ExecutionLostBeforePrepare;
-            Patience => TimedOutInDoubt;
-        }
+        impl AbortCause { Idle => PrepareTimedOut; Again => ExecutionLost; Patience => TimedOutInDoubt; }
     } };
     (two_phase::invariants) => { sim::renamed! {
         impl Invariant {
@@ -463,17 +437,17 @@ macro_rules! aliases {
             Overdrawn => NoAccountOverdrawn;
             Locks => NoOrphanedLocks;
             Ends => InDoubtResolved;
-            Gone => CoordinatorCrashedBeforeDeciding;
-            Blocked => BlockingByInDoubtObserved;
+            Gone => CoordinatorCrashUndecided;
+            Blocked => InDoubtBlockingObserved;
             DoubtSurvives => InDoubtAfterRestartObserved;
-            DecisionSurvives => CommitResentAfterRestart;
+            DecisionSurvives => CommitResendObserved;
             Presumed => PresumedAbortObserved;
             Helped => OutcomeLearnedFromPeer;
             Died => WaitDieAbortObserved;
             Waited => LockWaitObserved;
             NotEnough => InsufficientFundsObserved;
             No => ParticipantVotedNo;
-            Retry => DuplicateClientRequestObserved;
+            Retry => DuplicateRequestObserved;
             LostRecord => UnsyncedRecordLossObserved;
             GaveUp => ClientGiveUpObserved;
             Audit => SuccessfulAuditObserved;
@@ -486,7 +460,7 @@ macro_rules! aliases {
         struct Locks => LockTable;
         impl AcquireResult { Held => Granted; }
         impl LockTable {
-            fn restore(&mut self, account: Account, claim: LockRequest) => grant_without_conflict_check;
+            fn restore(&mut self, account: Account, claim: LockRequest) => grant_unchecked;
             fn release(&mut self, id: TransactionId) => release_all;
         }
     } };
@@ -499,7 +473,7 @@ macro_rules! aliases {
         impl LogRecord { fn id(&self) -> Option<TransactionId> => transaction_id; }
         impl TransactionLog {
             fn is_settled(&self, id: TransactionId) -> bool => is_finished_everywhere;
-            fn moved(&self) -> impl Iterator<Item = (Account, Coins)> => balances_of_written_accounts;
+            fn moved(&self) -> impl Iterator<Item = (Account, Coins)> => written_balances;
         }
     } };
     (two_phase::message) => { sim::renamed! {
@@ -513,17 +487,14 @@ macro_rules! aliases {
         impl Settings {
             fn branches(&self) -> AccountPlacement => account_placement;
             fn exchange(&self) -> Span => max_message_exchange_time;
-            fn keeps_up(&self) -> bool => can_outpace_resends;
+            fn keeps_up(&self) -> bool => keeps_up_with_resends;
             fn doubt(&self) -> Span => max_time_in_doubt;
         }
     } };
     (two_phase::shard) => { sim::renamed! {
         use Stage => ParticipantStage;
         struct Task => ParticipantTransaction;
-        impl ParticipantStage {
-            Waiting => WaitingForLock;
-            Active => Executed;
-        }
+        impl ParticipantStage { Waiting => WaitingForLock; Active => Executed; }
         impl Shard {
             fn disk(&self) -> &WriteAheadLog<TransactionLog> => write_ahead_log;
             fn tasks(&self) -> &SortedMap<TransactionId, ParticipantTransaction> => transactions;
@@ -536,10 +507,7 @@ macro_rules! aliases {
         use Part => ParticipantOperation;
         fn parts(order: BankRequest, branches: &AccountPlacement) -> SortedMap<ActorId, ParticipantOperation> => split_by_shard;
         impl TransactionId { fn version(self) -> u64 => log_colour_index; }
-        impl ParticipantOperation {
-            Read => ReadAllAccounts;
-            fn writes(self) -> bool => is_write;
-        }
+        impl ParticipantOperation { Read => ReadAllAccounts; fn writes(self) -> bool => is_write; }
     } };
 }
 

@@ -2,7 +2,7 @@
 
 use sim::names::Name;
 
-const PLACEHOLDER_NAME: Name = Name::reworded_text("", "");
+const PLACEHOLDER_NAME: Name = Name::reworded("", "");
 
 /// The number of entries in all of the parts.
 pub(crate) const fn total_name_count(tables: &[&[Name]]) -> usize {

@@ -4,17 +4,17 @@
 use sim::ordered::SortedSet;
 use sim::timeline_data::MessageOutcome;
 use sim::trace::EventKind;
-use sim::whiteboard::{DiagramItem, ItemStyle, Lane, LaneArrow, LaneDiagram, Panel, TraceSoFar};
+use sim::whiteboard::{DiagramItem, ItemStyle, Lane, LaneArrow, Panel, Swimlanes, TraceSoFar};
 use sim::{ActorId, Span, Time};
 
 /// How far back from its focus a picture reads.
 const MAX_DIAGRAM_LOOKBACK: Span = Span::secs(30);
 /// The maximum number of identical arrows between two lanes. A lost message is drawn only once.
-const MAX_ARROWS_PER_REPEATED_MESSAGE: usize = 4;
+const MAX_REPEATED_ARROWS: usize = 4;
 
 /// The period that a picture reads. It ends shortly after a recent violation, or else at the present.
-pub fn recent_period(past: &TraceSoFar<'_>) -> (Time, Time) {
-    let focus = past.violation_time_or_now();
+pub fn diagram_time_range(past: &TraceSoFar<'_>) -> (Time, Time) {
+    let focus = past.focus_time();
     (Time(focus.0.saturating_sub(MAX_DIAGRAM_LOOKBACK.0)), past.now().min(focus + Span::secs(2)))
 }
 
@@ -43,8 +43,8 @@ pub fn add_violation_note(panel: &mut Panel, diagnosis: Option<&str>, past: &Tra
 
 /// Builds a sequence diagram of one transaction or order from the facts about it.
 pub struct SequenceDiagram<'a> {
-    past: &'a TraceSoFar<'a>,
-    lanes: LaneDiagram,
+    trace_so_far: &'a TraceSoFar<'a>,
+    lanes: Swimlanes,
     /// The actor of each lane.
     lane_actors: Vec<ActorId>,
     /// The times at which an actor took a step in this transaction. Messages sent or received then are drawn.
@@ -52,10 +52,10 @@ pub struct SequenceDiagram<'a> {
 }
 
 impl<'a> SequenceDiagram<'a> {
-    pub fn new(past: &'a TraceSoFar<'a>) -> Self {
+    pub fn new(trace_so_far: &'a TraceSoFar<'a>) -> Self {
         Self {
-            past,
-            lanes: LaneDiagram::default(),
+            trace_so_far,
+            lanes: Swimlanes::default(),
             lane_actors: Vec::new(),
             actor_activity_times: Vec::new(),
         }
@@ -65,9 +65,7 @@ impl<'a> SequenceDiagram<'a> {
     pub fn add_lane(&mut self, actor: ActorId, heading: &str) {
         if !self.lane_actors.contains(&actor) {
             self.lane_actors.push(actor);
-            self.lanes
-                .lanes
-                .push(Lane::new(DiagramItem::new(heading, ItemStyle::Plain).select_on_click(actor)));
+            self.lanes.lanes.push(Lane::new(DiagramItem::new(heading, ItemStyle::Plain).selecting(actor)));
         }
     }
 
@@ -108,8 +106,8 @@ impl<'a> SequenceDiagram<'a> {
         mut self,
         is_open: bool,
         arrow_label: fn(&'static str) -> Option<&'static str>,
-    ) -> LaneDiagram {
-        let (past, now) = (self.past, recent_period(self.past).1);
+    ) -> Swimlanes {
+        let (past, now) = (self.trace_so_far, diagram_time_range(self.trace_so_far).1);
         let first = self.actor_activity_times.first().map_or(now, |(at, _)| *at);
         let last = self.actor_activity_times.last().filter(|_| !is_open).map_or(now, |(at, _)| *at);
         let (mut from, mut to) = (first, last);
@@ -153,7 +151,7 @@ impl<'a> SequenceDiagram<'a> {
             |it: &&LaneArrow| (it.from.0, it.to.0, &it.item) == (arrow.from.0, arrow.to.0, &arrow.item);
         match (arrow.item.style, arrows.iter().filter(is_same).count()) {
             (ItemStyle::Down, 0) => arrows.insert(0, arrow),
-            (ItemStyle::Down, _) | (_, MAX_ARROWS_PER_REPEATED_MESSAGE..) => {}
+            (ItemStyle::Down, _) | (_, MAX_REPEATED_ARROWS..) => {}
             _ => arrows.push(arrow),
         }
     }
@@ -161,7 +159,7 @@ impl<'a> SequenceDiagram<'a> {
     /// Whether a message was sent or received in one of the moments. One that waited for a sync belongs to the moment that
     /// requested the sync.
     fn is_relevant_message(&self, message: &sim::timeline_data::MessageArrow) -> bool {
-        let events = &self.past.trace().events;
+        let events = &self.trace_so_far.trace().events;
         let synced =
             events.get(message.sent_by.0 as usize).filter(|event| event.kind == EventKind::DiskSynced);
         let requested = synced.and_then(|event| events.get(event.trigger.0 as usize)).map(|event| event.at);

@@ -6,7 +6,7 @@ use rand::{Rng, RngExt};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::{Request, RequestOutcome, Workload, response};
+use crate::{RequestOutcome, Workload, WorkloadRequest, response};
 
 /// The shape of a generated workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -44,7 +44,7 @@ pub struct LogEndOffsets(BTreeMap<String, i64>);
 
 impl LogEndOffsets {
     /// Records the offset from a successful `send_to_log`. Other responses are ignored.
-    pub fn record_response(&mut self, request: &Request, answer: &RequestOutcome) {
+    pub fn record_response(&mut self, request: &WorkloadRequest, answer: &RequestOutcome) {
         let RequestOutcome::Ok(output) = answer else { return };
         if request.function != "send" {
             return;
@@ -61,11 +61,11 @@ impl LogEndOffsets {
 
 /// One client's state. The values it writes are unique across clients, because they encode its index and a counter.
 #[derive(Clone, Debug, Serialize)]
-pub struct Client {
+pub struct WorkloadClient {
     workload: Workload,
     options: WorkloadOptions,
     client_index: u16,
-    client_count: u16,
+    total_client_count: u16,
     /// The number of unique values generated so far.
     generated_value_count: u64,
     /// The last value seen for each key.
@@ -82,17 +82,17 @@ pub struct Client {
     has_more_to_poll: bool,
 }
 
-impl Client {
+impl WorkloadClient {
     /// Creates client number `client_index`, counting from 0, out of `client_count` clients, with the default options.
     pub fn new(workload: Workload, client_index: u16, client_count: u16) -> Self {
         Self::with_options(workload, client_index, client_count, WorkloadOptions::default_for(workload))
     }
 
-    /// Like [`Client::new`], with these options.
+    /// Like [`WorkloadClient::new`], with these options.
     pub fn with_options(
         workload: Workload,
         client_index: u16,
-        client_count: u16,
+        total_client_count: u16,
         options: WorkloadOptions,
     ) -> Self {
         let (last_seen_value_by_key, next_poll_offset_by_log, uncommitted_offset_by_log) = Default::default();
@@ -100,7 +100,7 @@ impl Client {
             workload,
             options,
             client_index,
-            client_count,
+            total_client_count,
             generated_value_count: 0,
             last_seen_value_by_key,
             next_poll_offset_by_log,
@@ -117,28 +117,30 @@ impl Client {
     }
 
     /// Generates the next random request.
-    pub fn next_request<R: Rng>(&mut self, rng: &mut R) -> Request {
+    pub fn next_request<R: Rng>(&mut self, rng: &mut R) -> WorkloadRequest {
         match self.workload {
-            Workload::Echo => Request::echo(format!("Please echo {}", self.next_unique_value()).into()),
-            Workload::UniqueIds => Request::generate_id(),
+            Workload::Echo => {
+                WorkloadRequest::echo(format!("Please echo {}", self.next_unique_value()).into())
+            }
+            Workload::UniqueIds => WorkloadRequest::generate_id(),
             Workload::Broadcast | Workload::GSet if rng.random_range(0..2) == 0 => {
-                Request::add_element_or_delta(self.workload, self.next_unique_value().into())
+                WorkloadRequest::add_element_or_delta(self.workload, self.next_unique_value().into())
             }
             Workload::PnCounter if rng.random_range(0..2) == 0 => {
-                Request::add_element_or_delta(self.workload, rng.random_range(-5_i64..5).into())
+                WorkloadRequest::add_element_or_delta(self.workload, rng.random_range(-5_i64..5).into())
             }
             Workload::GCounter if rng.random_range(0..2) == 0 => {
-                Request::add_element_or_delta(self.workload, rng.random_range(0_i64..5).into())
+                WorkloadRequest::add_element_or_delta(self.workload, rng.random_range(0_i64..5).into())
             }
             Workload::Broadcast | Workload::GSet | Workload::PnCounter | Workload::GCounter => {
-                Request::read_all()
+                WorkloadRequest::read_all()
             }
             Workload::LinKv => self.next_register_request(rng),
-            Workload::Election => Request::query_leader(),
-            Workload::Lock if self.may_hold_lock => Request::release_lock(),
+            Workload::Election => WorkloadRequest::query_leader(),
+            Workload::Lock if self.may_hold_lock => WorkloadRequest::release_lock(),
             Workload::Lock => {
                 self.may_hold_lock = true;
-                Request::acquire_lock()
+                WorkloadRequest::acquire_lock()
             }
             Workload::Kafka => self.next_log_request(rng),
             Workload::TxnListAppend | Workload::TxnRwRegister => {
@@ -151,37 +153,37 @@ impl Client {
                         _ => json!([writes, key, self.next_unique_value()]),
                     }
                 };
-                Request::txn((0..steps).map(step).collect())
+                WorkloadRequest::txn((0..steps).map(step).collect())
             }
         }
     }
 
-    /// Like [`Client::next_request`], but one `lin-kv` request in 16 is a compare-and-set from 0. Half of those go to a key that
-    /// is not in use yet. With [`Client::without_zero_writes`], a correct node rejects them all.
-    pub fn next_request_with_blind_cas<R: Rng>(&mut self, rng: &mut R) -> Request {
+    /// Like [`WorkloadClient::next_request`], but one `lin-kv` request in 16 is a compare-and-set from 0. Half of those go to a key that
+    /// is not in use yet. With [`WorkloadClient::without_zero_writes`], a correct node rejects them all.
+    pub fn next_request_or_blind_cas<R: Rng>(&mut self, rng: &mut R) -> WorkloadRequest {
         if self.workload != Workload::LinKv || rng.random_range(0..16) != 0 {
             return self.next_request(rng);
         }
         let key = self.first_active_key() + rng.random_range(0..2 * u64::from(self.options.keys.max(1)));
-        Request::cas(key.into(), 0.into(), self.next_unique_value().into())
+        WorkloadRequest::cas(key.into(), 0.into(), self.next_unique_value().into())
     }
 
     /// The next request of a client that only reads, or `None` if the workload has no [final reads](Workload::has_final_reads).
-    pub fn next_read(&self) -> Option<Request> {
+    pub fn next_read_only_request(&self) -> Option<WorkloadRequest> {
         match self.workload {
             Workload::Kafka if self.next_poll_offset_by_log.is_empty() => Some(self.assign_logs_request()),
             Workload::Kafka => Some(self.poll_logs_request()),
-            workload => workload.has_final_reads().then(Request::read_all),
+            workload => workload.has_final_reads().then(WorkloadRequest::read_all),
         }
     }
 
     /// Returns the next final read, or `None` when there are no more. Call it after writes have stopped and the cluster has
     /// had time to converge. Most workloads have a single final read.
-    pub fn next_final_read(&mut self) -> Option<Request> {
+    pub fn next_final_read(&mut self) -> Option<WorkloadRequest> {
         let first = !std::mem::replace(&mut self.has_started_final_reads, true);
         match self.workload {
             Workload::Broadcast | Workload::GSet | Workload::PnCounter | Workload::GCounter => {
-                first.then(Request::read_all)
+                first.then(WorkloadRequest::read_all)
             }
             Workload::Kafka if first && self.next_poll_offset_by_log.is_empty() => {
                 self.has_more_to_poll = true;
@@ -194,7 +196,7 @@ impl Client {
     }
 
     /// Whether there are acknowledged messages that this client has not polled. They may still be replicating, so the caller
-    /// can retry with [`Client::restart_final_reads`].
+    /// can retry with [`WorkloadClient::restart_final_reads`].
     pub fn has_unpolled_messages(&self, log_ends: &LogEndOffsets) -> bool {
         log_ends
             .0
@@ -202,7 +204,7 @@ impl Client {
             .any(|(log, end)| self.next_poll_offset_by_log.get(log).is_none_or(|next| next <= end))
     }
 
-    /// Restarts the final reads, so that [`Client::next_final_read`] returns requests again.
+    /// Restarts the final reads, so that [`WorkloadClient::next_final_read`] returns requests again.
     pub fn restart_final_reads(&mut self) {
         // A client that knows no logs must list them first.
         self.has_started_final_reads = !self.next_poll_offset_by_log.is_empty();
@@ -213,17 +215,21 @@ impl Client {
     ///
     /// # Errors
     /// Describes what is wrong with a malformed response.
-    pub fn handle_response(&mut self, request: &Request, body: &Value) -> Result<RequestOutcome, String> {
-        self.handle_response_with_stable_errors(request, body).map_err(|error| crate::reword_error(&error))
+    pub fn handle_response(
+        &mut self,
+        request: &WorkloadRequest,
+        body: &Value,
+    ) -> Result<RequestOutcome, String> {
+        self.handle_response_hashable(request, body).map_err(|error| crate::reword_error(&error))
     }
 
-    /// Like [`Client::handle_response`], but the error's text is the same in every release, so it can be hashed.
+    /// Like [`WorkloadClient::handle_response`], but the error's text is the same in every release, so it can be hashed.
     ///
     /// # Errors
     /// If the reply is malformed. Pass the text through [`reword_error`](crate::reword_error) before showing it.
-    pub fn handle_response_with_stable_errors(
+    pub fn handle_response_hashable(
         &mut self,
-        request: &Request,
+        request: &WorkloadRequest,
         body: &Value,
     ) -> Result<RequestOutcome, String> {
         let answer = response::interpret_response(self.workload, request, body)?;
@@ -239,7 +245,7 @@ impl Client {
         Ok(answer)
     }
 
-    fn record_result(&mut self, request: &Request, output: &[Value]) {
+    fn record_result(&mut self, request: &WorkloadRequest, output: &[Value]) {
         let key = &request.key;
         match (self.workload, request.function) {
             (Workload::LinKv, function) => {
@@ -286,7 +292,7 @@ impl Client {
     fn next_unique_value(&mut self) -> u64 {
         let value = self
             .generated_value_count
-            .saturating_mul(self.client_count.max(1).into())
+            .saturating_mul(self.total_client_count.max(1).into())
             .saturating_add(self.client_index.into());
         self.generated_value_count += 1;
         value
@@ -297,7 +303,7 @@ impl Client {
         let WorkloadOptions { keys, writes, .. } = self.options;
         let keys = u64::from(keys.max(1));
         // The number of writes by one client before the window moves.
-        let share = (keys * u64::from(writes.max(1)) / u64::from(self.client_count.max(1))).max(1);
+        let share = (keys * u64::from(writes.max(1)) / u64::from(self.total_client_count.max(1))).max(1);
         self.generated_value_count / share * keys
     }
 
@@ -305,27 +311,27 @@ impl Client {
         self.first_active_key() + rng.random_range(0..u64::from(self.options.keys.max(1)))
     }
 
-    fn next_register_request(&mut self, rng: &mut impl Rng) -> Request {
+    fn next_register_request(&mut self, rng: &mut impl Rng) -> WorkloadRequest {
         let (first, key) = (self.first_active_key(), self.random_key(rng));
         // Forget the keys that have left the window.
         self.last_seen_value_by_key.retain(|known, _| known.parse::<u64>().is_ok_and(|known| known >= first));
         let seen = self.last_seen_value_by_key.get(&key.to_string()).copied();
         match (rng.random_range(0..3), seen) {
-            (0, _) => Request::write(key.into(), self.next_unique_value().into()),
-            (1, Some(seen)) => Request::cas(key.into(), seen.into(), self.next_unique_value().into()),
-            _ => Request::read_key(key.into()),
+            (0, _) => WorkloadRequest::write(key.into(), self.next_unique_value().into()),
+            (1, Some(seen)) => WorkloadRequest::cas(key.into(), seen.into(), self.next_unique_value().into()),
+            _ => WorkloadRequest::read_key(key.into()),
         }
     }
 
-    fn next_log_request(&mut self, rng: &mut impl Rng) -> Request {
+    fn next_log_request(&mut self, rng: &mut impl Rng) -> WorkloadRequest {
         if self.next_poll_offset_by_log.is_empty() {
             return self.assign_logs_request();
         }
         if !self.uncommitted_offset_by_log.is_empty() {
-            return Request::commit_offsets(&std::mem::take(&mut self.uncommitted_offset_by_log));
+            return WorkloadRequest::commit_offsets(&std::mem::take(&mut self.uncommitted_offset_by_log));
         }
         match rng.random_range(0..2) {
-            0 => Request::send_to_log(
+            0 => WorkloadRequest::send_to_log(
                 rng.random_range(0..self.options.keys.max(1)).to_string(),
                 self.next_unique_value().into(),
             ),
@@ -333,12 +339,12 @@ impl Client {
         }
     }
 
-    fn assign_logs_request(&self) -> Request {
-        Request::assign_logs((0..self.options.keys.max(1)).map(|log| log.to_string()).collect())
+    fn assign_logs_request(&self) -> WorkloadRequest {
+        WorkloadRequest::assign_logs((0..self.options.keys.max(1)).map(|log| log.to_string()).collect())
     }
 
-    fn poll_logs_request(&self) -> Request {
-        Request::poll_logs(&self.next_poll_offset_by_log)
+    fn poll_logs_request(&self) -> WorkloadRequest {
+        WorkloadRequest::poll_logs(&self.next_poll_offset_by_log)
     }
 }
 

@@ -5,15 +5,15 @@
 macro_rules! aliases {
     (client) => { derive::renamed! {
         impl WorkloadOptions { fn of(workload: Workload) -> Self => default_for; }
-        impl LogEndOffsets { fn hear(&mut self, request: &Request, answer: &RequestOutcome) => record_response; }
-        impl Client {
+        impl LogEndOffsets { fn hear(&mut self, request: &WorkloadRequest, answer: &RequestOutcome) => record_response; }
+        impl WorkloadClient {
             fn with(workload: Workload, client_index: u16, client_count: u16, options: WorkloadOptions) -> Self => with_options;
             fn without_zero(self) -> Self => without_zero_writes;
-            fn ask<R: Rng>(&mut self, rng: &mut R) -> Request => next_request;
-            fn last(&mut self) -> Option<Request> => next_final_read;
+            fn ask<R: Rng>(&mut self, rng: &mut R) -> WorkloadRequest => next_request;
+            fn last(&mut self) -> Option<WorkloadRequest> => next_final_read;
             fn is_behind(&self, log_ends: &LogEndOffsets) -> bool => has_unpolled_messages;
             fn look_again(&mut self) => restart_final_reads;
-            fn answer(&mut self, request: &Request, body: &Value) -> Result<RequestOutcome, String> => handle_response;
+            fn answer(&mut self, request: &WorkloadRequest, body: &Value) -> Result<RequestOutcome, String> => handle_response;
         }
     } };
     (crate) => { derive::renamed! {
@@ -21,6 +21,8 @@ macro_rules! aliases {
         use Ends => LogEndOffsets;
         use Options => WorkloadOptions;
         use Service => MaelstromService;
+        use Client => WorkloadClient;
+        use Request => WorkloadRequest;
         impl Workload {
             fn model(self) -> &'static str => model_name;
             fn has_last_reads(self) -> bool => has_final_reads;
@@ -28,23 +30,20 @@ macro_rules! aliases {
         }
     } };
     (request) => { derive::renamed! {
-        impl Request {
-            fn read(workload: Workload, function: &str, arguments: &[&str]) -> Result<Request, String> => parse;
+        impl WorkloadRequest {
+            fn read(workload: Workload, function: &str, arguments: &[&str]) -> Result<WorkloadRequest, String> => parse;
             fn changes_nothing(&self) -> bool => is_read_only;
             fn unanswered(&self) -> RequestOutcome => timeout_outcome;
         }
     } };
     (service) => { derive::renamed! {
         impl MaelstromService {
-            fn all() -> [MaelstromService; 4] => one_of_each;
+            fn all() -> [MaelstromService; 4] => all_services;
             fn answer<R: Rng>(&mut self, caller: &str, body: &Value, rng: &mut R) -> Value => handle_request;
         }
     } };
     (topology) => { derive::renamed! {
-        impl Topology {
-            Total => FullMesh;
-            fn body(self, names: &[String]) -> Value => message_body;
-        }
+        impl Topology { Total => FullMesh; fn body(self, names: &[String]) -> Value => message_body; }
     } };
 }
 

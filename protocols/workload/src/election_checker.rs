@@ -12,10 +12,7 @@ pub struct LeaderByTerm(BTreeMap<i64, Arc<str>>);
 impl LeaderByTerm {
     /// Records the results of a `leader` request. If they contradict an earlier response, returns the term, the leader that
     /// they name and the leader that was named first.
-    pub fn record_leader_and_find_conflict<'a>(
-        &mut self,
-        output: &'a [Value],
-    ) -> Option<(i64, &'a str, Arc<str>)> {
+    pub fn record_or_find_conflict<'a>(&mut self, output: &'a [Value]) -> Option<(i64, &'a str, Arc<str>)> {
         let [Value::String(leader), term] = output else { return None };
         let term = term.as_i64()?;
         let first = self.0.entry(term).or_insert_with(|| leader.as_str().into());
@@ -31,11 +28,8 @@ mod tests {
     fn a_second_leader_in_a_term_is_a_conflict() {
         let mut leaders = LeaderByTerm::default();
         for (leader, term) in [("n1".into(), 1), (Value::Null, 1), ("n1".into(), 1), ("n2".into(), 2)] {
-            assert_eq!(leaders.record_leader_and_find_conflict(&[leader, term.into()]), None);
+            assert_eq!(leaders.record_or_find_conflict(&[leader, term.into()]), None);
         }
-        assert_eq!(
-            leaders.record_leader_and_find_conflict(&["n3".into(), 1.into()]),
-            Some((1, "n3", "n1".into()))
-        );
+        assert_eq!(leaders.record_or_find_conflict(&["n3".into(), 1.into()]), Some((1, "n3", "n1".into())));
     }
 }

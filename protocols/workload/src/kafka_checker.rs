@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use serde_json::{Map, Value};
 
-use crate::{Request, truncate};
+use crate::{WorkloadRequest, truncate};
 
 /// The ways in which a response can be wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -42,7 +42,7 @@ pub struct SuccessfulResponse<'a> {
     /// The node that responded.
     pub node: &'a str,
     /// The request that this response answers.
-    pub request: &'a Request,
+    pub request: &'a WorkloadRequest,
     /// The results, from [`RequestOutcome::Ok`](crate::RequestOutcome::Ok).
     pub output: &'a [Value],
     /// The response's body.
@@ -55,7 +55,7 @@ pub struct SuccessfulResponse<'a> {
 
 /// The attempts to send one message to one log.
 #[derive(Clone, Debug, Default)]
-struct SendAttempts {
+struct MessageSendAttempts {
     attempt_count: u64,
     rejection_count: u64,
     /// The first offset at which a client saw the message.
@@ -74,18 +74,18 @@ type Violation = (LogAnomaly, String);
 
 /// What clients know about the logs. Logs and messages are identified by their JSON text.
 #[derive(Clone, Debug, Default)]
-pub struct LogChecker {
+pub struct KafkaLogChecker {
     /// The attempts to send each message, keyed by log and message.
-    attempts_by_log_and_message: BTreeMap<(Arc<str>, Arc<str>), SendAttempts>,
+    attempts_by_log_and_message: BTreeMap<(Arc<str>, Arc<str>), MessageSendAttempts>,
     /// The messages that clients have seen, keyed by log and offset.
     entries_by_log_and_offset: BTreeMap<(Arc<str>, i64), ObservedLogEntry>,
     /// Each log (by its plain name) and offset that a client has tried to commit.
     attempted_offset_commits: BTreeSet<(Arc<str>, i64)>,
 }
 
-impl LogChecker {
+impl KafkaLogChecker {
     /// Records that a client has sent a request.
-    pub fn record_invocation(&mut self, request: &Request) {
+    pub fn record_invocation(&mut self, request: &WorkloadRequest) {
         match (request.function, request.input.first()) {
             ("send", _) => self.send_attempts_mut(request).attempt_count += 1,
             ("commit_offsets", Some(Value::Object(offsets))) => {
@@ -98,7 +98,7 @@ impl LogChecker {
     }
 
     /// Records that a request definitely failed.
-    pub fn record_rejection(&mut self, request: &Request) {
+    pub fn record_rejection(&mut self, request: &WorkloadRequest) {
         if request.function == "send" {
             self.send_attempts_mut(request).rejection_count += 1;
         }
@@ -136,7 +136,7 @@ impl LogChecker {
         violations
     }
 
-    fn send_attempts_mut(&mut self, request: &Request) -> &mut SendAttempts {
+    fn send_attempts_mut(&mut self, request: &WorkloadRequest) -> &mut MessageSendAttempts {
         self.attempts_by_log_and_message
             .entry((json_text(&request.body["key"]), json_text(&request.body["msg"])))
             .or_default()
@@ -285,9 +285,9 @@ mod tests {
     use crate::{RequestOutcome, Workload, response};
 
     /// Sends a request, given as words, and returns the rules that the response violates.
-    fn exchange(checker: &mut LogChecker, words: &str, mut body: Value) -> Vec<LogAnomaly> {
+    fn exchange(checker: &mut KafkaLogChecker, words: &str, mut body: Value) -> Vec<LogAnomaly> {
         let words: Vec<&str> = words.split(' ').collect();
-        let request = Request::parse(Workload::Kafka, words[0], &words[1..]).unwrap();
+        let request = WorkloadRequest::parse(Workload::Kafka, words[0], &words[1..]).unwrap();
         checker.record_invocation(&request);
         body["type"] =
             if body["code"].is_null() { format!("{}_ok", words[0]).into() } else { "error".into() };
@@ -312,7 +312,7 @@ mod tests {
 
     #[test]
     fn each_rule_fires_on_its_own_violation() {
-        let mut checker = LogChecker::default();
+        let mut checker = KafkaLogChecker::default();
         for (words, body) in [
             ("send a 10", json!({"offset": 0})),
             ("send a 11", json!({"offset": 1})),

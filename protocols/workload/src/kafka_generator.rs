@@ -4,25 +4,25 @@
 //! other logs instead. Each log is twice as popular as the next, and is retired after a fixed number of messages. The sources
 //! are `maelstrom.workload.kafka`, `jepsen.tests.kafka` and `elle.txn`.
 //!
-//! [`Client`](crate::Client) generates a simpler mix over a fixed set of logs, and needs no shared state.
+//! [`WorkloadClient`](crate::WorkloadClient) generates a simpler mix over a fixed set of logs, and needs no shared state.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use rand::{Rng, RngExt};
 use serde_json::Value;
 
-use crate::{Request, WorkloadOptions};
+use crate::{WorkloadOptions, WorkloadRequest};
 
 /// One operation in this many is an assignment.
-const OPERATIONS_PER_ASSIGNMENT: u32 = 64;
+const OPS_PER_LOG_ASSIGNMENT: u32 = 64;
 /// One assignment in this many includes every log that has unpolled messages.
-const ASSIGNMENTS_PER_CATCH_UP: u32 = 3;
+const CATCH_UP_ASSIGN_PERIOD: u32 = 3;
 
 /// A log that still receives messages.
 #[derive(Clone, Copy, Debug)]
 struct ActiveLog {
-    key: u64,
-    message_count: u32,
+    log_key: u64,
+    sent_message_count: u32,
 }
 
 /// The state that all clients of the `kafka` workload share.
@@ -30,20 +30,20 @@ struct ActiveLog {
 pub struct KafkaGenerator {
     /// The logs in use, from the most popular to the least.
     active_logs: Vec<ActiveLog>,
-    next_key: u64,
+    next_log_key: u64,
     max_messages_per_log: u32,
     /// The highest acknowledged offset of each log.
-    acknowledged_ends: BTreeMap<String, i64>,
+    max_acked_offset_by_log: BTreeMap<String, i64>,
     /// The highest offset of each log that any client has polled.
-    polled_ends: BTreeMap<String, i64>,
+    max_polled_offset_by_log: BTreeMap<String, i64>,
 }
 
 /// One client's position in its assigned logs. A client that restarts gets a new, empty consumer.
 #[derive(Clone, Debug, Default)]
 pub struct KafkaConsumer {
-    next_offsets: BTreeMap<String, i64>,
+    next_offset_by_log: BTreeMap<String, i64>,
     /// The offsets that the final polls have yet to reach.
-    remaining_ends: BTreeMap<String, i64>,
+    target_offset_by_log: BTreeMap<String, i64>,
 }
 
 impl KafkaGenerator {
@@ -51,38 +51,44 @@ impl KafkaGenerator {
     pub fn new(options: WorkloadOptions) -> Self {
         let log_count = u64::from(options.keys.max(1));
         Self {
-            active_logs: (0..log_count).rev().map(|key| ActiveLog { key, message_count: 0 }).collect(),
-            next_key: log_count,
+            active_logs: (0..log_count)
+                .rev()
+                .map(|log_key| ActiveLog { log_key, sent_message_count: 0 })
+                .collect(),
+            next_log_key: log_count,
             max_messages_per_log: options.writes.max(1),
-            acknowledged_ends: BTreeMap::new(),
-            polled_ends: BTreeMap::new(),
+            max_acked_offset_by_log: BTreeMap::new(),
+            max_polled_offset_by_log: BTreeMap::new(),
         }
     }
 
     /// Generates the next request of the client that owns `consumer`.
-    pub fn next_request(&mut self, consumer: &KafkaConsumer, rng: &mut impl Rng) -> Request {
+    pub fn next_request(&mut self, consumer: &KafkaConsumer, rng: &mut impl Rng) -> WorkloadRequest {
         // The number of trailing zeros is geometrically distributed.
         let rank = rng.next_u64().trailing_zeros() as usize % self.active_logs.len();
         let log = &mut self.active_logs[rank];
-        if rng.random_range(0..OPERATIONS_PER_ASSIGNMENT) == 0 {
-            let mut logs = BTreeSet::from([log.key.to_string()]);
-            if rng.random_range(0..ASSIGNMENTS_PER_CATCH_UP) == 0 {
-                let is_unpolled = |(log, end): &(&String, &i64)| self.polled_ends.get(*log) < Some(*end);
-                logs.extend(self.acknowledged_ends.iter().filter(is_unpolled).map(|(log, _)| log.clone()));
+        if rng.random_range(0..OPS_PER_LOG_ASSIGNMENT) == 0 {
+            let mut logs = BTreeSet::from([log.log_key.to_string()]);
+            if rng.random_range(0..CATCH_UP_ASSIGN_PERIOD) == 0 {
+                let is_unpolled =
+                    |(log, end): &(&String, &i64)| self.max_polled_offset_by_log.get(*log) < Some(*end);
+                logs.extend(
+                    self.max_acked_offset_by_log.iter().filter(is_unpolled).map(|(log, _)| log.clone()),
+                );
             }
-            return Request::assign_logs(logs.into_iter().collect());
+            return WorkloadRequest::assign_logs(logs.into_iter().collect());
         }
         if rng.random_range(0..2) == 0 {
-            return Request::poll_logs(&consumer.next_offsets);
+            return WorkloadRequest::poll_logs(&consumer.next_offset_by_log);
         }
-        if log.message_count == self.max_messages_per_log {
-            *log = ActiveLog { key: self.next_key, message_count: 0 };
-            self.next_key += 1;
+        if log.sent_message_count == self.max_messages_per_log {
+            *log = ActiveLog { log_key: self.next_log_key, sent_message_count: 0 };
+            self.next_log_key += 1;
             // Elle also chooses again at this point, which makes polls slightly more common than sends.
             return self.next_request(consumer, rng);
         }
-        log.message_count += 1;
-        Request::send_to_log(log.key.to_string(), log.message_count.into())
+        log.sent_message_count += 1;
+        WorkloadRequest::send_to_log(log.log_key.to_string(), log.sent_message_count.into())
     }
 
     /// Records the results of a successful request. If it was a poll that returned messages, this returns the request that
@@ -90,22 +96,23 @@ impl KafkaGenerator {
     pub fn record_result(
         &mut self,
         consumer: &mut KafkaConsumer,
-        request: &Request,
+        request: &WorkloadRequest,
         output: &[Value],
-    ) -> Option<Request> {
+    ) -> Option<WorkloadRequest> {
         let results = output.first()?;
         match request.function {
             "assign" => {
                 // Maelstrom's clients ignore the committed offsets, and poll from their own position or from 0.
-                let position = |log: &str| (log.to_owned(), *consumer.next_offsets.get(log).unwrap_or(&0));
-                consumer.next_offsets =
+                let position =
+                    |log: &str| (log.to_owned(), *consumer.next_offset_by_log.get(log).unwrap_or(&0));
+                consumer.next_offset_by_log =
                     results.as_array()?.iter().filter_map(Value::as_str).map(position).collect();
                 None
             }
             // [["send", log, [offset, message]]]
             "send" => {
                 raise_offset(
-                    &mut self.acknowledged_ends,
+                    &mut self.max_acked_offset_by_log,
                     results[0][1].as_str()?,
                     results[0][2][0].as_i64()?,
                 );
@@ -117,15 +124,15 @@ impl KafkaGenerator {
                 for (log, pairs) in results[0][1].as_object()? {
                     let offsets = pairs.as_array().into_iter().flatten().filter_map(|pair| pair[0].as_i64());
                     // Later polls repeat every remembered log, so ignore the logs that a node makes up.
-                    let is_known =
-                        consumer.next_offsets.contains_key(log) || self.acknowledged_ends.contains_key(log);
+                    let is_known = consumer.next_offset_by_log.contains_key(log)
+                        || self.max_acked_offset_by_log.contains_key(log);
                     let Some(highest) = offsets.max().filter(|_| is_known) else { continue };
-                    raise_offset(&mut consumer.next_offsets, log, highest.saturating_add(1));
-                    raise_offset(&mut self.polled_ends, log, highest);
+                    raise_offset(&mut consumer.next_offset_by_log, log, highest.saturating_add(1));
+                    raise_offset(&mut self.max_polled_offset_by_log, log, highest);
                     polled.insert(log.clone(), highest);
                 }
-                consumer.remaining_ends.retain(|log, end| polled.get(log) < Some(&*end));
-                (!polled.is_empty()).then(|| Request::commit_offsets(&polled))
+                consumer.target_offset_by_log.retain(|log, end| polled.get(log) < Some(&*end));
+                (!polled.is_empty()).then(|| WorkloadRequest::commit_offsets(&polled))
             }
             _ => None,
         }
@@ -133,24 +140,24 @@ impl KafkaGenerator {
 
     /// Returns a consumer for the final polls. It reads every log from offset 0 to the highest offset seen so far.
     pub fn final_consumer(&self) -> KafkaConsumer {
-        let mut remaining_ends = self.acknowledged_ends.clone();
-        for (log, end) in &self.polled_ends {
-            raise_offset(&mut remaining_ends, log, *end);
+        let mut target_offset_by_log = self.max_acked_offset_by_log.clone();
+        for (log, end) in &self.max_polled_offset_by_log {
+            raise_offset(&mut target_offset_by_log, log, *end);
         }
-        let next_offsets = remaining_ends.keys().map(|log| (log.clone(), 0)).collect();
-        KafkaConsumer { next_offsets, remaining_ends }
+        let next_offset_by_log = target_offset_by_log.keys().map(|log| (log.clone(), 0)).collect();
+        KafkaConsumer { next_offset_by_log, target_offset_by_log }
     }
 }
 
 impl KafkaConsumer {
     /// Whether a consumer from [`KafkaGenerator::final_consumer`] has reached the end of every log.
     pub fn has_caught_up(&self) -> bool {
-        self.remaining_ends.is_empty()
+        self.target_offset_by_log.is_empty()
     }
 
     /// Returns the next final poll, or `None` once the consumer has caught up.
-    pub fn next_final_poll(&self) -> Option<Request> {
-        (!self.has_caught_up()).then(|| Request::poll_logs(&self.next_offsets))
+    pub fn next_final_poll(&self) -> Option<WorkloadRequest> {
+        (!self.has_caught_up()).then(|| WorkloadRequest::poll_logs(&self.next_offset_by_log))
     }
 }
 

@@ -20,13 +20,13 @@
 //! # Workloads
 //! | workload | requests and responses | guarantee |
 //! |-|-|-|
-//! | `echo` | `echo{echo}` → `{echo}` | the response repeats the request, which [`Client::handle_response`] checks |
+//! | `echo` | `echo{echo}` → `{echo}` | the response repeats the request, which [`WorkloadClient::handle_response`] checks |
 //! | `unique-ids` | `generate` → `{id}` | no ID is issued twice |
 //! | `broadcast` | `broadcast{message}`, `read` → `{messages}` | no acknowledged or observed value is lost |
 //! | `g-set` | `add{element}`, `read` → `{value}` | no acknowledged or observed value is lost |
 //! | `pn-counter`, `g-counter` | `add{delta}`, `read` → `{value}` | the final reads return the sum |
 //! | `lin-kv` | `read{key}` → `{value}`, `write{key,value}`, `cas{key,from,to}` | linearizable |
-//! | `kafka` | `send{key,msg}` → `{offset}`, `poll{offsets}` → `{msgs}`, `commit_offsets{offsets}`, `list_committed_offsets{keys}` → `{offsets}` | the rules of [`LogChecker`]: no message is lost, skipped, reordered or fabricated |
+//! | `kafka` | `send{key,msg}` → `{offset}`, `poll{offsets}` → `{msgs}`, `commit_offsets{offsets}`, `list_committed_offsets{keys}` → `{offsets}` | the rules of [`KafkaLogChecker`]: no message is lost, skipped, reordered or fabricated |
 //! | `lock` | `acquire`, `release` | mutual exclusion |
 //! | `election` | `leader` → `{leader, term}` | at most one leader per term ([`LeaderByTerm`]) |
 //! | `txn-list-append`, `txn-rw-register` | `txn{txn}` → `{txn}` | strict serializability |
@@ -56,12 +56,12 @@ use std::str::FromStr;
 
 use serde::{Serialize, Serializer};
 
-pub use client::{Client, LogEndOffsets, WorkloadOptions};
+pub use client::{LogEndOffsets, WorkloadClient, WorkloadOptions};
 pub use election_checker::LeaderByTerm;
 pub use error::{ErrorCode, error_code};
-pub use kafka_checker::{LogAnomaly, LogChecker, SuccessfulResponse};
+pub use kafka_checker::{KafkaLogChecker, LogAnomaly, SuccessfulResponse};
 pub use kafka_generator::{KafkaConsumer, KafkaGenerator};
-pub use request::Request;
+pub use request::WorkloadRequest;
 pub use response::RequestOutcome;
 pub use service::MaelstromService;
 pub use topology::Topology;
@@ -158,12 +158,12 @@ impl Workload {
         }
     }
 
-    /// Whether the workload ends with final reads; see [`Client::next_final_read`].
+    /// Whether the workload ends with final reads; see [`WorkloadClient::next_final_read`].
     pub fn has_final_reads(self) -> bool {
         matches!(self.model_name(), "set" | "counter" | "kafka")
     }
 
-    /// Whether only the final reads ([`Client::next_final_read`]) are checked, because a counter may lag until then.
+    /// Whether only the final reads ([`WorkloadClient::next_final_read`]) are checked, because a counter may lag until then.
     pub fn checks_only_final_reads(self) -> bool {
         matches!(self, Workload::PnCounter | Workload::GCounter)
     }

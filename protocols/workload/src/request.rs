@@ -12,7 +12,7 @@ const MAX_ARGUMENTS: u16 = 200;
 
 /// A client request.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Request {
+pub struct WorkloadRequest {
     /// The operation's name in the models of `check`.
     pub function: &'static str,
     /// The key. Empty if there is only one object, or if the arguments name the keys.
@@ -42,13 +42,13 @@ fn usage_text(workload: Workload) -> &'static str {
     }
 }
 
-impl Request {
+impl WorkloadRequest {
     /// Parses a manual request, such as `write` with the arguments `1` and `2`. Each argument is read as JSON, or else as a
     /// string.
     ///
     /// # Errors
     /// If the request is invalid for the workload. The error lists the valid requests.
-    pub fn parse(workload: Workload, function: &str, arguments: &[&str]) -> Result<Request, String> {
+    pub fn parse(workload: Workload, function: &str, arguments: &[&str]) -> Result<WorkloadRequest, String> {
         use Workload as W;
         let wrong = || {
             let words: Vec<&str> = std::iter::once(function).chain(arguments.iter().copied()).collect();

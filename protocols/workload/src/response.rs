@@ -6,7 +6,7 @@
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::{Request, Workload, truncate};
+use crate::{Workload, WorkloadRequest, truncate};
 
 /// The outcome of a request.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -27,7 +27,7 @@ const MAX_QUOTED_CHARS: u16 = 160;
 /// Validates a response to `request` and returns its outcome.
 pub(crate) fn interpret_response(
     workload: Workload,
-    request: &Request,
+    request: &WorkloadRequest,
     body: &Value,
 ) -> Result<RequestOutcome, String> {
     let request_type = request.body["type"].as_str().unwrap_or_default();

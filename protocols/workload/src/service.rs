@@ -107,11 +107,11 @@ impl LwwReplica {
 type NewValueAndResponse = (Option<Value>, Value);
 
 impl MaelstromService {
-    /// The names of the services, in the order of [`MaelstromService::one_of_each`].
+    /// The names of the services, in the order of [`MaelstromService::all_services`].
     pub const NAMES: [&str; 4] = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
 
     /// Creates an empty instance of each service.
-    pub fn one_of_each() -> [MaelstromService; 4] {
+    pub fn all_services() -> [MaelstromService; 4] {
         let new = |name, state| MaelstromService {
             name,
             state,
@@ -161,11 +161,11 @@ impl MaelstromService {
     /// Handles a request from `caller`, and returns the response's body without `in_reply_to`. By default, a store holds 64
     /// MB of JSON.
     pub fn handle_request<R: Rng>(&mut self, caller: &str, body: &Value, rng: &mut R) -> Value {
-        self.handle_sized_request(caller, body, body.to_string().len() as u64, rng)
+        self.handle_request_with_size(caller, body, body.to_string().len() as u64, rng)
     }
 
     /// Like [`MaelstromService::handle_request`], but a value that the request stores counts as `size` bytes.
-    pub fn handle_sized_request<R: Rng>(
+    pub fn handle_request_with_size<R: Rng>(
         &mut self,
         caller: &str,
         body: &Value,
@@ -317,7 +317,7 @@ mod tests {
 
     #[test]
     fn a_full_store_rejects_updates() {
-        for mut store in MaelstromService::one_of_each().into_iter().take(3) {
+        for mut store in MaelstromService::all_services().into_iter().take(3) {
             // Start almost full.
             store.stored_bytes = DEFAULT_CAPACITY_BYTES - 20_000;
             let name = store.name();

@@ -5,7 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use rand::TryRng;
 use serde_json::{Value, json};
 
-use crate::{Client, LogEndOffsets, MaelstromService, Request, RequestOutcome, Workload, WorkloadOptions};
+use crate::{
+    LogEndOffsets, MaelstromService, RequestOutcome, Workload, WorkloadClient, WorkloadOptions,
+    WorkloadRequest,
+};
 
 /// A deterministic generator: a mixed Weyl sequence.
 pub struct Draws(pub u64);
@@ -137,7 +140,8 @@ fn names_read_back() {
 fn clients_send_valid_requests_with_unique_values() {
     for workload in Workload::ALL.iter().copied() {
         let (mut server, mut draws) = (Server::default(), Draws(7));
-        let mut clients: Vec<Client> = (0..3).map(|who| Client::new(workload, who, 3)).collect();
+        let mut clients: Vec<WorkloadClient> =
+            (0..3).map(|who| WorkloadClient::new(workload, who, 3)).collect();
         let mut functions = BTreeSet::new();
         let mut written = BTreeSet::new();
         for turn in 0..1500 {
@@ -199,8 +203,8 @@ fn all_clients_rotate_keys_together() {
     let mut draws = Draws(1);
     let options = WorkloadOptions { keys: 2, writes: 10, steps: 1 };
     let mut writes: BTreeMap<String, u64> = BTreeMap::new();
-    let mut clients: Vec<Client> =
-        (0..4).map(|who| Client::with_options(Workload::TxnListAppend, who, 4, options)).collect();
+    let mut clients: Vec<WorkloadClient> =
+        (0..4).map(|who| WorkloadClient::with_options(Workload::TxnListAppend, who, 4, options)).collect();
     for turn in 0..4000 {
         let request = clients[turn % 4].next_request(&mut draws);
         if request.input[0][0] == "append" {
@@ -214,8 +218,8 @@ fn all_clients_rotate_keys_together() {
 fn told(workload: &str, words: &str, reply: Value) -> Result<RequestOutcome, String> {
     let workload: Workload = workload.parse()?;
     let words: Vec<&str> = words.split(' ').collect();
-    let request = Request::parse(workload, words[0], &words[1..])?;
-    Client::new(workload, 0, 1).handle_response(&request, &reply)
+    let request = WorkloadRequest::parse(workload, words[0], &words[1..])?;
+    WorkloadClient::new(workload, 0, 1).handle_response(&request, &reply)
 }
 
 #[test]
@@ -323,10 +327,12 @@ fn invalid_manual_requests_list_the_valid_ones() {
     ] {
         let words: Vec<&str> = words.split(' ').collect();
         let workload: Workload = workload.parse().unwrap();
-        let wrong = Request::parse(workload, words[0], &words[1..]).unwrap_err();
+        let wrong = WorkloadRequest::parse(workload, words[0], &words[1..]).unwrap_err();
         assert!(wrong.contains("which accepts"), "{wrong}");
     }
-    assert!(Request::parse(Workload::Echo, "echo", &["x"; 201]).unwrap_err().contains("200 arguments"));
+    assert!(
+        WorkloadRequest::parse(Workload::Echo, "echo", &["x"; 201]).unwrap_err().contains("200 arguments")
+    );
 }
 
 /// All services, with a generator for their random choices.
@@ -341,7 +347,7 @@ impl Services {
 
 #[test]
 fn services_do_what_is_asked() {
-    let mut services = Services(MaelstromService::one_of_each(), Draws(3));
+    let mut services = Services(MaelstromService::all_services(), Draws(3));
     for name in ["lin-kv", "seq-kv", "lww-kv"] {
         let mut ask = |body: Value| services.ask(name, "n0", body);
         assert_eq!(ask(json!({"type": "read", "key": "a"}))["code"], 20, "{name}");
@@ -371,7 +377,7 @@ fn services_do_what_is_asked() {
 
 #[test]
 fn services_are_as_stale_as_they_may_be_and_no_more() {
-    let mut services = Services(MaelstromService::one_of_each(), Draws(5));
+    let mut services = Services(MaelstromService::all_services(), Draws(5));
     let (mut old, mut lost) = (0, 0);
     for name in ["lin-kv", "seq-kv", "lww-kv"] {
         let mut last = 0;
@@ -398,9 +404,10 @@ fn services_are_as_stale_as_they_may_be_and_no_more() {
 #[test]
 fn a_lagging_client_repeats_its_final_reads() {
     let mut server = Server::default();
-    let (mut writer, mut reader) = (Client::new(Workload::Kafka, 0, 2), Client::new(Workload::Kafka, 1, 2));
+    let (mut writer, mut reader) =
+        (WorkloadClient::new(Workload::Kafka, 0, 2), WorkloadClient::new(Workload::Kafka, 1, 2));
     let mut ends = LogEndOffsets::default();
-    let mut ask = |client: &mut Client, request: &Request, hides: bool| {
+    let mut ask = |client: &mut WorkloadClient, request: &WorkloadRequest, hides: bool| {
         let mut reply = server.reply(Workload::Kafka, &request.body);
         if hides {
             reply["msgs"] = json!({});
@@ -409,7 +416,7 @@ fn a_lagging_client_repeats_its_final_reads() {
         ends.record_response(request, &answer);
         client.has_unpolled_messages(&ends)
     };
-    let send = Request::parse(Workload::Kafka, "send", &["0", "7"]).unwrap();
+    let send = WorkloadRequest::parse(Workload::Kafka, "send", &["0", "7"]).unwrap();
     assert!(ask(&mut writer, &send, false), "it has not polled what it sent itself");
     // At first, the message has not reached the reader's node.
     for hides in [true, false] {

@@ -31,7 +31,7 @@ const ERROR_REWORDINGS: &[(&str, &str)] = &[
         "“txn” must have the same number of operations as the request ({1}), but it has {2}"),
 ];
 
-/// Returns the display wording of an error from [`Client::handle_response_with_stable_errors`](crate::Client::handle_response_with_stable_errors).
+/// Returns the display wording of an error from [`WorkloadClient::handle_response_hashable`](crate::WorkloadClient::handle_response_hashable).
 /// Any other text is returned unchanged.
 pub fn reword_error(text: &str) -> String {
     let reworded = ERROR_REWORDINGS

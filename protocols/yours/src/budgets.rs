@@ -5,8 +5,8 @@
 //! because a protocol without snapshots does more work as its log grows.
 
 use super::Context;
-use super::lang::{PerEventResourceLimits, format_bytes};
-use super::limits::{INITIAL_EVENT_LIMITS, KB, MB};
+use super::lang::{EventLimits, format_bytes};
+use super::limits::{INITIAL_LIMITS, KB, MB};
 use super::settings::Settings;
 use sim::Span;
 use sim::budget::ResourceBudget;
@@ -16,7 +16,7 @@ const LIMIT_GROWTH_PERIOD: Span = Span::secs(120);
 /// The upper bound on the growing limit for the memory that one event may allocate, in bytes.
 const MAX_EVENT_ALLOCATION_BYTES: u64 = 256 * MB;
 /// The initial capacity of the token bucket for steps.
-const INITIAL_STEP_ALLOWANCE: u64 = 10_000_000;
+const INITIAL_STEP_BUDGET: u64 = 10_000_000;
 /// The maximum memory of all messages in flight. It does not grow, so that delaying a link cannot exhaust the host's memory.
 const MAX_BYTES_IN_FLIGHT: u64 = 192 * MB;
 /// The bytes that a logged line occupies in the trace, in addition to its text.
@@ -38,9 +38,9 @@ impl RunBudgets {
         let node_count = u64::from(settings.nodes);
         // The requests per second that clients make if each takes one round trip. Requests by hand count as ten.
         let cycle = (settings.think + settings.latency_min + settings.latency_max).0.max(1);
-        let requests =
-            (u64::from(settings.total_client_count()) * u64::from(settings.load) * Span::secs(1).0 / cycle)
-                .max(10);
+        let requests = (u64::from(settings.total_clients()) * u64::from(settings.load) * Span::secs(1).0
+            / cycle)
+            .max(10);
         // Very fast clients must not buy a program the right to compute without end.
         let request_steps = 2_000 * requests + 8_000 * requests.min(300);
         let flat = |resource_name, burst_capacity, refill_per_second| ResourceBudget {
@@ -57,7 +57,7 @@ impl RunBudgets {
             node_count,
             step_budget: growing(
                 "steps",
-                INITIAL_STEP_ALLOWANCE,
+                INITIAL_STEP_BUDGET,
                 node_count * (300_000 + 150_000 * node_count + request_steps),
             ),
             message_budget: flat("messages", 50_000, node_count * (1_500 * node_count + 10 * requests)),
@@ -71,17 +71,16 @@ impl RunBudgets {
     ///
     /// # Errors
     /// Explains that the run has no steps left.
-    pub fn event_limits(&self, context: &mut Context<'_>) -> Result<PerEventResourceLimits, String> {
+    pub fn event_limits(&self, context: &mut Context<'_>) -> Result<EventLimits, String> {
         let balance = context.spend_budget(&self.step_budget, 0);
         if balance.available == 0 {
             return Err(self.out_of_steps_message());
         }
         // Whole multiples keep the numbers in error messages round.
-        let factor = 1
-            + (balance.capacity - INITIAL_STEP_ALLOWANCE + INITIAL_STEP_ALLOWANCE / 2)
-                / INITIAL_STEP_ALLOWANCE;
-        let PerEventResourceLimits { max_steps, max_allocated_bytes, max_value_bytes } = INITIAL_EVENT_LIMITS;
-        Ok(PerEventResourceLimits {
+        let factor =
+            1 + (balance.capacity - INITIAL_STEP_BUDGET + INITIAL_STEP_BUDGET / 2) / INITIAL_STEP_BUDGET;
+        let EventLimits { max_steps, max_allocated_bytes, max_value_bytes } = INITIAL_LIMITS;
+        Ok(EventLimits {
             max_steps: max_steps * factor,
             max_allocated_bytes: (max_allocated_bytes * factor).min(MAX_EVENT_ALLOCATION_BYTES),
             max_value_bytes: max_value_bytes * factor,
@@ -149,7 +148,7 @@ impl RunBudgets {
     }
 
     /// How many bytes one node may have written and not yet synced.
-    pub fn max_unsynced_bytes(&self, limits: &PerEventResourceLimits) -> u64 {
+    pub fn max_unsynced_bytes(&self, limits: &EventLimits) -> u64 {
         limits.max_value_bytes * 24 / self.node_count.max(3)
     }
 }

@@ -6,59 +6,59 @@ use super::settings::Settings;
 use super::{Context, LearnerProtocol, Timer};
 use serde::Serialize;
 use serde_json::Value as Json;
-use sim::client::{Client, ClientTimers, OpenRequest, RequestPacing, Requests, truncate_for_error};
-use sim::lab::LabCommandSpec;
+use sim::client::{Client, ClientTimers, OpenRequest, RequestPacing, Requests, excerpt};
+use sim::lab::CommandSpec;
 use sim::timeline_data::{OperationOutcome, OperationRecord, Value};
 use sim::{ActorId, OperationId, Span};
 use std::sync::Arc;
-use workload::{Request, RequestOutcome};
+use workload::{RequestOutcome, WorkloadRequest};
 
 /// Roughly how many values all clients together ask the nodes to store.
 const TARGET_WRITTEN_VALUE_COUNT: u64 = 600;
 
 /// The requests that a user can send manually. The workload determines which of them apply.
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request(
         "broadcast",
         "broadcast c1 7",
         "The client asks its node to broadcast a value to all nodes.",
     ),
-    LabCommandSpec::client_request(
+    CommandSpec::request(
         "add",
         "add c1 5",
         "The client adds an element to the set, or an amount to the counter.",
     ),
-    LabCommandSpec::client_request(
+    CommandSpec::request(
         "read",
         "read c1 [KEY]",
         "The client reads the whole set or counter, or the value of one key.",
     ),
-    LabCommandSpec::client_request("write", "write c1 KEY VALUE", "The client writes a value to a key."),
-    LabCommandSpec::client_request(
+    CommandSpec::request("write", "write c1 KEY VALUE", "The client writes a value to a key."),
+    CommandSpec::request(
         "cas",
         "cas c1 KEY FROM TO",
         "The client sets the key to TO, but only if its current value is FROM (compare-and-set).",
     ),
-    LabCommandSpec::client_request(
+    CommandSpec::request(
         "echo",
         "echo c1 WORDS",
         "The client sends some text and expects the same text in the response.",
     ),
-    LabCommandSpec::client_request("generate", "generate c1", "The client requests a globally unique ID."),
-    LabCommandSpec::client_request("acquire", "acquire c1", "The client requests the lock."),
-    LabCommandSpec::client_request("release", "release c1", "The client releases the lock."),
-    LabCommandSpec::client_request("leader", "leader c1", "The client asks which node is the leader."),
-    LabCommandSpec::client_request(
+    CommandSpec::request("generate", "generate c1", "The client requests a globally unique ID."),
+    CommandSpec::request("acquire", "acquire c1", "The client requests the lock."),
+    CommandSpec::request("release", "release c1", "The client releases the lock."),
+    CommandSpec::request("leader", "leader c1", "The client asks which node is the leader."),
+    CommandSpec::request(
         "send",
         "send c1 LOG MESSAGE",
         "The client appends a message to a log and gets back the message's offset.",
     ),
-    LabCommandSpec::client_request(
+    CommandSpec::request(
         "poll",
         "poll c1 LOG OFFSET",
         "The client fetches a log's messages, starting at the given offset.",
     ),
-    LabCommandSpec::client_request(
+    CommandSpec::request(
         "txn",
         "txn c1 append KEY VALUE r KEY",
         "The client runs a transaction. Each operation is “r KEY” (read), “w KEY VALUE” (write) or “append KEY \
@@ -78,17 +78,17 @@ pub enum PlannedRequest {
 /// A client's workload generator and its pending request.
 #[derive(Clone, Debug, Serialize)]
 pub struct WorkloadClient {
-    request_generator: workload::Client,
+    generator: workload::WorkloadClient,
     /// The pending request, if any.
     pending_request: Option<SharedRequest>,
     /// The latest response. The monitor reads it, because the facts do not carry the whole body.
     #[serde(skip)]
-    pub(crate) last_reply: Option<Reply>,
+    pub(crate) last_reply: Option<ReceivedReply>,
 }
 
 /// A reply as its client received it.
 #[derive(Clone, Debug)]
-pub(crate) struct Reply {
+pub(crate) struct ReceivedReply {
     pub body: Arc<serde_json::Map<String, Json>>,
     /// Whether it is an error, such as a timeout or a crash, that leaves open whether the request took effect.
     pub is_indefinite: bool,
@@ -99,7 +99,7 @@ impl WorkloadClient {
         let settings = context.settings();
         let client_index = context.me().number() - 1;
         Self {
-            request_generator: workload::Client::new(
+            generator: workload::WorkloadClient::new(
                 settings.workload.workload(),
                 client_index,
                 settings.clients,
@@ -115,7 +115,7 @@ impl WorkloadClient {
 }
 
 /// A short label for a request, such as `write 1 2` or `send 0 7`.
-pub(super) fn request_label(request: &Request) -> String {
+pub(super) fn request_label(request: &WorkloadRequest) -> String {
     let key = Some(request.key.clone()).filter(|key| !key.is_empty());
     let input = match (request.function, request.input.as_slice()) {
         // The history records these requests as steps. Skip each step's first element, which names the operation.
@@ -142,7 +142,7 @@ fn format_txn_step(step: &Json) -> String {
 }
 
 /// A short label for a response, such as `ok`, `7` or `at 3`.
-fn response_label(request: &Request, output: &[Json]) -> String {
+fn response_label(request: &WorkloadRequest, output: &[Json]) -> String {
     match (request.function, output.first()) {
         ("assign", _) | (_, None) => "ok".to_owned(),
         ("send", Some(step)) => format!("at {}", step[0][2][0]),
@@ -150,7 +150,7 @@ fn response_label(request: &Request, output: &[Json]) -> String {
             let logs = step[0][1].as_object();
             let count: usize =
                 logs.into_iter().flatten().filter_map(|(_, log)| log.as_array()).map(Vec::len).sum();
-            sim::kit::count_with_noun(count as u64, "message")
+            sim::kit::pluralize(count as u64, "message")
         }
         ("txn", _) => output.iter().map(format_txn_step).collect::<Vec<_>>().join(", "),
         (_, Some(value)) => super::value_conversion::hash_stable_summary(value),
@@ -185,13 +185,10 @@ impl Requests for WorkloadClient {
 
     fn read(verb: &str, words: &[Arc<str>]) -> Result<PlannedRequest, String> {
         let known = USER_COMMANDS.iter().find(|known| known.name == verb);
-        let known = known
-            .ok_or_else(|| format!("“{}” is not a client request in this lab", truncate_for_error(verb)))?;
+        let known =
+            known.ok_or_else(|| format!("“{}” is not a client request in this lab", excerpt(verb)))?;
         if let Some(long) = words.iter().find(|word| word.len() > 200) {
-            return Err(format!(
-                "“{}…” is too long. An argument can be at most 200 bytes",
-                truncate_for_error(long)
-            ));
+            return Err(format!("“{}…” is too long. An argument can be at most 200 bytes", excerpt(long)));
         }
         let counts = match verb {
             "generate" | "acquire" | "release" | "leader" => 0..=0,
@@ -214,8 +211,8 @@ impl Requests for WorkloadClient {
         if context.me().number() > settings.clients {
             return client
                 .memory
-                .request_generator
-                .next_read()
+                .generator
+                .next_read_only_request()
                 .map(|read| PlannedRequest::Own(Arc::new(read)));
         }
         // Switch to reads after enough writes, so that lists stay readable and cheap to copy at every event.
@@ -226,8 +223,10 @@ impl Requests for WorkloadClient {
         let look = Some(settings.workload.read_only_request())
             .filter(|look| is_enough && is_limited && !look.is_empty());
         let own = match look {
-            Some([verb, words @ ..]) => Request::parse(settings.workload.workload(), verb, words).ok()?,
-            _ => client.memory.request_generator.next_request(&mut context.new_rng()),
+            Some([verb, words @ ..]) => {
+                WorkloadRequest::parse(settings.workload.workload(), verb, words).ok()?
+            }
+            _ => client.memory.generator.next_request(&mut context.new_rng()),
         };
         Some(PlannedRequest::Own(Arc::new(own)))
     }
@@ -240,13 +239,13 @@ impl Requests for WorkloadClient {
             PlannedRequest::Words { verb, words } => {
                 let given: Vec<&str> = words.iter().map(|word| &**word).collect();
                 // Send a request even if the workload does not recognise it, because the program might.
-                let unknown = |_| Request {
+                let unknown = |_| WorkloadRequest {
                     function: verb,
                     key: String::new(),
                     input: given.iter().map(|word| Json::from(*word)).collect(),
                     body: serde_json::json!({ "type": verb, "words": given }),
                 };
-                Arc::new(Request::parse(workload, verb, &given).unwrap_or_else(unknown))
+                Arc::new(WorkloadRequest::parse(workload, verb, &given).unwrap_or_else(unknown))
             }
         };
         // An exported history needs a poll's offsets to tell a seek from a consumer that goes backwards.
@@ -265,7 +264,7 @@ impl Requests for WorkloadClient {
         context: &mut Context<'_>,
     ) -> Option<Span> {
         let question = self.pending_request.clone()?;
-        let message = Message::request(question.function, &question.body, open.number);
+        let message = Message::client_request(question.function, &question.body, open.number);
         context.report_fact(Fact::Asked { text: self.pending_request_label(), node: open.node, question });
         context.rule("client", || format!("sends its request {} to {}", open.number, open.node));
         context.send(open.node, message);
@@ -285,9 +284,9 @@ impl Requests for WorkloadClient {
         let text = client.memory.pending_request_label();
         let Some(question) = client.memory.pending_request.take() else { return };
         let body = Json::Object((*message.body).clone());
-        let answer = client.memory.request_generator.handle_response_with_stable_errors(&question, &body);
+        let answer = client.memory.generator.handle_response_hashable(&question, &body);
         let is_indefinite = matches!(answer, Ok(RequestOutcome::Unknown(..)));
-        client.memory.last_reply = Some(Reply { body: message.body, is_indefinite });
+        client.memory.last_reply = Some(ReceivedReply { body: message.body, is_indefinite });
         let (outcome, output) = match answer {
             Ok(RequestOutcome::Ok(output)) => {
                 let answer = response_label(&question, &output).into();
@@ -311,7 +310,7 @@ impl Requests for WorkloadClient {
                 (OperationOutcome::Unknown, Vec::new())
             }
         };
-        client.record_response_and_finish_request(open.id, outcome, output, node, context);
+        client.complete_request(open.id, outcome, output, node, context);
     }
 }
 

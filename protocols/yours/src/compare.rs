@@ -51,8 +51,8 @@ fn compare_values(first: &Value, second: &Value, budget: &mut u32) -> FieldCompa
     *budget = budget.saturating_sub(1);
     match (first, second) {
         (Value::Unit, Value::Unit) => FieldComparison::Equal,
-        (Value::Unit, _) => FieldComparison::Behind,
-        (_, Value::Unit) => FieldComparison::Ahead,
+        (Value::Unit, _) => FieldComparison::FirstBehind,
+        (_, Value::Unit) => FieldComparison::FirstAhead,
         (Value::Int(first), Value::Int(second)) => first.cmp(second).into(),
         (Value::Bool(first), Value::Bool(second)) => first.cmp(second).into(),
         (Value::Str(first), Value::Str(second)) if first == second => FieldComparison::Equal,
@@ -82,7 +82,7 @@ fn compare_maps(first: &Map, second: &Map, budget: &mut u32) -> FieldComparison 
         shared += usize::from(other.is_some());
         relation = relation.combine(compare_values(value, other.unwrap_or(&Value::Unit), budget));
     }
-    if shared < second.keys().len() { relation.combine(FieldComparison::Behind) } else { relation }
+    if shared < second.keys().len() { relation.combine(FieldComparison::FirstBehind) } else { relation }
 }
 
 #[cfg(test)]
@@ -93,12 +93,12 @@ mod tests {
     #[test]
     fn prefixes_and_subsets_are_behind_and_other_differences_conflict() {
         for (first, second, expected) in [
-            (json!([1, 2]), json!([1, 2, 3]), FieldComparison::Behind),
+            (json!([1, 2]), json!([1, 2, 3]), FieldComparison::FirstBehind),
             (json!([1, 4]), json!([1, 2, 3]), FieldComparison::Conflicting),
-            (json!({"a": 1}), json!({"a": 2, "b": 1}), FieldComparison::Behind),
+            (json!({"a": 1}), json!({"a": 2, "b": 1}), FieldComparison::FirstBehind),
             (json!({"a": 3}), json!({"a": 2, "b": 1}), FieldComparison::Conflicting),
             (json!([{"a": "x"}]), json!([{"a": "x"}]), FieldComparison::Equal),
-            (json!(null), json!("n1"), FieldComparison::Behind),
+            (json!(null), json!("n1"), FieldComparison::FirstBehind),
         ] {
             let (first, second) = (Value::from_json(&first), Value::from_json(&second));
             assert_eq!(compare_values(&first, &second, &mut 100), expected, "{first:?} {second:?}");

@@ -10,7 +10,7 @@ macro_rules! aliases {
     (crate) => { sim::renamed! {
         use Written => LearnerProtocol;
         use Disk => JsonDisk;
-        struct Write => JsonWrite;
+        struct Write => JsonDiskWrite;
         use turn => host_api;
     } };
     (host_api) => { sim::renamed! {
@@ -43,6 +43,7 @@ macro_rules! aliases {
         impl Message {
             fn of(body: Map<String, Json>, program: &Program) -> Self => from_body;
             fn answers(&self) -> Option<u64> => in_reply_to;
+            fn request(function: &'static str, body: &Json, msg_id: u64) -> Self => client_request;
         }
     } };
     (program) => { sim::renamed! {
@@ -52,14 +53,14 @@ macro_rules! aliases {
             fn check(text: &str) -> Result<(), ProgramError> => validate;
             fn run(&self, handler: &'static str, argument: Dynamic, state: &mut Dynamic, turn: HandlerContext) -> (Vec<LocatedEffect>, Result<(), ProgramError>) => run_standalone;
             fn steps(&self) -> u64 => last_run_steps;
-            fn word(&self, word: &str) -> Option<&'static str> => interned_word;
+            fn word(&self, word: &str) -> Option<&'static str> => find_interned;
         }
     } };
     (settings) => { sim::renamed! {
-        use Task => WorkloadChoice;
+        use Task => WorkloadKind;
         use Ready => ParsedProgram;
         fn with_mistakes(program: &str, potholes: &Potholes) -> String => with_potholes_applied;
-        impl WorkloadChoice {
+        impl WorkloadKind {
             fn is_set(self) -> bool => is_set_workload;
             fn is_sum(self) -> bool => is_counter_workload;
             fn look(self) -> &'static [&'static str] => read_only_request;
@@ -67,7 +68,7 @@ macro_rules! aliases {
         }
         impl Settings {
             fn is_patient(&self) -> bool => is_timeout_sufficient;
-            fn settles(&self) -> bool => is_convergence_time_sufficient;
+            fn settles(&self) -> bool => has_time_to_converge;
             fn recovery(&self) -> Span => max_recovery_time;
         }
     } };

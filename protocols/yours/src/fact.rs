@@ -5,10 +5,10 @@ use super::{errors, value_conversion};
 use serde::Serialize;
 use serde_json::Value as Json;
 use sim::ActorId;
-use sim::kit::{count_with_noun, ordinal};
+use sim::kit::{ordinal, pluralize};
 use sim::timeline_data::{Role, RoleCategory};
 use std::sync::Arc;
-use workload::Request;
+use workload::WorkloadRequest;
 
 pub(super) const DEFAULT_NODE_ROLE: Role = Role { rank: RoleCategory::Follower, label: "node", version: 0 };
 
@@ -30,7 +30,7 @@ pub(super) fn role_from_name(name: &str, term: u64) -> Role {
 }
 
 /// A client's request, shared with the monitor so that it can check the response.
-pub type SharedRequest = Arc<Request>;
+pub type SharedRequest = Arc<WorkloadRequest>;
 
 #[derive(Clone, Debug, Serialize, sim::Fact)]
 pub enum Fact {
@@ -85,16 +85,16 @@ pub enum Fact {
 }
 
 /// Describes the result of a successful request, given its hashed summary: "offset 3", "10 items".
-fn describe_result(summary: &str, request: &Request, output: &[Json]) -> String {
+fn describe_result(summary: &str, request: &WorkloadRequest, output: &[Json]) -> String {
     match (request.function, output.first()) {
         ("assign", _) => "the committed offsets".to_owned(),
         ("send", Some(step)) => format!("offset {}", step[0][2][0]),
         ("poll", Some(_)) => summary.to_owned(),
         ("txn", _) | (_, None | Some(Json::String(_))) => format!("“{summary}”"),
-        (_, Some(Json::Array(items))) if !value_conversion::is_short_and_flat(items) => {
-            count_with_noun(items.len() as u64, "item")
+        (_, Some(Json::Array(items))) if !value_conversion::fits_in_label(items) => {
+            pluralize(items.len() as u64, "item")
         }
-        (_, Some(Json::Object(map))) => count_with_noun(map.len() as u64, "entry"),
+        (_, Some(Json::Object(map))) => pluralize(map.len() as u64, "entry"),
         (_, Some(value)) => value_conversion::display_summary(value),
     }
 }

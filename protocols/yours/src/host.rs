@@ -89,9 +89,9 @@ impl Host for NodeHost<'_> {
         use Value::{Int, Str};
         let effect = match (name, arguments) {
             ("me", []) => {
-                return Some(self.require_event_context(meter, 8).map(|turn| actor_id_value(turn.me)));
+                return Some(self.require_context(meter, 8).map(|turn| actor_id_value(turn.me)));
             }
-            ("now", []) => return Some(self.require_event_context(meter, 1).map(|turn| Int(turn.now))),
+            ("now", []) => return Some(self.require_context(meter, 1).map(|turn| Int(turn.now))),
             ("nodes" | "others", []) => return Some(self.node_names(name == "nodes", meter)),
             ("random", [Int(upper_bound)]) => return Some(self.random_below(*upper_bound, meter)),
             ("send", [Str(to), Value::Map(_)]) => self.send_effect(to, &arguments[1], meter),
@@ -123,7 +123,7 @@ impl Host for NodeHost<'_> {
             ("print", [_]) if self.event_context.is_none() => return Some(Ok(Value::Unit)),
             ("print", [Str(text)]) => meter
                 .charge_steps(200)
-                .map(|()| HostEffect::Print(value_conversion::shortened(text, MAX_PRINTED_CHARS))),
+                .map(|()| HostEffect::Print(value_conversion::truncate_chars(text, MAX_PRINTED_CHARS))),
             ("sleep", [Int(_)]) => throw_text(
                 "a node does not sleep: call set_timer(\"again\", 100), and continue in fn timer(name)",
             ),
@@ -138,11 +138,7 @@ impl<'a> NodeHost<'a> {
         Self { event_context, effects: Vec::new(), bytes_sent: 0 }
     }
 
-    fn require_event_context(
-        &mut self,
-        meter: &mut ResourceMeter,
-        steps: u64,
-    ) -> EvalResult<&mut HandlerContext> {
+    fn require_context(&mut self, meter: &mut ResourceMeter, steps: u64) -> EvalResult<&mut HandlerContext> {
         meter.charge_steps(steps)?;
         let Some(turn) = self.event_context.as_deref_mut() else {
             return throw_text("outside of functions there is no node that could do this");
@@ -157,7 +153,7 @@ impl<'a> NodeHost<'a> {
         position: Position,
         meter: &mut ResourceMeter,
     ) -> EvalResult {
-        self.require_event_context(meter, 20)?;
+        self.require_context(meter, 20)?;
         if self.effects.len() >= MAX_EFFECTS_PER_EVENT {
             return limit_exceeded(format!(
                 "more than {MAX_EFFECTS_PER_EVENT} messages, timers, writes and lines of output for one event"
@@ -169,7 +165,7 @@ impl<'a> NodeHost<'a> {
     }
 
     fn node_names(&mut self, includes_me: bool, meter: &mut ResourceMeter) -> EvalResult {
-        let turn = self.require_event_context(meter, 30)?;
+        let turn = self.require_context(meter, 30)?;
         let nodes = (1..=turn.nodes).map(ActorId::node).filter(|node| includes_me || *node != turn.me);
         Ok(nodes.map(actor_id_value).collect::<Vec<_>>().into())
     }
@@ -178,7 +174,7 @@ impl<'a> NodeHost<'a> {
         if upper_bound < 1 {
             return throw_text("random(6) is a number from 0 to 5: give it at least 1");
         }
-        Ok(Value::Int(self.require_event_context(meter, 2)?.draw.random_range(0..upper_bound)))
+        Ok(Value::Int(self.require_context(meter, 2)?.draw.random_range(0..upper_bound)))
     }
 
     /// Converts a message, or a part of one, and counts it as sent.
@@ -213,7 +209,7 @@ impl<'a> NodeHost<'a> {
         message: &Value,
         meter: &mut ResourceMeter,
     ) -> EvalResult<HostEffect> {
-        let count = self.require_event_context(meter, 1)?.nodes;
+        let count = self.require_context(meter, 1)?.nodes;
         let size_bytes = message.size().bytes;
         if let Some(name) = workload::MaelstromService::NAMES.into_iter().find(|name| *name == to) {
             return Ok(HostEffect::CallService {
@@ -226,7 +222,7 @@ impl<'a> NodeHost<'a> {
         let Some(to) = to.parse::<ActorId>().ok().filter(exists) else {
             return throw_text(&format!(
                 "there is no “{}”: nodes are n1 to n{count}",
-                value_conversion::shortened(to, 40)
+                value_conversion::truncate_chars(to, 40)
             ));
         };
         let cached_value = to.is_node().then(|| message.clone());

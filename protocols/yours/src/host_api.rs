@@ -2,7 +2,7 @@
 
 use super::host::{self, NodeHost};
 use super::lang::{self, Host, ResourceMeter};
-use super::limits::INITIAL_EVENT_LIMITS;
+use super::limits::INITIAL_LIMITS;
 use rhai::{Dynamic, Engine, EvalAltResult, NativeCallContext};
 use serde_json::Value as Json;
 use sim::random::KeyedRng;
@@ -119,7 +119,7 @@ pub const API_REFERENCE: &[(&str, &str)] = &[
 ];
 
 /// An example call of each function, for errors about wrong arguments.
-const USAGE_EXAMPLES: &[(&str, &str)] = &[
+const HOST_FN_USAGE_EXAMPLES: &[(&str, &str)] = &[
     ("send", "send(\"n2\", #{ type: \"hello\" })"),
     ("reply", "reply(r, #{ value: 7 })"),
     ("fail", "fail(r, 22, \"why\")"),
@@ -135,7 +135,7 @@ const USAGE_EXAMPLES: &[(&str, &str)] = &[
 /// Returns the error text for a call that matches no function.
 pub fn unknown_function_message(signature: &str) -> String {
     let name = signature.split([' ', '(']).next().unwrap_or_default();
-    match USAGE_EXAMPLES.iter().find(|(known, _)| *known == name) {
+    match HOST_FN_USAGE_EXAMPLES.iter().find(|(known, _)| *known == name) {
         Some((_, usage)) => format!("“{name}” is called like this: {usage}"),
         // An unset value is `()`, and typically surfaces as an operand.
         None if signature.trim_start_matches(name).trim_start_matches(" (").contains("()") => {
@@ -169,7 +169,7 @@ fn call_host_function(
     let mut turn = tag.as_ref().map(|tag| tag.0.lock().unwrap_or_else(PoisonError::into_inner));
     let mut host = NodeHost::new(turn.as_deref_mut());
     let arguments: Vec<_> = arguments.iter().map(|argument| lang::from_dynamic(argument)).collect();
-    let outcome = host.call(name, &arguments, position, &mut ResourceMeter::new(INITIAL_EVENT_LIMITS));
+    let outcome = host.call(name, &arguments, position, &mut ResourceMeter::new(INITIAL_LIMITS));
     let done = to_located_effects(host.effects);
     if let Some(turn) = &mut turn {
         turn.done.extend(done);

@@ -1,7 +1,7 @@
 //! The lab's metadata: its description, client commands, glossary terms and guarantees.
 
 use super::invariants::Invariant;
-use super::settings::{ConsistencyModel, FaultModel, Settings, WorkloadChoice};
+use super::settings::{ConsistencyModel, FaultModel, Settings, WorkloadKind};
 use sim::prelude::*;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
@@ -23,7 +23,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
 pub(super) fn fault_model(settings: &Settings) -> Vec<FaultClass> {
     let is_included = |fault: &&FaultClass| match fault {
         FaultClass::Duplication => {
-            matches!(settings.fault_model, FaultModel::All | FaultModel::FrequentDuplicates)
+            matches!(settings.fault_model, FaultModel::AllFaults | FaultModel::FrequentDuplicates)
         }
         FaultClass::Crash | FaultClass::SlowDisk | FaultClass::FailingDisk | FaultClass::FullDisk => {
             settings.fault_model != FaultModel::NoCrashesOrDuplicates
@@ -34,33 +34,29 @@ pub(super) fn fault_model(settings: &Settings) -> Vec<FaultClass> {
 }
 
 /// Names the read-only clients and the services.
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let readers: Vec<ActorId> =
-        (settings.clients + 1..=settings.total_client_count()).map(ActorId::client).collect();
-    let mut cast = ActorRoster::default().with_actor_kind("reader", ActorIcon::Observer, &readers);
+        (settings.clients + 1..=settings.total_clients()).map(ActorId::client).collect();
+    let mut cast = Roster::default().with_kind("reader", ActorIcon::Observer, &readers);
     if !settings.services.is_empty() {
         // Unlike a client, a service is connected to every node.
         let nodes = sim::roster::node_ids(1, settings.nodes);
         let services: Vec<ActorId> = settings.service_actors().map(|(actor, _)| actor).collect();
         cast = cast.with_connections(&nodes, &nodes).with_connections(&nodes, &services);
         for (client, node) in
-            sim::roster::client_ids(settings.total_client_count()).into_iter().zip(nodes.iter().cycle())
+            sim::roster::client_ids(settings.total_clients()).into_iter().zip(nodes.iter().cycle())
         {
             cast = cast.with_connections(&[client], &[*node]);
         }
     }
     settings.service_actors().fold(cast, |cast, (actor, name)| {
-        cast.with_actor_kind(
-            name,
-            if name == "lin-tso" { ActorIcon::Clock } else { ActorIcon::Database },
-            &[actor],
-        )
+        cast.with_kind(name, if name == "lin-tso" { ActorIcon::Clock } else { ActorIcon::Database }, &[actor])
     })
 }
 
 /// Warns about nodes that no client checks.
 pub(super) fn setting_notes(settings: &Settings) -> Vec<String> {
-    let (nodes, clients) = (settings.nodes, settings.total_client_count());
+    let (nodes, clients) = (settings.nodes, settings.total_clients());
     let or_readers =
         if settings.workload.workload().has_final_reads() { " or read_all_nodes=on" } else { "" };
     let note = format!(
@@ -74,28 +70,28 @@ pub(super) fn setting_notes(settings: &Settings) -> Vec<String> {
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = fault_model(settings);
     let own = match settings.workload {
-        WorkloadChoice::Broadcast | WorkloadChoice::GSet => {
+        WorkloadKind::Broadcast | WorkloadKind::GSet => {
             &[Invariant::NoFabricatedValues, Invariant::NoLostWrites][..]
         }
-        WorkloadChoice::UniqueIds => &[Invariant::UniqueIds],
-        WorkloadChoice::PnCounter | WorkloadChoice::GCounter => &[Invariant::CounterMatchesAdditions],
-        WorkloadChoice::Kafka => &[
+        WorkloadKind::UniqueIds => &[Invariant::UniqueIds],
+        WorkloadKind::PnCounter | WorkloadKind::GCounter => &[Invariant::CounterMatchesAdditions],
+        WorkloadKind::Kafka => &[
             Invariant::OneMessagePerOffset,
             Invariant::NoSkippedMessages,
             Invariant::NoLostWrites,
             Invariant::NoFabricatedValues,
         ],
-        WorkloadChoice::Echo
-        | WorkloadChoice::LinKv
-        | WorkloadChoice::TxnListAppend
-        | WorkloadChoice::TxnRwRegister => &[],
-        WorkloadChoice::Lock => &[Invariant::MutualExclusion],
-        WorkloadChoice::Election => &[Invariant::OneLeaderPerTerm],
+        WorkloadKind::Echo
+        | WorkloadKind::LinKv
+        | WorkloadKind::TxnListAppend
+        | WorkloadKind::TxnRwRegister => &[],
+        WorkloadKind::Lock => &[Invariant::MutualExclusion],
+        WorkloadKind::Election => &[Invariant::OneLeaderPerTerm],
     };
     let mut claims = Vec::new();
     match settings.workload {
-        WorkloadChoice::LinKv => claims.push(GuaranteeClaim::always("linearizable", &faults)),
-        WorkloadChoice::TxnListAppend | WorkloadChoice::TxnRwRegister => {
+        WorkloadKind::LinKv => claims.push(GuaranteeClaim::always("linearizable", &faults)),
+        WorkloadKind::TxnListAppend | WorkloadKind::TxnRwRegister => {
             claims.push(GuaranteeClaim::always(
                 ConsistencyModel::WORDS[settings.consistency as usize],
                 &faults,
@@ -105,7 +101,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     }
     // Claim eventual guarantees only if the settings give the nodes time to converge.
     let is_due = |invariant: &&Invariant| {
-        settings.is_convergence_time_sufficient() || !Invariant::ONCE_MENDED.contains(&invariant.name())
+        settings.has_time_to_converge() || !Invariant::ONCE_MENDED.contains(&invariant.name())
     };
     let served =
         if settings.is_timeout_sufficient() { &[Invariant::RequestsServedAfterHealing][..] } else { &[] };
@@ -113,7 +109,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let own = own.iter().chain(served).filter(is_due).chain(&usual);
     claims.extend(own.map(|invariant| GuaranteeClaim::always(invariant.name(), &faults)));
     if settings.is_timeout_sufficient() {
-        claims.push(GuaranteeClaim::progress_after_healing(settings.max_recovery_time(), false, &faults));
+        claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &faults));
     }
     claims
 }

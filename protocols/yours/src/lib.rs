@@ -19,7 +19,7 @@
 //! `cancel_timer(name)`, `write(key, value)`, `flush()` and `log(text)` perform actions. `me()`, `nodes()`, `others()`, `now()`
 //! and `random(6)` return values. A message sent after `flush()` is held until all earlier writes are durable.
 //!
-//! # Workloads ([`settings::WorkloadChoice`])
+//! # Workloads ([`settings::WorkloadKind`])
 //! The workloads and the message format are Maelstrom's, so a program can be ported to any language and run with `potholes node`.
 //!
 //! # External programs ([`external`])
@@ -67,7 +67,7 @@ use serde::Serialize;
 pub use service::ServiceActor;
 use settings::Settings;
 use sim::client::Client;
-use sim::code::{ProgramError, TimerNamesInProgram};
+use sim::code::{ProgramError, ProgramTimers};
 use sim::network::Network;
 use sim::ordered::SortedMap;
 use sim::protocol::{ActorCounts, Cluster, Protocol, RecoveryInfo};
@@ -85,7 +85,7 @@ pub type JsonDisk = SortedMap<Arc<str>, Arc<serde_json::Value>>;
 
 /// A write, as JSON. It converts into a [`WriteRecord`].
 #[derive(Clone, Debug, Serialize)]
-pub struct JsonWrite {
+pub struct JsonDiskWrite {
     pub key: Arc<str>,
     pub value: Arc<serde_json::Value>,
 }
@@ -139,15 +139,12 @@ impl Protocol for LearnerProtocol {
 
     fn population(settings: &Settings) -> ActorCounts {
         let services = settings.services.len() as u16;
-        ActorCounts { nodes: settings.nodes, spares: 0, clients: settings.total_client_count() + services }
+        ActorCounts { nodes: settings.nodes, spares: 0, clients: settings.total_clients() + services }
     }
 
-    fn program_timers(parameters: &Parameters) -> Option<TimerNamesInProgram> {
+    fn program_timers(parameters: &Parameters) -> Option<ProgramTimers> {
         let built_in = Settings::read(parameters).workload.built_in_source();
-        Some(TimerNamesInProgram::from_source(
-            parameters.code().map_or(built_in, |code| code.text()),
-            "set_timer",
-        ))
+        Some(ProgramTimers::from_source(parameters.code().map_or(built_in, |code| code.text()), "set_timer"))
     }
 
     fn program_timer(actor: &Actor, name: &str) -> Option<Timer> {
@@ -186,14 +183,14 @@ impl Protocol for LearnerProtocol {
     /// Resolves `@leader` to the node with the highest term among those that claim to be the leader.
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
         let leaders = cluster
-            .running_actors(Actor::node)
+            .running(Actor::node)
             .filter(|(_, node)| role == "leader" && node.role().rank == RoleCategory::Leader);
         leaders.max_by_key(|(id, node)| (node.role().version, *id)).map(|(id, _)| id)
     }
 
     fn unsupported_request(settings: &Settings, verb: &str, words: &[Arc<str>]) -> Option<String> {
         let words: Vec<&str> = words.iter().map(|word| &**word).collect();
-        workload::Request::parse(settings.workload.workload(), verb, &words).err()
+        workload::WorkloadRequest::parse(settings.workload.workload(), verb, &words).err()
     }
 
     fn sends_no_requests(settings: &Settings, client: ActorId) -> Option<String> {

@@ -1,13 +1,13 @@
 //! The resource limits that do not depend on a run's settings. [`super::budgets`] has those that do.
 
-use super::lang::PerEventResourceLimits;
+use super::lang::EventLimits;
 
 pub(crate) const KB: u64 = 1 << 10;
 pub(crate) const MB: u64 = 1 << 20;
 
 /// The limits for one event at the start of a run.
-pub(crate) const INITIAL_EVENT_LIMITS: PerEventResourceLimits =
-    PerEventResourceLimits { max_steps: 500_000, max_allocated_bytes: 128 * MB, max_value_bytes: 4 * MB };
+pub(crate) const INITIAL_LIMITS: EventLimits =
+    EventLimits { max_steps: 500_000, max_allocated_bytes: 128 * MB, max_value_bytes: 4 * MB };
 /// The steps charged for handling an event, in addition to the program's own steps.
 pub(crate) const OVERHEAD_STEPS_PER_EVENT: u64 = 60;
 /// The maximum size of each service's contents, in bytes.

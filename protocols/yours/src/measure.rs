@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::of_definite_responses(trace, end);
+    let answers = ResponseStats::from_definite_responses(trace, end);
 
     /// Requests per second that got a definite response.
     answered in "1/s" = answers.successes_per_second();

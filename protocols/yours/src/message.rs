@@ -32,7 +32,7 @@ pub struct Message {
 impl Message {
     /// Wraps a body that a node or a service sends.
     pub fn from_body(body: Map<String, Json>, program: &Program) -> Self {
-        let named = body.get("type").and_then(Json::as_str).and_then(|kind| program.interned_word(kind));
+        let named = body.get("type").and_then(Json::as_str).and_then(|kind| program.find_interned(kind));
         Self::with_kind(named, body)
     }
 
@@ -70,7 +70,7 @@ impl Message {
     }
 
     /// Creates a client request whose `msg_id` is `msg_id`.
-    pub fn request(function: &'static str, body: &Json, msg_id: u64) -> Self {
+    pub fn client_request(function: &'static str, body: &Json, msg_id: u64) -> Self {
         let mut body = body.as_object().cloned().unwrap_or_default();
         body.insert("msg_id".to_owned(), msg_id.into());
         Self::with_kind(Some(function), body)
@@ -98,7 +98,7 @@ impl sim::Message for Message {
     /// The message's type and its first payload value: `broadcast 7`, `ok`.
     fn label(&self) -> String {
         let kind = self.body_type();
-        let kind = value_conversion::shortened(if kind.ends_with("_ok") { "ok" } else { kind }, 40);
+        let kind = value_conversion::truncate_chars(if kind.ends_with("_ok") { "ok" } else { kind }, 40);
         let first = self.body.iter().find(|(key, _)| !ENVELOPE_FIELDS.contains(&key.as_str()));
         match first {
             Some((_, value)) if kind != "error" => {
@@ -110,11 +110,11 @@ impl sim::Message for Message {
 
     fn detail(&self) -> String {
         let max_chars = if self.is_external { 1_500 } else { 300 };
-        value_conversion::shortened(&serde_json::to_string(&*self.body).unwrap_or_default(), max_chars)
+        value_conversion::truncate_chars(&serde_json::to_string(&*self.body).unwrap_or_default(), max_chars)
     }
 
     fn bytes(&self) -> u32 {
-        u32::try_from(40 + entries_bytes(&self.body)).unwrap_or(u32::MAX)
+        u32::try_from(40 + map_serialized_bytes(&self.body)).unwrap_or(u32::MAX)
     }
 
     fn heap_bytes(&self) -> u32 {
@@ -128,7 +128,7 @@ impl sim::Message for Message {
 }
 
 /// Estimates the serialised size of an object's keys and values, in bytes.
-fn entries_bytes(map: &Map<String, Json>) -> usize {
+fn map_serialized_bytes(map: &Map<String, Json>) -> usize {
     map.iter().map(|(key, value)| key.len() + 3 + serialized_bytes(value)).sum()
 }
 
@@ -137,7 +137,7 @@ fn serialized_bytes(value: &Json) -> usize {
     match value {
         Json::String(text) => text.len() + 3,
         Json::Array(list) => list.iter().map(serialized_bytes).sum::<usize>() + 2,
-        Json::Object(map) => entries_bytes(map) + 2,
+        Json::Object(map) => map_serialized_bytes(map) + 2,
         _ => 5,
     }
 }

@@ -2,7 +2,7 @@
 
 use super::fact::{Fact, SharedRequest};
 use super::invariants::Invariant;
-use super::settings::{Settings, WorkloadChoice};
+use super::settings::{Settings, WorkloadKind};
 use super::value_conversion;
 use super::{Actor, LearnerProtocol, errors, names};
 use serde_json::Value as Json;
@@ -12,11 +12,11 @@ use sim::protocol::MonitorReport;
 use sim::{ActorId, Parameters, Span, Time};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use workload::{LeaderByTerm, LogAnomaly, LogChecker, SuccessfulResponse};
+use workload::{KafkaLogChecker, LeaderByTerm, LogAnomaly, SuccessfulResponse};
 
 /// The outcome of an `add` request.
 #[derive(Clone, Copy, Debug)]
-enum AddRequestOutcome {
+enum AddOutcome {
     /// Requested but not acknowledged: it may have taken effect, or may do so later.
     Pending,
     /// Acknowledged at this time.
@@ -28,20 +28,20 @@ enum AddRequestOutcome {
 /// An element of a set. Numbers are kept as they are, because every read compares hundreds of them.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum SetElement {
-    Number(i64),
+    Integer(i64),
     Other(Arc<str>),
 }
 
 impl SetElement {
     fn from_json(value: &Json) -> Self {
-        value.as_i64().map_or_else(|| SetElement::Other(to_json_text(value)), SetElement::Number)
+        value.as_i64().map_or_else(|| SetElement::Other(to_json_text(value)), SetElement::Integer)
     }
 }
 
 impl std::fmt::Display for SetElement {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            SetElement::Number(number) => number.fmt(f),
+            SetElement::Integer(number) => number.fmt(f),
             SetElement::Other(text) => truncate_for_quote(text).fmt(f),
         }
     }
@@ -52,21 +52,21 @@ const MAX_CONSECUTIVE_FAILURES: u32 = 5;
 
 #[derive(Clone, Debug)]
 pub struct Monitor {
-    workload: WorkloadChoice,
+    workload: WorkloadKind,
     convergence_time: Span,
     health: ClusterHealth,
     /// Each client's pending request, and when it was sent.
     pending_requests: SortedMap<ActorId, (SharedRequest, Time)>,
     /// The elements that clients have tried to add to the set, with their outcomes.
-    set_additions: BTreeMap<SetElement, AddRequestOutcome>,
+    set_adds: BTreeMap<SetElement, AddOutcome>,
     /// The amount, client and outcome of each addition to the counter, in request order.
-    counter_additions: Vec<(i64, ActorId, AddRequestOutcome)>,
+    counter_adds: Vec<(i64, ActorId, AddOutcome)>,
     client_by_issued_id: BTreeMap<Arc<str>, ActorId>,
     lock_holder: Option<ActorId>,
     leader_by_term: LeaderByTerm,
     /// For each request type, the number of consecutive failures and timeouts since all faults healed.
     consecutive_failures: SortedMap<&'static str, u32>,
-    log_checker: LogChecker,
+    log_checker: KafkaLogChecker,
 }
 
 impl sim::Monitor<LearnerProtocol> for Monitor {
@@ -76,13 +76,13 @@ impl sim::Monitor<LearnerProtocol> for Monitor {
             convergence_time: settings.settle,
             health: ClusterHealth::default(),
             pending_requests: SortedMap::new(),
-            set_additions: BTreeMap::new(),
-            counter_additions: Vec::new(),
+            set_adds: BTreeMap::new(),
+            counter_adds: Vec::new(),
             client_by_issued_id: BTreeMap::new(),
             lock_holder: None,
             leader_by_term: LeaderByTerm::default(),
             consecutive_failures: SortedMap::new(),
-            log_checker: LogChecker::default(),
+            log_checker: KafkaLogChecker::default(),
         }
     }
 
@@ -107,21 +107,21 @@ impl sim::Monitor<LearnerProtocol> for Monitor {
             _ => None,
         };
         match fact {
-            Fact::Starts { time } if *time > 1 => report.report_goal_reached(Invariant::NodeRestarts),
+            Fact::Starts { time } if *time > 1 => report.goal_reached(Invariant::NodeRestarts),
             Fact::Fails { line, text } => {
                 let sentence = format!(
                     "{actor} stopped{}: {}",
                     errors::location_phrase(*line),
                     errors::error_display_text(text)
                 );
-                report.report_violation(Invariant::NoProgramError, sentence);
+                report.violation(Invariant::NoProgramError, sentence);
             }
             Fact::Asked { question, .. } => self.on_request(at, actor, question),
             Fact::Answered { question, output, node, .. } => {
                 if let Some((_, requested_at)) = self.pending_requests.remove(&actor) {
                     self.consecutive_failures.remove(&question.function);
                     self.on_success(at, requested_at, (actor, *node), question, output, report);
-                    if let Some(reply) = reply.filter(|_| self.workload == WorkloadChoice::Kafka) {
+                    if let Some(reply) = reply.filter(|_| self.workload == WorkloadKind::Kafka) {
                         let response = SuccessfulResponse {
                             client: &actor.to_string(),
                             node: &node.to_string(),
@@ -148,13 +148,13 @@ impl sim::Monitor<LearnerProtocol> for Monitor {
                 let (text, why) = (names::display_wording(text), workload::reword_error(why));
                 let sentence =
                     format!("{node} sent an invalid response to {actor}'s request “{text}”: {why}");
-                report.report_violation(Invariant::ValidResponses, sentence);
+                report.violation(Invariant::ValidResponses, sentence);
             }
             Fact::GaveUp { .. } => {
                 if let Some((question, requested_at)) = self.pending_requests.remove(&actor) {
                     self.on_unserved_request(requested_at, actor, &question, report);
                 }
-                report.report_goal_reached(Invariant::ClientTimesOut);
+                report.goal_reached(Invariant::ClientTimesOut);
             }
             _ => {}
         }
@@ -178,7 +178,7 @@ fn to_json_text(value: &Json) -> Arc<str> {
 
 /// Truncates part of a reply so that it can be quoted in a violation's description.
 fn truncate_for_quote(text: &str) -> String {
-    value_conversion::shortened(text, 80)
+    value_conversion::truncate_chars(text, 80)
 }
 
 impl Monitor {
@@ -186,27 +186,21 @@ impl Monitor {
         self.pending_requests.insert(client, (Arc::clone(request), at));
         match (self.workload, request.function, request.input.first()) {
             (task, "add", Some(value)) if task.is_set_workload() => {
-                self.set_additions.entry(SetElement::from_json(value)).or_insert(AddRequestOutcome::Pending);
+                self.set_adds.entry(SetElement::from_json(value)).or_insert(AddOutcome::Pending);
             }
             (task, "add", Some(value)) if task.is_counter_workload() => {
-                self.counter_additions.push((
-                    value.as_i64().unwrap_or_default(),
-                    client,
-                    AddRequestOutcome::Pending,
-                ));
+                self.counter_adds.push((value.as_i64().unwrap_or_default(), client, AddOutcome::Pending));
             }
-            (WorkloadChoice::Kafka, ..) => self.log_checker.record_invocation(request),
-            (WorkloadChoice::Lock, "release", _) if self.lock_holder == Some(client) => {
-                self.lock_holder = None
-            }
+            (WorkloadKind::Kafka, ..) => self.log_checker.record_invocation(request),
+            (WorkloadKind::Lock, "release", _) if self.lock_holder == Some(client) => self.lock_holder = None,
             _ => {}
         }
     }
 
     fn on_definite_failure(&mut self, client: ActorId, request: &SharedRequest) {
         if request.function == "add" {
-            self.record_add_outcome(client, request, AddRequestOutcome::Failed);
-        } else if self.workload == WorkloadChoice::Kafka {
+            self.record_add_outcome(client, request, AddOutcome::Failed);
+        } else if self.workload == WorkloadKind::Kafka {
             self.log_checker.record_rejection(request);
         }
     }
@@ -230,22 +224,20 @@ impl Monitor {
                 "{count} {kind} requests in a row have failed or timed out although no fault is active. The \
                  latest was sent by {client}"
             );
-            report.report_violation(Invariant::RequestsServedAfterHealing, sentence);
+            report.violation(Invariant::RequestsServedAfterHealing, sentence);
         }
     }
 
     /// Records the outcome of a client's latest `add` request.
-    fn record_add_outcome(&mut self, client: ActorId, request: &SharedRequest, outcome: AddRequestOutcome) {
+    fn record_add_outcome(&mut self, client: ActorId, request: &SharedRequest, outcome: AddOutcome) {
         if self.workload.is_counter_workload() {
-            if let Some(last) =
-                self.counter_additions.iter_mut().rev().find(|(_, sender, _)| *sender == client)
-            {
+            if let Some(last) = self.counter_adds.iter_mut().rev().find(|(_, sender, _)| *sender == client) {
                 last.2 = outcome;
             }
         } else if let Some(value) = request.input.first()
-            && matches!(outcome, AddRequestOutcome::Acknowledged(_))
+            && matches!(outcome, AddOutcome::Acknowledged(_))
         {
-            self.set_additions.insert(SetElement::from_json(value), outcome);
+            self.set_adds.insert(SetElement::from_json(value), outcome);
         }
     }
 
@@ -265,7 +257,7 @@ impl Monitor {
     ) {
         match (self.workload, request.function, output.first()) {
             (task, "add", _) if task.is_set_workload() || task.is_counter_workload() => {
-                self.record_add_outcome(client, request, AddRequestOutcome::Acknowledged(at));
+                self.record_add_outcome(client, request, AddOutcome::Acknowledged(at));
             }
             (task, "read", Some(Json::Array(seen))) if task.is_set_workload() => {
                 self.check_set_read(requested_at, (client, node), seen, report);
@@ -278,32 +270,30 @@ impl Monitor {
                     report,
                 );
             }
-            (WorkloadChoice::UniqueIds, "generate", Some(id)) => {
+            (WorkloadKind::UniqueIds, "generate", Some(id)) => {
                 if let Some(other) = self.client_by_issued_id.insert(to_json_text(id), client) {
                     let sentence = format!(
                         "{client} received the ID {}, which had already been given to {other}",
                         truncate_for_quote(&to_json_text(id))
                     );
-                    report.report_violation(Invariant::UniqueIds, sentence);
+                    report.violation(Invariant::UniqueIds, sentence);
                 }
             }
-            (WorkloadChoice::Lock, "acquire", _) => {
+            (WorkloadKind::Lock, "acquire", _) => {
                 if let Some(holder) = self.lock_holder.filter(|holder| *holder != client) {
                     let sentence = format!("{client} was granted the lock while {holder} still held it");
-                    report.report_violation(Invariant::MutualExclusion, sentence);
+                    report.violation(Invariant::MutualExclusion, sentence);
                 }
                 self.lock_holder = Some(client);
             }
-            (WorkloadChoice::Election, "leader", _) => {
-                if let Some((term, leader, first)) =
-                    self.leader_by_term.record_leader_and_find_conflict(output)
-                {
+            (WorkloadKind::Election, "leader", _) => {
+                if let Some((term, leader, first)) = self.leader_by_term.record_or_find_conflict(output) {
                     let (leader, first) = (truncate_for_quote(leader), truncate_for_quote(&first));
                     let sentence = format!(
                         "{client} was told that {leader} is the leader of term {term}, but an earlier response \
                          named {first}"
                     );
-                    report.report_violation(Invariant::OneLeaderPerTerm, sentence);
+                    report.violation(Invariant::OneLeaderPerTerm, sentence);
                 }
             }
             _ => {}
@@ -320,23 +310,23 @@ impl Monitor {
         let mut seen: Vec<SetElement> = seen.iter().map(SetElement::from_json).collect();
         seen.sort_unstable();
         seen.dedup();
-        if seen.iter().eq(self.set_additions.keys()) {
+        if seen.iter().eq(self.set_adds.keys()) {
             return;
         }
-        if let Some(other) = seen.iter().find(|value| !self.set_additions.contains_key(*value)) {
+        if let Some(other) = seen.iter().find(|value| !self.set_adds.contains_key(*value)) {
             let sentence =
                 format!("{node} returned the value {other} to {client}, but no client ever added that value");
-            report.report_violation(Invariant::NoFabricatedValues, sentence);
+            report.violation(Invariant::NoFabricatedValues, sentence);
         }
-        let lost = self.set_additions.iter().find(|(value, added)| {
-            matches!(added, AddRequestOutcome::Acknowledged(at) if self.must_be_visible(*at, requested_at))
+        let lost = self.set_adds.iter().find(|(value, added)| {
+            matches!(added, AddOutcome::Acknowledged(at) if self.must_be_visible(*at, requested_at))
                 && seen.binary_search(value).is_err()
         });
         if let Some((value, _)) = lost {
             let sentence = format!(
                 "the value {value} was acknowledged, but it is missing from {node}'s response to {client}'s read"
             );
-            report.report_violation(Invariant::NoLostWrites, sentence);
+            report.violation(Invariant::NoLostWrites, sentence);
         }
     }
 
@@ -361,7 +351,7 @@ impl Monitor {
                 LogAnomaly::LostMessage => Invariant::NoLostWrites,
                 _ => Invariant::ValidResponses,
             };
-            report.report_violation(invariant, sentence);
+            report.violation(invariant, sentence);
         }
     }
 
@@ -380,17 +370,17 @@ impl Monitor {
             return;
         }
         let (mut min_sum, mut max_sum) = (0, 0);
-        for (value, _, added) in &self.counter_additions {
+        for (value, _, added) in &self.counter_adds {
             match added {
-                AddRequestOutcome::Acknowledged(at) if self.must_be_visible(*at, requested_at) => {
+                AddOutcome::Acknowledged(at) if self.must_be_visible(*at, requested_at) => {
                     min_sum += value;
                     max_sum += value;
                 }
-                AddRequestOutcome::Acknowledged(_) | AddRequestOutcome::Pending => {
+                AddOutcome::Acknowledged(_) | AddOutcome::Pending => {
                     min_sum += value.min(&0);
                     max_sum += value.max(&0);
                 }
-                AddRequestOutcome::Failed => {}
+                AddOutcome::Failed => {}
             }
         }
         if !(min_sum..=max_sum).contains(&value_read) {
@@ -401,7 +391,7 @@ impl Monitor {
             };
             let sentence =
                 format!("{client} read {value_read} from {node}, but the counter should be {expected}");
-            report.report_violation(Invariant::CounterMatchesAdditions, sentence);
+            report.violation(Invariant::CounterMatchesAdditions, sentence);
         }
     }
 }

@@ -5,16 +5,16 @@ use super::external::ExternalNode;
 use super::fact::{self, Fact};
 use super::host::HostEffect;
 use super::host_api::HandlerContext;
-use super::lang::{Map, PerEventResourceLimits, Value, format_bytes};
+use super::lang::{EventLimits, Map, Value, format_bytes};
 use super::limits::OVERHEAD_STEPS_PER_EVENT;
 use super::message::Message;
 use super::program::Program;
 use super::storage::{Storage, WriteRecord};
-use super::value_conversion::{ProgramValue, shortened};
+use super::value_conversion::{ProgramValue, truncate_chars};
 use super::{Context, Event, Timer};
 use serde::Serialize;
 use sim::code::ProgramError;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::timeline_data::Role;
 use sim::{ActorId, SyncId};
 use std::collections::VecDeque;
@@ -28,7 +28,7 @@ const MAX_DISK_KEYS: usize = 10_000;
 /// The maximum number of syncs in progress at one node.
 const MAX_PENDING_SYNCS: usize = 20_000;
 /// This many steps of a program take about as long to compute as an event of a built-in lab.
-const STEPS_PER_KERNEL_EVENT: u64 = 50;
+const STEPS_PER_SIM_EVENT: u64 = 50;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Node {
@@ -58,7 +58,7 @@ struct UnsyncedWrites {
 struct EffectContext<'a> {
     program: &'a Program,
     budgets: RunBudgets,
-    limits: PerEventResourceLimits,
+    limits: EventLimits,
 }
 
 impl Node {
@@ -78,7 +78,7 @@ impl Node {
             return node;
         }
         context.rule("start", || {
-            format!("calls start(disk) with {} on its disk", count_with_noun(disk.key_count() as u64, "key"))
+            format!("calls start(disk) with {} on its disk", pluralize(disk.key_count() as u64, "key"))
         });
         node.run_handler("start", disk.to_value(), context);
         node
@@ -105,7 +105,7 @@ impl Node {
             }
             Event::Timer(Timer::Own(place)) => {
                 let name = self.timer_names.get(usize::from(place)).map_or("", |name| name);
-                context.rule("timer", || format!("calls timer(“{}”)", shortened(name, 40)));
+                context.rule("timer", || format!("calls timer(“{}”)", truncate_chars(name, 40)));
                 self.run_handler("timer", name.into(), context);
             }
             Event::Synced(sync) => {
@@ -160,7 +160,7 @@ impl Node {
             context.record_executed_lines(lines.iter().copied().collect());
         }
         let steps = OVERHEAD_STEPS_PER_EVENT + input_steps + handled.steps_used;
-        context.report_wall_time_cost(steps / STEPS_PER_KERNEL_EVENT);
+        context.report_cpu_cost(steps / STEPS_PER_SIM_EVENT);
         let within_budget = budgets.charge_steps(steps, context).map_err(in_handler);
         let effect_context = EffectContext { program, budgets, limits };
         for (line, effect) in handled.effects {

@@ -6,10 +6,8 @@
 use super::errors;
 use super::host::{HostEffect, NodeHost};
 use super::host_api::{self, HandlerContext, LocatedEffect};
-use super::lang::{
-    self, EvalInterrupt, Evaluator, Globals, PerEventResourceLimits, ResourceMeter, Script, Value,
-};
-use super::limits::INITIAL_EVENT_LIMITS;
+use super::lang::{self, EvalInterrupt, Evaluator, EventLimits, Globals, ResourceMeter, Script, Value};
+use super::limits::INITIAL_LIMITS;
 use rhai::{Dynamic, EvalAltResult, ParseError, Position};
 use sim::code::ProgramError;
 use sim::ordered::SortedSet;
@@ -19,7 +17,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 /// The steps that one event may take at the start of a run.
-pub const INITIAL_STEP_LIMIT: u64 = INITIAL_EVENT_LIMITS.max_steps;
+pub const INITIAL_STEP_LIMIT: u64 = INITIAL_LIMITS.max_steps;
 /// An array or a map can always hold at least this many numbers.
 #[deprecated(note = "values are limited by their size in bytes, which grows with the run")]
 pub const ITEMS: usize = 2_000;
@@ -76,8 +74,7 @@ impl Program {
     fn from_script(script: Script, text: &str) -> Result<Self, ProgramError> {
         check_handlers(&script, text)?;
         let globals = evaluate_constants(&script, text)?;
-        let interned_words =
-            sim::code::identifiers_and_single_word_strings(text).map(intern_static).collect();
+        let interned_words = sim::code::identifier_like_words(text).map(intern_static).collect();
         let handler_lines = HANDLER_ARITIES.map(|(name, ..)| line_starting_with(text, &format!("fn {name}")));
         Ok(Self { script, globals, handler_lines, interned_words, last_run_steps: AtomicU64::new(0) })
     }
@@ -89,7 +86,7 @@ impl Program {
         argument: Value,
         state: &mut Value,
         turn: &mut HandlerContext,
-        limits: PerEventResourceLimits,
+        limits: EventLimits,
         executed_lines: Option<&mut SortedSet<u32>>,
     ) -> HandlerResult {
         let (mut host, mut meter) = (NodeHost::new(Some(turn)), ResourceMeter::new(limits));
@@ -132,14 +129,8 @@ impl Program {
         mut turn: HandlerContext,
     ) -> (Vec<LocatedEffect>, Result<(), ProgramError>) {
         let mut value = lang::from_dynamic(state);
-        let handled = self.handle(
-            handler,
-            lang::from_dynamic(&argument),
-            &mut value,
-            &mut turn,
-            INITIAL_EVENT_LIMITS,
-            None,
-        );
+        let handled =
+            self.handle(handler, lang::from_dynamic(&argument), &mut value, &mut turn, INITIAL_LIMITS, None);
         *state = lang::to_dynamic(&value);
         self.last_run_steps.store(handled.steps_used, Ordering::Relaxed);
         turn.done.extend(host_api::to_located_effects(handled.effects));
@@ -152,7 +143,7 @@ impl Program {
     }
 
     /// Returns the interned copy of `word`, or `None` if the source does not contain it.
-    pub fn interned_word(&self, word: &str) -> Option<&'static str> {
+    pub fn find_interned(&self, word: &str) -> Option<&'static str> {
         self.interned_words.get(word).copied()
     }
 }
@@ -197,10 +188,10 @@ fn check_handlers(script: &Script, text: &str) -> Result<(), ProgramError> {
 
 /// Evaluates the top-level statements once, at load time. They may define only constants, which all functions can read.
 fn evaluate_constants(script: &Script, program: &str) -> Result<Globals, ProgramError> {
-    let (mut host, mut meter) = (NodeHost::new(None), ResourceMeter::new(INITIAL_EVENT_LIMITS));
+    let (mut host, mut meter) = (NodeHost::new(None), ResourceMeter::new(INITIAL_LIMITS));
     let globals = Evaluator::new(script, &Globals::default(), &mut host, &mut meter)
         .run_top_level()
-        .map_err(|error| default_to_first_line(runtime_error(&error)))?;
+        .map_err(|error| with_fallback_line(runtime_error(&error)))?;
     let Some(name) = globals.first_non_constant_name(script) else { return Ok(globals) };
     let text = format!(
         "“{name}” would be forgotten: write “const {name} = …”, or keep it in “this.{name}” if it changes"
@@ -222,12 +213,12 @@ fn error_at(position: Position, text: String) -> ProgramError {
 }
 
 /// Places an error that has no position on line 1.
-fn default_to_first_line(error: ProgramError) -> ProgramError {
+fn with_fallback_line(error: ProgramError) -> ProgramError {
     ProgramError { line: error.line.max(1), ..error }
 }
 
 fn syntax_error(error: &ParseError) -> ProgramError {
-    default_to_first_line(error_at(error.position(), error.err_type().to_string()))
+    with_fallback_line(error_at(error.position(), error.err_type().to_string()))
 }
 
 /// Describes an error at run time.

@@ -13,7 +13,7 @@ use sim::ActorId;
 use std::sync::Arc;
 
 /// Copying this many bytes takes about as long as an event of a built-in lab.
-const BYTES_PER_KERNEL_EVENT: u64 = 800;
+const BYTES_PER_SIM_EVENT: u64 = 800;
 
 /// A running service. Keyframes share its contents until they change.
 #[derive(Clone, Debug, Serialize)]
@@ -24,7 +24,7 @@ impl ServiceActor {
     pub(crate) fn start(context: &Context<'_>) -> Option<Self> {
         let name = context.settings().service_name_of(context.me())?;
         let service =
-            workload::MaelstromService::one_of_each().into_iter().find(|service| service.name() == name)?;
+            workload::MaelstromService::all_services().into_iter().find(|service| service.name() == name)?;
         Some(Self(Arc::new(service.with_capacity(SERVICE_CAPACITY_BYTES))))
     }
 
@@ -46,7 +46,7 @@ impl ServiceActor {
             Err(_) => return,
         };
         let bytes = u64::from(sim::Message::heap_bytes(&response));
-        context.report_wall_time_cost(bytes / BYTES_PER_KERNEL_EVENT);
+        context.report_cpu_cost(bytes / BYTES_PER_SIM_EVENT);
         // A service never stops. If it overdraws the budget, the next node that sends a message does.
         let _ = budgets.charge_message(bytes, context);
         context.note_decision(|| format!("responds to {from} with “{}”", sim::Message::label(&response)));
@@ -55,7 +55,7 @@ impl ServiceActor {
 
     fn respond(&mut self, from: ActorId, request: &Message, context: &mut Context<'_>) -> Json {
         let (body, bytes) = (Json::Object((*request.body).clone()), sim::Message::heap_bytes(request));
-        Arc::make_mut(&mut self.0).handle_sized_request(
+        Arc::make_mut(&mut self.0).handle_request_with_size(
             &from.to_string(),
             &body,
             bytes.into(),

@@ -10,7 +10,7 @@ use workload::Workload;
 
 /// The workload that clients run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
-pub enum WorkloadChoice {
+pub enum WorkloadKind {
     PnCounter,
     Echo,
     UniqueIds,
@@ -28,7 +28,8 @@ pub enum WorkloadChoice {
 /// The faults that a program must tolerate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum FaultModel {
-    All,
+    #[named("all")]
+    AllFaults,
     NoDuplicates,
     NoCrashesOrDuplicates,
     FrequentDuplicates,
@@ -57,7 +58,7 @@ pub struct Settings {
     /// `txn-rw-register` run transactions. These all come from Maelstrom. Potholes adds `lock`, a distributed lock, and
     /// `election`, a leader election.
     #[choice]
-    pub workload: WorkloadChoice,
+    pub workload: WorkloadKind,
     /// The number of nodes that run the program.
     #[count(3, 1..=9, "nodes")]
     pub nodes: u16,
@@ -154,40 +155,40 @@ impl ParsedProgram {
     }
 }
 
-impl WorkloadChoice {
+impl WorkloadKind {
     /// Whether the workload replicates a set.
     pub fn is_set_workload(self) -> bool {
-        matches!(self, WorkloadChoice::Broadcast | WorkloadChoice::GSet)
+        matches!(self, WorkloadKind::Broadcast | WorkloadKind::GSet)
     }
 
     /// Whether the workload replicates a counter.
     pub fn is_counter_workload(self) -> bool {
-        matches!(self, WorkloadChoice::PnCounter | WorkloadChoice::GCounter)
+        matches!(self, WorkloadKind::PnCounter | WorkloadKind::GCounter)
     }
 
     pub fn workload(self) -> Workload {
         match self {
-            WorkloadChoice::Broadcast => Workload::Broadcast,
-            WorkloadChoice::Echo => Workload::Echo,
-            WorkloadChoice::UniqueIds => Workload::UniqueIds,
-            WorkloadChoice::PnCounter => Workload::PnCounter,
-            WorkloadChoice::LinKv => Workload::LinKv,
-            WorkloadChoice::Lock => Workload::Lock,
-            WorkloadChoice::Election => Workload::Election,
-            WorkloadChoice::GSet => Workload::GSet,
-            WorkloadChoice::GCounter => Workload::GCounter,
-            WorkloadChoice::Kafka => Workload::Kafka,
-            WorkloadChoice::TxnListAppend => Workload::TxnListAppend,
-            WorkloadChoice::TxnRwRegister => Workload::TxnRwRegister,
+            WorkloadKind::Broadcast => Workload::Broadcast,
+            WorkloadKind::Echo => Workload::Echo,
+            WorkloadKind::UniqueIds => Workload::UniqueIds,
+            WorkloadKind::PnCounter => Workload::PnCounter,
+            WorkloadKind::LinKv => Workload::LinKv,
+            WorkloadKind::Lock => Workload::Lock,
+            WorkloadKind::Election => Workload::Election,
+            WorkloadKind::GSet => Workload::GSet,
+            WorkloadKind::GCounter => Workload::GCounter,
+            WorkloadKind::Kafka => Workload::Kafka,
+            WorkloadKind::TxnListAppend => Workload::TxnListAppend,
+            WorkloadKind::TxnRwRegister => Workload::TxnRwRegister,
         }
     }
 
     /// The read-only request that clients send once the nodes' state is large enough. Empty if they can keep writing forever.
     pub fn read_only_request(self) -> &'static [&'static str] {
         match self {
-            WorkloadChoice::Broadcast | WorkloadChoice::GSet => &["read"],
-            WorkloadChoice::Kafka => &["poll", "0", "0"],
-            WorkloadChoice::TxnListAppend | WorkloadChoice::TxnRwRegister => &["txn", "r", "0"],
+            WorkloadKind::Broadcast | WorkloadKind::GSet => &["read"],
+            WorkloadKind::Kafka => &["poll", "0", "0"],
+            WorkloadKind::TxnListAppend | WorkloadKind::TxnRwRegister => &["txn", "r", "0"],
             _ => &[],
         }
     }
@@ -195,16 +196,16 @@ impl WorkloadChoice {
     /// The source of the built-in program for this workload, which tolerates all the lab's faults.
     pub fn built_in_source(self) -> &'static str {
         match self {
-            WorkloadChoice::Broadcast => include_str!("programs/broadcast.rhai"),
-            WorkloadChoice::Echo => include_str!("programs/echo.rhai"),
-            WorkloadChoice::UniqueIds => include_str!("programs/unique-ids.rhai"),
-            WorkloadChoice::PnCounter | WorkloadChoice::GCounter => include_str!("programs/counter.rhai"),
-            WorkloadChoice::LinKv => include_str!("programs/register.rhai"),
-            WorkloadChoice::Lock => include_str!("programs/lock.rhai"),
-            WorkloadChoice::Election => include_str!("programs/election.rhai"),
-            WorkloadChoice::GSet => include_str!("programs/set.rhai"),
-            WorkloadChoice::Kafka => include_str!("programs/log.rhai"),
-            WorkloadChoice::TxnListAppend | WorkloadChoice::TxnRwRegister => {
+            WorkloadKind::Broadcast => include_str!("programs/broadcast.rhai"),
+            WorkloadKind::Echo => include_str!("programs/echo.rhai"),
+            WorkloadKind::UniqueIds => include_str!("programs/unique-ids.rhai"),
+            WorkloadKind::PnCounter | WorkloadKind::GCounter => include_str!("programs/counter.rhai"),
+            WorkloadKind::LinKv => include_str!("programs/register.rhai"),
+            WorkloadKind::Lock => include_str!("programs/lock.rhai"),
+            WorkloadKind::Election => include_str!("programs/election.rhai"),
+            WorkloadKind::GSet => include_str!("programs/set.rhai"),
+            WorkloadKind::Kafka => include_str!("programs/log.rhai"),
+            WorkloadKind::TxnListAppend | WorkloadKind::TxnRwRegister => {
                 include_str!("programs/store.rhai")
             }
         }
@@ -214,7 +215,7 @@ impl WorkloadChoice {
 impl Settings {
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
-        if let Some(external) = parameters.code().and_then(ExternalProgram::of) {
+        if let Some(external) = parameters.code().and_then(ExternalProgram::from_source) {
             settings.program.external = Some(external);
             // An executable does not show which services it uses.
             settings.services = workload::MaelstromService::NAMES.to_vec();
@@ -230,7 +231,7 @@ impl Settings {
     }
 
     /// The number of clients, including the read-only ones, which are numbered after the others.
-    pub fn total_client_count(&self) -> u16 {
+    pub fn total_clients(&self) -> u16 {
         let has_readers =
             self.read_all_nodes && self.clients > 0 && self.workload.workload().has_final_reads();
         if has_readers { self.clients.max(self.nodes) } else { self.clients }
@@ -240,7 +241,7 @@ impl Settings {
     pub(crate) fn service_actors(&self) -> impl Iterator<Item = (ActorId, &'static str)> {
         self.services
             .iter()
-            .zip(self.total_client_count() + 1..)
+            .zip(self.total_clients() + 1..)
             .map(|(name, number)| (ActorId::client(number), *name))
     }
 
@@ -256,8 +257,8 @@ impl Settings {
     fn built_in_program(&self) -> Arc<Result<Program, ProgramError>> {
         const POTHOLE_COMBINATIONS: usize = 1 << POTHOLE_SOURCE_EDITS.len();
         type Slot = OnceLock<Arc<Result<Program, ProgramError>>>;
-        static PARSED_PROGRAMS: [Slot; WorkloadChoice::WORDS.len() * POTHOLE_COMBINATIONS] =
-            [const { OnceLock::new() }; WorkloadChoice::WORDS.len() * POTHOLE_COMBINATIONS];
+        static PARSED_PROGRAMS: [Slot; WorkloadKind::WORDS.len() * POTHOLE_COMBINATIONS] =
+            [const { OnceLock::new() }; WorkloadKind::WORDS.len() * POTHOLE_COMBINATIONS];
         let bit = |(at, (is_enabled, ..)): (usize, &PotholeSourceEdit)| {
             usize::from(is_enabled(&self.potholes)) << at
         };
@@ -275,11 +276,11 @@ impl Settings {
     pub fn is_timeout_sufficient(&self) -> bool {
         let way = self.latency_max * 4 + self.sync_max * 2 + self.work * 60;
         self.timeout > way * 2
-            && self.work * (12 * u64::from(self.nodes + self.total_client_count())) <= Span::millis(100)
+            && self.work * (12 * u64::from(self.nodes + self.total_clients())) <= Span::millis(100)
     }
 
     /// Whether the convergence time lets an update reach all nodes even if a message is late. Nodes gossip every 100 ms.
-    pub fn is_convergence_time_sufficient(&self) -> bool {
+    pub fn has_time_to_converge(&self) -> bool {
         self.settle >= self.latency_max * 8 + self.sync_max * 8 + self.work * 200 + Span::millis(500)
     }
 
@@ -293,8 +294,7 @@ impl Settings {
 fn services_named_in(program: &str) -> Vec<&'static str> {
     // The substring search spares most programs the slower scan.
     let is_named = |name: &&str| {
-        program.contains(name)
-            && sim::code::identifiers_and_single_word_strings(program).any(|word| word == *name)
+        program.contains(name) && sim::code::identifier_like_words(program).any(|word| word == *name)
     };
     workload::MaelstromService::NAMES.into_iter().filter(is_named).collect()
 }
@@ -314,14 +314,14 @@ mod tests {
     #[test]
     fn every_pothole_changes_a_program() {
         for (_, right, wrong) in POTHOLE_SOURCE_EDITS {
-            assert!(WorkloadChoice::PnCounter.built_in_source().contains(right), "{right}");
+            assert!(WorkloadKind::PnCounter.built_in_source().contains(right), "{right}");
             assert_ne!(right, wrong);
         }
     }
 
     #[test]
     fn the_programs_of_all_tasks_can_be_read() {
-        for word in WorkloadChoice::WORDS {
+        for word in WorkloadKind::WORDS {
             let mut parameters = Parameters::defaults(Settings::PARAMETERS);
             parameters.set("workload", word).unwrap();
             let settings = Settings::of(&parameters);

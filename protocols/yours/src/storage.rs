@@ -40,8 +40,8 @@ impl WriteRecord {
     }
 }
 
-impl From<super::JsonWrite> for WriteRecord {
-    fn from(write: super::JsonWrite) -> Self {
+impl From<super::JsonDiskWrite> for WriteRecord {
+    fn from(write: super::JsonDiskWrite) -> Self {
         Self { key: write.key, value: ProgramValue(Value::from_json(&write.value)), kind: WriteKind::Replace }
     }
 }
@@ -76,7 +76,7 @@ impl Storage {
             Some(stored) if record.kind != WriteKind::Replace && !matches!(stored, Value::Array(_)) => {
                 Err(format!(
                     "disk_append and disk_truncate need an array, but the key “{}” holds a value of type {}",
-                    super::value_conversion::shortened(&record.key, 40),
+                    super::value_conversion::truncate_chars(&record.key, 40),
                     stored.type_name()
                 ))
             }
@@ -89,7 +89,7 @@ impl Storage {
     }
 
     /// The string that is stored under this key.
-    pub(crate) fn text(&self, key: &str) -> Option<&str> {
+    pub(crate) fn get_str(&self, key: &str) -> Option<&str> {
         self.get(key)?.as_str()
     }
 

@@ -52,7 +52,7 @@ pub fn hash_stable_summary(value: &Json) -> String {
     match value {
         Json::Null => "nothing".to_owned(),
         Json::String(text) => text.chars().take(16).collect(),
-        Json::Array(list) if is_short_and_flat(list) => {
+        Json::Array(list) if fits_in_label(list) => {
             format!("[{}]", list.iter().map(hash_stable_summary).collect::<Vec<_>>().join(" "))
         }
         Json::Array(list) => format!("{} items", list.len()),
@@ -65,20 +65,20 @@ pub fn hash_stable_summary(value: &Json) -> String {
 pub fn display_summary(value: &Json) -> String {
     let (count, noun) = match value {
         Json::Null => return "null".to_owned(),
-        Json::Array(list) if !is_short_and_flat(list) => (list.len(), "item"),
+        Json::Array(list) if !fits_in_label(list) => (list.len(), "item"),
         Json::Object(map) => (map.len(), "entry"),
         other => return hash_stable_summary(other),
     };
-    format!("({})", sim::kit::count_with_noun(count as u64, noun))
+    format!("({})", sim::kit::pluralize(count as u64, noun))
 }
 
 /// Whether a list can be written out in full within a label.
-pub fn is_short_and_flat(list: &[Json]) -> bool {
+pub fn fits_in_label(list: &[Json]) -> bool {
     list.len() <= 3 && !list.iter().any(|item| item.is_array() || item.is_object())
 }
 
 /// Cuts a text to at most this many characters, ending with an ellipsis if anything was cut.
-pub fn shortened(text: &str, max_chars: usize) -> String {
+pub fn truncate_chars(text: &str, max_chars: usize) -> String {
     match text.chars().nth(max_chars) {
         Some(_) => text.chars().take(max_chars - 1).chain(['…']).collect(),
         None => text.to_owned(),
@@ -89,7 +89,7 @@ pub fn shortened(text: &str, max_chars: usize) -> String {
 pub fn describe_value(value: &Value) -> String {
     let mut text = String::new();
     append_description(value, true, &mut text);
-    shortened(&text, MAX_DESCRIPTION_CHARS)
+    truncate_chars(&text, MAX_DESCRIPTION_CHARS)
 }
 
 /// The outermost map is written without braces.

@@ -3,9 +3,9 @@
 use super::node::Node;
 use super::{Actor, LearnerProtocol, ServiceActor, Storage, client, value_conversion};
 use sim::ActorId;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::protocol::Cluster;
-use sim::view::{ActorView, Strip, StripBody, Table, TableEntry, TableRow};
+use sim::view::{ActorView, StatePanel, StatePanelBody, Table, TableEntry, TableRow};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -42,7 +42,7 @@ fn describe_service(ServiceActor(service): &ServiceActor, view: &mut ActorView) 
     }
     .to_owned();
     for (key, value) in service.entries(MAX_INSPECTOR_FIELDS) {
-        let name = super::program::intern_static(&value_conversion::shortened(key, MAX_CELL_CHARS));
+        let name = super::program::intern_static(&value_conversion::truncate_chars(key, MAX_CELL_CHARS));
         view.fields.push(sim::view::InspectorField {
             id: name,
             name,
@@ -66,7 +66,7 @@ fn describe_node(node: &Node, disk: &Storage, view: &mut ActorView) {
     for (name, value) in
         node.state.0.as_map().into_iter().flat_map(|state| state.iter().take(MAX_INSPECTOR_FIELDS))
     {
-        let name = super::program::intern_static(&value_conversion::shortened(name, MAX_CELL_CHARS));
+        let name = super::program::intern_static(&value_conversion::truncate_chars(name, MAX_CELL_CHARS));
         view.fields.push(sim::view::InspectorField {
             id: name,
             name,
@@ -74,11 +74,11 @@ fn describe_node(node: &Node, disk: &Storage, view: &mut ActorView) {
             since: "",
         });
     }
-    view.add_field("disk", "stored on disk", count_with_noun(disk.key_count() as u64, "key"), "");
+    view.add_field("disk", "stored on disk", pluralize(disk.key_count() as u64, "key"), "");
 }
 
 /// Returns a table with one row per node and one column per state field.
-pub(super) fn state_strips(cluster: &Cluster<'_, LearnerProtocol>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, LearnerProtocol>) -> Vec<StatePanel> {
     let nodes = || {
         cluster.actors.iter().filter(|(id, ..)| id.is_node()).map(|(id, actor, _)| match actor {
             Some(Actor::Node(node)) => (*id, Some(&**node)),
@@ -107,9 +107,9 @@ pub(super) fn state_strips(cluster: &Cluster<'_, LearnerProtocol>) -> Vec<Strip>
         }
     });
     let headings =
-        columns.iter().map(|name| value_conversion::shortened(name, MAX_CELL_CHARS).into()).collect();
-    let body = StripBody::Table(Table { rows: rows.collect(), columns: headings });
-    vec![Strip {
+        columns.iter().map(|name| value_conversion::truncate_chars(name, MAX_CELL_CHARS).into()).collect();
+    let body = StatePanelBody::Table(Table { rows: rows.collect(), columns: headings });
+    vec![StatePanel {
         title: "What nodes remember",
         legend: "Each column shows one field of “this”, the node's in-memory state.",
         body,

@@ -1,10 +1,10 @@
 //! The picture of any program: each node's state beside the clients' requests.
 
 use super::lang::Value;
-use super::settings::WorkloadChoice;
-use super::value_conversion::{describe_value, shortened};
+use super::settings::WorkloadKind;
+use super::value_conversion::{describe_value, truncate_chars};
 use super::{Actor, LearnerProtocol};
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::prelude::drawing::*;
 use sim::timeline_data::{self, OperationOutcome, OperationRecord, RoleCategory};
 
@@ -37,8 +37,8 @@ fn node_states_panel(cluster: &Cluster<'_, LearnerProtocol>) -> Panel {
             }
             _ => ("down", ItemStyle::Down, None),
         };
-        let detail = format!("Its disk holds {}.", count_with_noun(disk.key_count() as u64, "key"));
-        grid.rows[0].cells.push(Some(DiagramItem::new(status, style).tooltip(&detail).select_on_click(*id)));
+        let detail = format!("Its disk holds {}.", pluralize(disk.key_count() as u64, "key"));
+        grid.rows[0].cells.push(Some(DiagramItem::new(status, style).tooltip(&detail).selecting(*id)));
         for (name, value) in state.map(displayed_fields).unwrap_or_default() {
             let index = grid.rows.iter().position(|row| row.heading.text == name).unwrap_or(grid.rows.len());
             if index > MAX_SHOWN_FIELDS {
@@ -80,19 +80,19 @@ fn displayed_fields(state: &Value) -> Vec<(String, &Value)> {
 
 /// Shortens text that came from a program to a one-line label.
 fn one_line_label(text: &str) -> String {
-    shortened(text, MAX_LABEL_CHARS).replace('\n', " ")
+    truncate_chars(text, MAX_LABEL_CHARS).replace('\n', " ")
 }
 
 fn requests_panel(cluster: &Cluster<'_, LearnerProtocol>, past: &TraceSoFar<'_>) -> Panel {
     let settings = cluster.settings;
     let period = past.time_window((settings.think * 8).max(Span::secs(1)).min(Span::secs(20)));
-    let mut lanes = LaneDiagram::new(period);
-    for client in (1..=settings.total_client_count()).map(ActorId::client) {
+    let mut lanes = Swimlanes::new(period);
+    for client in (1..=settings.total_clients()).map(ActorId::client) {
         let node = ActorId::node((client.number() - 1) % settings.nodes + 1);
         let part = if client.number() > settings.clients { "reader" } else { "client" };
         lanes.lanes.push(Lane::new(
             DiagramItem::new(&format!("{part} {client}\ntalks to {node}"), ItemStyle::Plain)
-                .select_on_click(client),
+                .selecting(client),
         ));
     }
     let violation = past.violation();
@@ -113,7 +113,7 @@ fn requests_panel(cluster: &Cluster<'_, LearnerProtocol>, past: &TraceSoFar<'_>)
         let invariant =
             past.trace().violations.iter().find(|it| it.at == violation.at && it.event < past.event_count());
         let text = match invariant {
-            Some(invariant) => shortened(&invariant.sentence, 300),
+            Some(invariant) => truncate_chars(&invariant.sentence, 300),
             None if violation.id == "progress" => "a client had waited too long for a response".to_owned(),
             None => "the results of the marked requests contradicted each other".to_owned(),
         };
@@ -122,18 +122,18 @@ fn requests_panel(cluster: &Cluster<'_, LearnerProtocol>, past: &TraceSoFar<'_>)
     panel
 }
 
-fn workload_name(task: WorkloadChoice) -> &'static str {
+fn workload_name(task: WorkloadKind) -> &'static str {
     match task {
-        WorkloadChoice::PnCounter | WorkloadChoice::GCounter => "replicated counter",
-        WorkloadChoice::Echo => "echo",
-        WorkloadChoice::UniqueIds => "unique IDs",
-        WorkloadChoice::Broadcast => "broadcast",
-        WorkloadChoice::LinKv => "key-value store",
-        WorkloadChoice::Lock => "distributed lock",
-        WorkloadChoice::Election => "leader election",
-        WorkloadChoice::GSet => "replicated set",
-        WorkloadChoice::Kafka => "replicated log",
-        WorkloadChoice::TxnListAppend | WorkloadChoice::TxnRwRegister => "transactions",
+        WorkloadKind::PnCounter | WorkloadKind::GCounter => "replicated counter",
+        WorkloadKind::Echo => "echo",
+        WorkloadKind::UniqueIds => "unique IDs",
+        WorkloadKind::Broadcast => "broadcast",
+        WorkloadKind::LinKv => "key-value store",
+        WorkloadKind::Lock => "distributed lock",
+        WorkloadKind::Election => "leader election",
+        WorkloadKind::GSet => "replicated set",
+        WorkloadKind::Kafka => "replicated log",
+        WorkloadKind::TxnListAppend | WorkloadKind::TxnRwRegister => "transactions",
     }
 }
 
@@ -148,7 +148,7 @@ fn request_bar(request: &OperationRecord, is_violation: bool) -> DiagramItem {
             (format!(": {}", one_line_label(text)), ItemStyle::Plain)
         }
         (_, Some(timeline_data::Value::List(items))) if request.function == "read" => {
-            (format!(": {}", count_with_noun(items.len() as u64, "item")), ItemStyle::Plain)
+            (format!(": {}", pluralize(items.len() as u64, "item")), ItemStyle::Plain)
         }
         _ => (String::new(), ItemStyle::Plain),
     };

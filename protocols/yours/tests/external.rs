@@ -10,7 +10,7 @@ use sim::timeline_data::OperationOutcome;
 use sim::{ProgramSource, Time};
 use tests::run_helpers::{FinishedRun, build_run_setup, high_chaos_run, run_to_end};
 use yours::LAB;
-use yours::external::{self, Description, Input, Launcher, Output, Process};
+use yours::external::{self, Launcher, Process, ProcessInput, ProcessOutput, ProgramDescription};
 
 /// How a fake process departs from generating unique IDs correctly.
 #[derive(Clone, Copy, PartialEq)]
@@ -64,25 +64,28 @@ impl FakeProcess {
 }
 
 impl Process for FakeProcess {
-    fn step(&mut self, input: &Input) -> Output {
-        let prints = |line: String| Output { lines: vec![line], ..Output::default() };
-        let Some(line) = &input.line else {
-            return Output { lines: std::mem::take(&mut self.waiting_replies), ..Output::default() };
+    fn step(&mut self, input: &ProcessInput) -> ProcessOutput {
+        let prints = |line: String| ProcessOutput { stdout_lines: vec![line], ..ProcessOutput::default() };
+        let Some(line) = &input.stdin_line else {
+            return ProcessOutput {
+                stdout_lines: std::mem::take(&mut self.waiting_replies),
+                ..ProcessOutput::default()
+            };
         };
         let message: Json = serde_json::from_str(line).unwrap();
         let (body, disk) = (&message["body"], json!("disk"));
         match (body["type"].as_str().unwrap(), self.behaviour) {
-            (_, Behaviour::Silent) => Output::default(),
+            (_, Behaviour::Silent) => ProcessOutput::default(),
             ("init", behaviour) => {
                 self.id = body["node_id"].clone();
                 let reply =
                     self.line(&message["src"], json!({"type": "init_ok", "in_reply_to": body["msg_id"]}));
                 self.waiting_replies.push(reply);
                 if behaviour == Behaviour::SlowStart {
-                    return Output { alarm_after_ns: Some(700_000_000), ..Output::default() };
+                    return ProcessOutput { alarm_after_ns: Some(700_000_000), ..ProcessOutput::default() };
                 }
                 let number = if behaviour == Behaviour::Nondeterministic { self.launch_number } else { 0 };
-                Output {
+                ProcessOutput {
                     log: vec![format!("started {number}")],
                     ..prints(self.line(&disk, json!({"type": "load", "msg_id": 1})))
                 }
@@ -94,7 +97,7 @@ impl Process for FakeProcess {
             }
             ("save_ok", _) => prints(self.waiting_replies.remove(0)),
             (_, Behaviour::Prints(line)) => prints(line.to_owned()),
-            (_, Behaviour::Exits) => Output::failed("The program exited with status 3".to_owned()),
+            (_, Behaviour::Exits) => ProcessOutput::failed("The program exited with status 3".to_owned()),
             _ => {
                 assert!(
                     self.waiting_replies.iter().all(|reply| !reply.contains("init_ok")),
@@ -111,14 +114,17 @@ impl Process for FakeProcess {
 }
 
 /// Registers a fake program. Returns it with the number of processes that it has started.
-fn register(behaviour: Behaviour, description: Description) -> (ProgramSource, Arc<AtomicU64>) {
+fn register_program(
+    behaviour: Behaviour,
+    description: ProgramDescription,
+) -> (ProgramSource, Arc<AtomicU64>) {
     let launch_count = Arc::new(AtomicU64::new(0));
     let program = FakeProgram { behaviour, launch_count: Arc::clone(&launch_count) };
-    (external::register(&description, Vec::new(), Box::new(program)), launch_count)
+    (external::register_program(&description, Vec::new(), Box::new(program)), launch_count)
 }
 
 fn program(behaviour: Behaviour) -> ProgramSource {
-    register(behaviour, Description::default()).0
+    register_program(behaviour, ProgramDescription::default()).0
 }
 
 fn setup(program: &ProgramSource, commands: &[&str]) -> RunSetup {
@@ -152,7 +158,7 @@ fn saved_data_survives_a_crash_and_memory_does_not() {
 
 #[test]
 fn a_repeated_run_starts_no_process_and_a_branch_matches_a_fresh_run() {
-    let (source, launches) = register(Behaviour::Correct, Description::default());
+    let (source, launches) = register_program(Behaviour::Correct, ProgramDescription::default());
     let digest = run(&source, &[]).simulation.digest();
     assert_eq!(run(&source, &[]).simulation.digest(), digest);
     assert_eq!(launches.load(Ordering::Relaxed), 3);
@@ -165,36 +171,39 @@ fn a_repeated_run_starts_no_process_and_a_branch_matches_a_fresh_run() {
 #[test]
 fn nondeterminism_is_reported_with_the_first_differing_output() {
     let source = program(Behaviour::Nondeterministic);
-    let incarnations = external::incarnations(&setup(&source, &[])).unwrap();
+    let incarnations = external::replay_incarnations(&setup(&source, &[])).unwrap();
     let found = external::find_nondeterminism(&source, &incarnations).unwrap();
     assert!(found.contains("first logged “started 0”, but in a replay it logged “started 3”"), "{found}");
     assert!(violation(&run(&source, &["5s pause n1 for 1s"])).contains("not deterministic"));
 
     let source = program(Behaviour::Correct);
-    let incarnations = external::incarnations(&setup(&source, RESTART)).unwrap();
+    let incarnations = external::replay_incarnations(&setup(&source, RESTART)).unwrap();
     assert_eq!((incarnations.len(), external::find_nondeterminism(&source, &incarnations)), (4, None));
 }
 
 #[test]
 fn a_recording_replays_without_the_program_and_stops_at_a_branch() {
-    let (source, launches) = register(Behaviour::Correct, Description::default());
-    let incarnations = external::incarnations(&setup(&source, RESTART)).unwrap();
+    let (source, launches) = register_program(Behaviour::Correct, ProgramDescription::default());
+    let incarnations = external::replay_incarnations(&setup(&source, RESTART)).unwrap();
     let recorded = external::with_recording(&source, &incarnations).unwrap();
     assert_eq!(run(&recorded, RESTART).simulation.digest(), run(&source, RESTART).simulation.digest());
-    let stop = external::incarnations(&setup(&recorded, &["2s pause n2 for 1s"])).unwrap_err();
+    let stop = external::replay_incarnations(&setup(&recorded, &["2s pause n2 for 1s"])).unwrap_err();
     assert!(stop.contains("left the path") && stop.contains("--bin"), "{stop}");
     assert_eq!(launches.load(Ordering::Relaxed), 4);
 
     let damaged = ProgramSource::external(source.text(), Vec::new(), Some("AAAA"));
-    assert!(external::incarnations(&setup(&damaged, &[])).unwrap_err().contains("damaged"));
+    assert!(external::replay_incarnations(&setup(&damaged, &[])).unwrap_err().contains("damaged"));
 }
 
 #[test]
 fn a_description_selects_a_program_only_while_that_is_registered() {
-    let (source, _) =
-        register(Behaviour::Correct, Description { name: "unique".to_owned(), ..Description::default() });
+    let (source, _) = register_program(
+        Behaviour::Correct,
+        ProgramDescription { name: "unique".to_owned(), ..ProgramDescription::default() },
+    );
     let text = source.text().to_owned();
-    let open = || external::incarnations(&setup(&ProgramSource::new(&text), &[])).map(|found| found.len());
+    let open =
+        || external::replay_incarnations(&setup(&ProgramSource::new(&text), &[])).map(|found| found.len());
     assert_eq!(open(), Ok(3));
     drop(source);
     assert!(open().unwrap_err().contains("does not include its program's output"));
@@ -209,9 +218,11 @@ fn requests_wait_for_a_slow_start() {
 
 #[test]
 fn zero_based_ids_rename_only_the_last_node() {
-    let (source, _) =
-        register(Behaviour::Correct, Description { has_zero_based_ids: true, ..Description::default() });
-    for incarnation in external::incarnations(&setup(&source, &[])).unwrap() {
+    let (source, _) = register_program(
+        Behaviour::Correct,
+        ProgramDescription { has_zero_based_ids: true, ..ProgramDescription::default() },
+    );
+    for incarnation in external::replay_incarnations(&setup(&source, &[])).unwrap() {
         let init: Json = serde_json::from_str(incarnation.input_lines()[0].1).unwrap();
         assert_eq!(init["body"]["node_id"], format!("n{}", incarnation.node().number() % 3));
         assert_eq!(init["body"]["node_ids"], json!(["n0", "n1", "n2"]));
@@ -239,10 +250,10 @@ fn a_run_file_carries_its_recording() {
     let source = program(Behaviour::Correct);
     let mut saved = high_chaos_run(&LAB);
     saved.parameters = setup(&source, &[]).parameters;
-    let incarnations = external::incarnations(&saved.kernel_setup()).unwrap();
+    let incarnations = external::replay_incarnations(&saved.kernel_setup()).unwrap();
     let digest = run_to_end(&LAB, saved.kernel_setup()).simulation.digest();
     saved.parameters.set_code(external::with_recording(&source, &incarnations));
     let opened = run::Run::from_link(&saved.to_link(sim::RunPosition::START, None), &[&LAB]).unwrap().run;
-    assert!(opened.parameters.code().unwrap().recording().is_some());
+    assert!(opened.parameters.code().unwrap().recorded_output().is_some());
     assert_eq!(run_to_end(&LAB, opened.kernel_setup()).simulation.digest(), digest);
 }

@@ -15,7 +15,7 @@ static RHAI: LazyLock<Engine> = LazyLock::new(|| {
 });
 
 pub fn seeded(seed: u64) -> KeyedRng {
-    KeyedRng::new(seed, RandomPurpose::Handler, 0, 0, 0)
+    KeyedRng::new(seed, RandomPurpose::ActorHandler, 0, 0, 0)
 }
 
 pub fn turn() -> HandlerContext {

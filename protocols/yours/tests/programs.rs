@@ -9,7 +9,7 @@ tests::conformance!(LAB);
 
 #[test]
 fn every_workload_has_a_program_that_holds() {
-    for workload in yours::settings::WorkloadChoice::WORDS {
+    for workload in yours::settings::WorkloadKind::WORDS {
         assert_guarantees_hold_under_chaos(&LAB, 20, &[&format!("workload={workload}"), "think=100ms"]);
     }
 }

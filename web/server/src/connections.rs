@@ -26,7 +26,7 @@ impl ConnectionLimits {
 }
 
 /// How often a full server checks for a connection to close and for the stop signal.
-const POLL_INTERVAL: Duration = Duration::from_millis(20);
+const SLOT_POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The longest that one read or write may block.
 const IO_STALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// The slowest download that is served to its end, in bytes per second.
@@ -70,8 +70,11 @@ impl ConnectionPool {
                 // This unblocks its thread's read. An error means that it is already closed.
                 let _ = slow.stream.shutdown(Shutdown::Both);
             }
-            open =
-                self.slot_freed.wait_timeout(open, POLL_INTERVAL).unwrap_or_else(PoisonError::into_inner).0;
+            open = self
+                .slot_freed
+                .wait_timeout(open, SLOT_POLL_INTERVAL)
+                .unwrap_or_else(PoisonError::into_inner)
+                .0;
         }
         let stream = Arc::new(stream);
         open.push(OpenConnection {

@@ -98,13 +98,13 @@ impl RequestHeaders {
             if let Ok(httparse::Status::Complete((_, [header]))) =
                 httparse::parse_headers(block.as_bytes(), &mut storage)
             {
-                headers.record(header.name, &String::from_utf8_lossy(header.value));
+                headers.record_header(header.name, &String::from_utf8_lossy(header.value));
             }
         }
         Err("431 Request Header Fields Too Large")
     }
 
-    fn record(&mut self, header_name: &str, value: &str) {
+    fn record_header(&mut self, header_name: &str, value: &str) {
         match header_name.to_ascii_lowercase().as_str() {
             "accept-encoding" => self.accepted_encodings = AcceptedEncodings::parse_header(value),
             "content-length" => self.content_length = value.parse().ok(),

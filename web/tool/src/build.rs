@@ -71,7 +71,7 @@ fn compile_wasm(workspace: &Workspace, toolchain: &Toolchain, kind: BuildKind) -
         // Developers often set this, and it would change the output.
         .env_remove("CARGO_INCREMENTAL");
     set_rustflags(&mut cargo, workspace);
-    let failed = |how: String| Error::ProgramFailed { program: "the compiler".to_owned(), how };
+    let failed = |how: String| Error::SubprocessFailed { program: "the compiler".to_owned(), how };
     let status = cargo.status().map_err(|error| failed(error.to_string()))?;
     if !status.success() {
         return Err(failed(status.to_string()));

@@ -22,16 +22,19 @@ const APP_TEXT_FILES: [&str; 3] =
 pub fn bundle_downloadable_texts(root: &Path) -> Result<Vec<u8>> {
     let name = |path: &Path| path.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let mut texts = Vec::new();
-    for path in files_below(&root.join("lessons/text"))? {
+    for path in list_files_recursively(&root.join("lessons/text"))? {
         if let Some(id) = name(&path).strip_suffix(".md") {
             texts.push((format!("lesson/{id}"), read_text(&path)?));
         }
     }
-    for path in files_below(&root.join("protocols"))?.iter().filter(|path| name(path) == "card.md") {
+    for path in list_files_recursively(&root.join("protocols"))?.iter().filter(|path| name(path) == "card.md")
+    {
         let card = read_text(path)?;
         texts.push((format!("card/{}", lab_id_from_rule_card(&card)), card));
     }
-    for path in files_below(&root.join("app/gallery"))?.iter().filter(|path| name(path).ends_with(".txt")) {
+    for path in
+        list_files_recursively(&root.join("app/gallery"))?.iter().filter(|path| name(path).ends_with(".txt"))
+    {
         texts.push((format!("app/gallery/{}", name(path)), read_text(path)?));
     }
     for path in APP_TEXT_FILES {
@@ -58,17 +61,17 @@ pub fn lab_id_from_rule_card(card: &str) -> &str {
 pub fn read_text(path: &Path) -> Result<String> {
     let text = fs::read_to_string(path).map_err(Error::for_file_operation("reading", path))?;
     if text.contains(BUNDLED_TEXT_SEPARATOR) {
-        return Err(Error::InvalidRequest(format!("{} contains a form feed; remove it", path.display())));
+        return Err(Error::InvalidInvocation(format!("{} contains a form feed; remove it", path.display())));
     }
     Ok(text)
 }
 
 /// The files in a folder and its subfolders, sorted so that builds are reproducible.
-pub fn files_below(folder: &Path) -> Result<Vec<PathBuf>> {
+pub fn list_files_recursively(folder: &Path) -> Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     for entry in fs::read_dir(folder).map_err(Error::for_file_operation("reading", folder))? {
         let path = entry.map_err(Error::for_file_operation("reading", folder))?.path();
-        if path.is_dir() { files.extend(files_below(&path)?) } else { files.push(path) }
+        if path.is_dir() { files.extend(list_files_recursively(&path)?) } else { files.push(path) }
     }
     files.sort();
     Ok(files)
@@ -84,7 +87,7 @@ mod tests {
         let root = Workspace::current().root;
         let file = String::from_utf8(bundle_downloadable_texts(&root).unwrap()).unwrap();
         let mut names = ["lesson/undoing", "card/raft", "term/fencing token"].map(str::to_owned).to_vec();
-        for path in files_below(&root.join("app/src")).unwrap() {
+        for path in list_files_recursively(&root.join("app/src")).unwrap() {
             let source = fs::read_to_string(path).unwrap_or_default();
             let calls = source.split("text_file!(\"").skip(1);
             names.extend(calls.map(|call| format!("app/{}", call.split('"').next().unwrap())));

@@ -24,7 +24,7 @@ pub enum Error {
     NoBrowser,
     /// A file operation failed.
     #[error("{doing} {}: {source}", path.display())]
-    FileOperation {
+    FileOperationFailed {
         /// The operation, such as "reading".
         doing: &'static str,
         /// The file or folder.
@@ -34,7 +34,7 @@ pub enum Error {
     },
     /// An external program failed. It has printed the reason to standard error.
     #[error("{program} failed ({how})")]
-    ProgramFailed {
+    SubprocessFailed {
         /// The program's name.
         program: String,
         /// Its exit status, or why it could not start.
@@ -67,14 +67,14 @@ pub enum Error {
     },
     /// The request is invalid or cannot be carried out.
     #[error("{0}")]
-    InvalidRequest(String),
+    InvalidInvocation(String),
 }
 
 impl Error {
     /// Returns a function for `map_err` that wraps an I/O error with the operation and its path.
     pub fn for_file_operation(operation: &'static str, path: &Path) -> impl FnOnce(io::Error) -> Self {
         let path = path.to_owned();
-        move |source| Self::FileOperation { doing: operation, path, source }
+        move |source| Self::FileOperationFailed { doing: operation, path, source }
     }
 
     /// The exit code: 1 if the task failed, and 2 if it could not be attempted.
@@ -83,7 +83,7 @@ impl Error {
             Self::NoToolchain { .. }
             | Self::NoBrowser
             | Self::WebAppNotBuilt(_)
-            | Self::InvalidRequest(_) => 2,
+            | Self::InvalidInvocation(_) => 2,
             _ => 1,
         }
     }

@@ -158,8 +158,9 @@ fn serve_dist(workspace: &Workspace, port: u16) -> Result<Server> {
     if !workspace.dist_dir.join("index.html").is_file() {
         return Err(Error::WebAppNotBuilt(workspace.dist_dir.clone()));
     }
-    Server::start_on_localhost(&workspace.dist_dir, port)
-        .map_err(|error| Error::InvalidRequest(format!("cannot serve on port {port} of localhost: {error}")))
+    Server::start_on_localhost(&workspace.dist_dir, port).map_err(|error| {
+        Error::InvalidInvocation(format!("cannot serve on port {port} of localhost: {error}"))
+    })
 }
 
 #[cfg(test)]

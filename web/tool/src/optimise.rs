@@ -109,12 +109,12 @@ impl WasmOpt {
             .arg("-o")
             .arg(output)
             .status()
-            .map_err(|error| Error::ProgramFailed { program: program(), how: error.to_string() })?;
+            .map_err(|error| Error::SubprocessFailed { program: program(), how: error.to_string() })?;
         if !status.success() {
-            return Err(Error::ProgramFailed { program: program(), how: status.to_string() });
+            return Err(Error::SubprocessFailed { program: program(), how: status.to_string() });
         }
         let bytes = fs::read(output).map_err(Error::for_file_operation("reading", output))?;
-        validate_wasm(&bytes).map_err(|reason| Error::ProgramFailed {
+        validate_wasm(&bytes).map_err(|reason| Error::SubprocessFailed {
             program: program(),
             how: format!("produced an invalid module: {reason}"),
         })

@@ -5,7 +5,7 @@
 
 use std::path::Path;
 
-use crate::deferred_text::{files_below, join_named_texts, lab_id_from_rule_card, read_text};
+use crate::deferred_text::{join_named_texts, lab_id_from_rule_card, list_files_recursively, read_text};
 use crate::dist::{DistFile, LAB_SOURCE_FILE_PREFIX};
 use crate::error::Result;
 
@@ -15,7 +15,7 @@ use crate::error::Result;
 /// When a source file cannot be read, or contains a form feed.
 pub fn collect_lab_sources(root: &Path) -> Result<Vec<DistFile>> {
     let protocols = root.join("protocols");
-    let paths = files_below(&protocols)?;
+    let paths = list_files_recursively(&protocols)?;
     let cards = paths.iter().filter(|path| path.ends_with("card.md"));
     let folders: Vec<&Path> = cards.filter_map(|card| card.parent()).collect();
     let rust = || paths.iter().filter(|path| path.extension().is_some_and(|extension| extension == "rs"));

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use rand::RngExt;
 use serde_json::{Value, json};
-use workload::{Client, KafkaConsumer, Request, RequestOutcome, Workload};
+use workload::{KafkaConsumer, RequestOutcome, Workload, WorkloadClient, WorkloadRequest};
 
 use super::{EventLoop, RunPhase, ScheduledAction, truncated_body};
 use crate::config::RunConfig;
@@ -21,13 +21,13 @@ const FINAL_READ_RETRY_DELAY: Duration = Duration::from_millis(100);
 /// With fewer operations than this, the achieved rate varies too much by chance to warn about it.
 const MIN_OPERATIONS_TO_JUDGE_RATE: f64 = 100.0;
 /// A run that achieves less than this fraction of the requested rate gets a warning.
-const MIN_FRACTION_OF_RATE: f64 = 0.75;
+const MIN_ACHIEVED_RATE_RATIO: f64 = 0.75;
 
 /// The state of one client.
 pub(super) struct ClientState {
     participant: ParticipantIndex,
     process_id: u64,
-    workload_client: Client,
+    workload_client: WorkloadClient,
     /// For the Kafka workload, the client's position in its logs.
     pub consumer: KafkaConsumer,
     pub has_started_final_polls: bool,
@@ -40,7 +40,7 @@ pub(super) struct ClientState {
 
 /// A request that is awaiting its response.
 pub(super) struct PendingRequest {
-    pub request: Request,
+    pub request: WorkloadRequest,
     message_id: u64,
     /// The request's index in the recorded history.
     history_index: usize,
@@ -54,7 +54,7 @@ impl ClientState {
     pub(super) fn new(plan: &RunConfig, client_index: u32, participant: ParticipantIndex) -> Self {
         let short = |number: u32| u16::try_from(number).unwrap_or(u16::MAX);
         let workload_client =
-            Client::with_options(plan.workload, short(client_index), short(plan.clients), plan.asked)
+            WorkloadClient::with_options(plan.workload, short(client_index), short(plan.clients), plan.asked)
                 .without_zero_writes();
         Self {
             participant,
@@ -83,7 +83,7 @@ impl EventLoop<'_> {
         let client = &mut self.clients[client_index];
         let request = match self.config.workload {
             Workload::Kafka => self.kafka_generator.next_request(&client.consumer, &mut self.rng),
-            _ => client.workload_client.next_request_with_blind_cas(&mut self.rng),
+            _ => client.workload_client.next_request_or_blind_cas(&mut self.rng),
         };
         self.started_operation_count += 1;
         self.send_request(client_index, request, false);
@@ -102,7 +102,7 @@ impl EventLoop<'_> {
 
     pub(super) fn stop_waiting_for_idle_client(&mut self) {
         if let Some(since) = self.request_overdue_since.take() {
-            self.clients_busy_ns += self.elapsed_ns().saturating_sub(since);
+            self.all_clients_busy_ns += self.elapsed_ns().saturating_sub(since);
         }
     }
 
@@ -112,12 +112,12 @@ impl EventLoop<'_> {
         let achieved = self.started_operation_count as f64 / seconds;
         if self.early_end_reason.is_some()
             || rate * seconds < MIN_OPERATIONS_TO_JUDGE_RATE
-            || achieved >= rate * MIN_FRACTION_OF_RATE
+            || achieved >= rate * MIN_ACHIEVED_RATE_RATIO
         {
             return;
         }
         let missed_seconds = seconds * (1.0 - achieved / rate);
-        let cause = if self.clients_busy_ns as f64 / 1e9 >= missed_seconds / 2.0 {
+        let cause = if self.all_clients_busy_ns as f64 / 1e9 >= missed_seconds / 2.0 {
             "they were all waiting for responses. Either the nodes or this machine are too slow for that rate; a \
              higher --concurrency may help"
         } else {
@@ -152,7 +152,7 @@ impl EventLoop<'_> {
         }
     }
 
-    fn send_request(&mut self, client_index: usize, request: Request, is_final_read: bool) {
+    fn send_request(&mut self, client_index: usize, request: WorkloadRequest, is_final_read: bool) {
         let now = self.elapsed_ns();
         let worker = &mut self.clients[client_index];
         worker.sent_message_count += 1;
@@ -174,7 +174,7 @@ impl EventLoop<'_> {
         self.send_message(name, node, body);
         self.schedule(
             self.config.client_timeout(),
-            ScheduledAction::RequestTimeout(client_index, message_id),
+            ScheduledAction::TimeOutRequest(client_index, message_id),
         );
         if self.history.edn_text.len() > self.config.limits.history {
             self.end_run_early("the history reached its size limit");
@@ -259,7 +259,7 @@ impl EventLoop<'_> {
     fn normalize_response<'b>(
         &mut self,
         from: ParticipantIndex,
-        request: &Request,
+        request: &WorkloadRequest,
         body: &'b Value,
     ) -> Cow<'b, Value> {
         let (field, replacement) = match (self.config.workload, request.function) {
@@ -285,7 +285,7 @@ impl EventLoop<'_> {
 
     /// Checks that all responses name the same leader for a term.
     fn check_one_leader_per_term(&mut self, from: ParticipantIndex, output: &[Value]) {
-        if let Some((term, leader, known)) = self.leader_by_term.record_leader_and_find_conflict(output) {
+        if let Some((term, leader, known)) = self.leader_by_term.record_or_find_conflict(output) {
             let sentence = format!(
                 "reported {leader} as the leader of term {term}, but {known} had already been reported as \
                  that term's leader"

@@ -22,7 +22,7 @@ impl EventLoop<'_> {
             .then(|| self.format_message(self.network.sent_message_count(), from, to, &body));
         self.message_log.record_body(&body);
         let id = self.network.send(now, from, to, body, involves_client);
-        self.undelivered_trace_lines.extend(line.map(|line| (true, now, line)));
+        self.pending_trace_lines.extend(line.map(|line| (true, now, line)));
         self.message_log.record_send(now, id, from, to, kind.as_deref(), involves_client);
         if self.network.in_flight_count() > self.config.limits.waiting {
             let busiest = (0..self.nodes.len() as ParticipantIndex)
@@ -63,7 +63,7 @@ impl EventLoop<'_> {
             String::new()
         };
         if is_traced {
-            self.undelivered_trace_lines.push((false, now, line.clone()));
+            self.pending_trace_lines.push((false, now, line.clone()));
         }
         if let Some(program) = self.nodes.get_mut(to as usize).and_then(|node| node.program.as_mut()) {
             let line = format!("{line}\n").into_bytes();

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use rand::RngExt;
 use serde_json::Value;
-use workload::{Request, SuccessfulResponse};
+use workload::{SuccessfulResponse, WorkloadRequest};
 
 use super::clients::PendingRequest;
 use super::{EventLoop, RunPhase, ScheduledAction, truncated_body};
@@ -33,7 +33,7 @@ impl EventLoop<'_> {
     }
 
     /// Returns a client's next final poll. Before the first one, the client restarts at offset 0 of every log.
-    pub(super) fn next_final_poll(&mut self, client_index: usize) -> Option<Request> {
+    pub(super) fn next_final_poll(&mut self, client_index: usize) -> Option<WorkloadRequest> {
         if !self.clients[client_index].has_started_final_polls {
             self.restart_client(client_index);
             let client = &mut self.clients[client_index];

@@ -79,7 +79,7 @@ impl EventLoop<'_> {
     pub(super) fn heal_fault(&mut self) {
         let now = self.elapsed_ns();
         if let Some(fault) = self.injected_faults.last_mut() {
-            fault.end.get_or_insert(now as f64 / 1e9);
+            fault.healed_at.get_or_insert(now as f64 / 1e9);
         }
         match self.active_fault.take() {
             None => {}

@@ -13,7 +13,7 @@ use crate::program::ProgramOutput;
 const INIT_MESSAGE_ID: u64 = 1;
 const TOPOLOGY_MESSAGE_ID: u64 = 2;
 /// How long a node may appear to be stuck before the run ends, in nanoseconds.
-const STUCK_GRACE_PERIOD_NS: u64 = 1_500_000_000;
+const STUCK_NODE_GRACE_NS: u64 = 1_500_000_000;
 /// How long a silent node gets to flush its output after its standard input is closed.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -92,7 +92,7 @@ impl EventLoop<'_> {
             awaited.stuck_since = is_stuck.then(|| awaited.stuck_since.unwrap_or(now));
             let is_late =
                 Duration::from_nanos(now.saturating_sub(awaited.sent_at)) >= self.config.limits.start;
-            if is_late || awaited.stuck_since.is_some_and(|since| since + STUCK_GRACE_PERIOD_NS <= now) {
+            if is_late || awaited.stuck_since.is_some_and(|since| since + STUCK_NODE_GRACE_NS <= now) {
                 let reply_type = awaited.reply_type;
                 self.report_missing_reply(node_index, reply_type, is_late, on_progress);
                 return self.end_run_early("a node failed to start");
@@ -113,7 +113,7 @@ impl EventLoop<'_> {
             return self.record_finding("noise", Some(node_index), sentence, Some(output));
         }
         let stderr = self.stderr_tail(node_index);
-        let sentence = if self.replies_when_stdin_closes(node_index, reply_type, on_progress) {
+        let sentence = if self.close_stdin_for_reply(node_index, reply_type, on_progress) {
             format!(
                 "left {reply_type} in its output buffer until its standard input was closed. Flush standard \
                  output after every message"
@@ -128,7 +128,7 @@ impl EventLoop<'_> {
 
     /// Closes a node's standard input, which makes most programs exit and flush their output. Returns whether the output
     /// contains the reply. The run cannot continue afterwards.
-    fn replies_when_stdin_closes(
+    fn close_stdin_for_reply(
         &mut self,
         node_index: ParticipantIndex,
         reply_type: &str,

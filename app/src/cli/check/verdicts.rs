@@ -2,7 +2,7 @@
 
 use ::check::check::{CitedOperation, Counterexample, GuaranteeResult};
 use ::run::guarantees;
-use sim::kit::{count_with_noun, join_with_and};
+use sim::kit::{join_and, pluralize};
 
 use crate::cli::table::Table;
 use crate::cli::wording;
@@ -10,7 +10,7 @@ use crate::cli::wording;
 /// A proof shows at most this many operations, and this many reasons.
 const MAX_COUNTEREXAMPLE_ITEMS: usize = 16;
 /// The longest label of an operation, in characters.
-const MAX_LABEL_CHARS: usize = 72;
+const MAX_OPERATION_LABEL_CHARS: usize = 72;
 
 /// The standard name of a claim's guarantee.
 pub(in crate::cli) fn guarantee_title(claim: &GuaranteeResult) -> String {
@@ -30,7 +30,7 @@ pub(in crate::cli) fn format_verdict(claims: &[GuaranteeResult]) -> String {
     if undecided.is_empty() {
         wording::NO_VIOLATION_VERDICT.to_owned()
     } else {
-        wording::inconclusive_verdict(&undecided)
+        wording::format_inconclusive_verdict(&undecided)
     }
 }
 
@@ -60,7 +60,7 @@ pub(in crate::cli) fn append_counterexample_lines(claims: &[GuaranteeResult], li
         }
     }
     for (evidence, titles) in proofs {
-        lines.push(format!("\nProof that the history violates {}", join_with_and(titles)));
+        lines.push(format!("\nProof that the history violates {}", join_and(titles)));
         lines.extend(format_counterexample(evidence).iter().map(|line| format!("  {line}")));
     }
 }
@@ -71,7 +71,7 @@ fn format_counterexample(evidence: &Counterexample) -> Vec<String> {
         (count > MAX_COUNTEREXAMPLE_ITEMS).then(|| {
             format!(
                 "… and {} (use --json to see them all)",
-                count_with_noun((count - MAX_COUNTEREXAMPLE_ITEMS) as u64, noun)
+                pluralize((count - MAX_COUNTEREXAMPLE_ITEMS) as u64, noun)
             )
         })
     };
@@ -81,7 +81,7 @@ fn format_counterexample(evidence: &Counterexample) -> Vec<String> {
         operations.add_row([
             name,
             &operation.client,
-            &shorten_label(&operation.label),
+            &elide_label_middle(&operation.label),
             &format_line_range(operation),
             &format_time_range(operation),
         ]);
@@ -95,12 +95,12 @@ fn format_counterexample(evidence: &Counterexample) -> Vec<String> {
 }
 
 /// Shortens a long label by removing its middle, because values that grow differ at their ends.
-fn shorten_label(label: &str) -> String {
+fn elide_label_middle(label: &str) -> String {
     let length = label.chars().count();
-    if length <= MAX_LABEL_CHARS {
+    if length <= MAX_OPERATION_LABEL_CHARS {
         return label.to_owned();
     }
-    let half = MAX_LABEL_CHARS / 2;
+    let half = MAX_OPERATION_LABEL_CHARS / 2;
     label.chars().take(half).chain([' ', '…', ' ']).chain(label.chars().skip(length - half)).collect()
 }
 

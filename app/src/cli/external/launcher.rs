@@ -3,11 +3,11 @@
 use std::ffi::OsString;
 use std::path::PathBuf;
 
-use supervisor::{Clocks, Exit, Launch};
-use yours::external::{Input, Launcher, Output, Process};
+use supervisor::{ClockReadings, LaunchConfig, ProcessExit};
+use yours::external::{Launcher, Process, ProcessInput, ProcessOutput};
 
 /// The variables that a program inherits. Any other would make a run depend on the shell that started it.
-const INHERITED_VARIABLES: &[&str] = &[
+const INHERITED_ENV_VARS: &[&str] = &[
     "PATH",
     "HOME",
     "LANG",
@@ -39,19 +39,19 @@ const ALARM_RESOLUTION_NS: u64 = 1_000_000;
 const MAX_LOG_LINES_PER_STEP: usize = 200;
 const MAX_LOG_LINE_CHARS: usize = 1_000;
 
-pub(super) struct SupervisedLauncher(Launch);
+pub(super) struct SupervisedLauncher(LaunchConfig);
 
 impl SupervisedLauncher {
     /// Fails if this system has no virtual time, or the program cannot start.
     pub fn new(program: PathBuf, arguments: &[String]) -> Result<Self, supervisor::Error> {
-        supervisor::availability()?;
+        supervisor::check_platform_support()?;
         let inherited =
-            INHERITED_VARIABLES.iter().filter_map(|name| Some((name.into(), std::env::var_os(name)?)));
-        let launch = Launch {
+            INHERITED_ENV_VARS.iter().filter_map(|name| Some((name.into(), std::env::var_os(name)?)));
+        let launch = LaunchConfig {
             args: arguments.iter().map(OsString::from).collect(),
             env: inherited.chain([("POTHOLES_DISK".into(), "1".into())]).collect(),
             inherits_env: false,
-            ..Launch::new(program, 0)
+            ..LaunchConfig::new(program, 0)
         };
         // The process stops before its first instruction, so this only checks that it loads.
         supervisor::Process::spawn(&launch)?;
@@ -61,29 +61,29 @@ impl SupervisedLauncher {
 
 impl Launcher for SupervisedLauncher {
     fn launch(&self, seed: u64) -> Result<Box<dyn Process>, String> {
-        let process = supervisor::Process::spawn(&Launch { seed, ..self.0.clone() });
-        Ok(Box::new(SupervisedProcess(process.map_err(|error| one_line(&error.to_string()))?)))
+        let process = supervisor::Process::spawn(&LaunchConfig { seed, ..self.0.clone() });
+        Ok(Box::new(SupervisedProcess(process.map_err(|error| to_single_line(&error.to_string()))?)))
     }
 }
 
 struct SupervisedProcess(supervisor::Process);
 
 impl Process for SupervisedProcess {
-    fn step(&mut self, input: &Input) -> Output {
-        let clocks = Clocks { monotonic_ns: input.monotonic_ns, wall_ns: input.wall_ns };
-        let step = match self.0.step(clocks, input.line.as_deref()) {
+    fn step(&mut self, input: &ProcessInput) -> ProcessOutput {
+        let clocks = ClockReadings { monotonic_ns: input.monotonic_ns, wall_ns: input.wall_ns };
+        let step = match self.0.step(clocks, input.stdin_line.as_deref()) {
             Ok(step) => step,
-            Err(error) => return Output::failed(one_line(&error.to_string())),
+            Err(error) => return ProcessOutput::failed(to_single_line(&error.to_string())),
         };
         let log: Vec<&str> = step.stderr.lines().filter(|line| !line.trim().is_empty()).collect();
         let alarm_ns = step.next_alarm_ns.and_then(|at| at.checked_next_multiple_of(ALARM_RESOLUTION_NS));
         let mut kept_log: Vec<String> =
-            log.iter().take(MAX_LOG_LINES_PER_STEP).map(|line| one_line(line)).collect();
+            log.iter().take(MAX_LOG_LINES_PER_STEP).map(|line| to_single_line(line)).collect();
         if log.len() > kept_log.len() {
             kept_log.push(format!("… and {} more lines", log.len() - kept_log.len()));
         }
-        Output {
-            lines: step.lines,
+        ProcessOutput {
+            stdout_lines: step.stdout_lines,
             log: kept_log,
             alarm_after_ns: alarm_ns.map(|at| at.saturating_sub(input.monotonic_ns)),
             failure: step.exit.map(|exit| describe_exit(exit, &log)),
@@ -92,12 +92,12 @@ impl Process for SupervisedProcess {
 }
 
 /// Truncates text, and replaces its control characters with spaces.
-fn one_line(text: &str) -> String {
+fn to_single_line(text: &str) -> String {
     text.chars().take(MAX_LOG_LINE_CHARS).map(|c| if c.is_control() { ' ' } else { c }).collect()
 }
 
 /// Says how a program ended, and quotes the part of its last output that most likely gives the cause.
-fn describe_exit(exit: Exit, log: &[&str]) -> String {
+fn describe_exit(exit: ProcessExit, log: &[&str]) -> String {
     // Go, Rust, Java and Node print the cause before the stack trace. Python prints it last.
     let is_cause = |line: &&str| {
         let is_error =
@@ -110,7 +110,7 @@ fn describe_exit(exit: Exit, log: &[&str]) -> String {
         .position(|line| line.contains("panicked at"))
         .map(|at| log[at..log.len().min(at + 2)].join(" "));
     match rust_panic.as_deref().or_else(|| log.iter().copied().find(is_cause)).or(log.last().copied()) {
-        Some(cause) => format!("The program {exit} after writing “{}”", one_line(cause)),
+        Some(cause) => format!("The program {exit} after writing “{}”", to_single_line(cause)),
         None => format!("The program {exit}. A node must keep reading its standard input"),
     }
 }
@@ -131,7 +131,7 @@ mod tests {
             (&["starting", "giving up"], "giving up"),
         ] {
             assert_eq!(
-                describe_exit(Exit::Code(2), log),
+                describe_exit(ProcessExit::Code(2), log),
                 format!("The program exited with status 2 after writing “{cause}”")
             );
         }

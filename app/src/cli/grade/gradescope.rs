@@ -40,7 +40,7 @@ pub(super) fn grade_and_write_results(
                     name,
                     task_title,
                     grade: Err(reason),
-                    fingerprint: SubmissionFingerprint::default(),
+                    similarity_fingerprint: SubmissionFingerprint::default(),
                 },
             )
         }

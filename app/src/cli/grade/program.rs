@@ -13,7 +13,7 @@ use crate::cli::args::GradeArgs;
 use crate::cli::marking::AssignmentFile;
 
 /// The number of events between checks of the time limit.
-const EVENTS_PER_SLICE: u64 = 4_000;
+const SIM_EVENTS_PER_SLICE: u64 = 4_000;
 
 /// Grades the assignment's starting run with the program as its nodes. The supervisor limits the program, so this needs no worker.
 pub(super) fn grade_program(
@@ -33,11 +33,11 @@ pub(super) fn grade_program(
                 file.name
             ))
         })?;
-    supervisor::availability().map_err(CliError::from_display)?;
-    let grade = args.program.attach_to(&mut run).map_err(|error| error.to_string()).map(|()| {
+    supervisor::check_platform_support().map_err(CliError::from_display)?;
+    let grade = args.program.attach_program_to(&mut run).map_err(|error| error.to_string()).map(|()| {
         let deadline = Instant::now() + Duration::from_secs(args.time_limit.into());
         let mut grader = Grader::new(&assignment, &run, RunPosition::end_of(run.end));
-        while !grader.advance(EVENTS_PER_SLICE) {
+        while !grader.advance(SIM_EVENTS_PER_SLICE) {
             if Instant::now() > deadline {
                 let why =
                     format!("grading took more than {} s; raise --time-limit and try again", args.time_limit);
@@ -50,6 +50,6 @@ pub(super) fn grade_program(
         name: name.to_owned(),
         task_title: assignment.title,
         grade,
-        fingerprint: SubmissionFingerprint::default(),
+        similarity_fingerprint: SubmissionFingerprint::default(),
     })
 }

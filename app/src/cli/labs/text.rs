@@ -2,7 +2,7 @@
 
 use ::run::{api, guarantees};
 use lessons::condition::NamesInSampleRuns;
-use sim::kit::{capitalized, join_with_and};
+use sim::kit::{capitalized, join_and};
 use sim::lab::{FaultClass, GuaranteeClaim, InvariantMode};
 use sim::names::{DisplayNames, Name, NameKind};
 use sim::rules::RuleCard;
@@ -12,7 +12,7 @@ use crate::cli::table::Table;
 use crate::cli::wording;
 
 /// Descriptions are wrapped at this many characters, not counting their indentation.
-const TEXT_WIDTH: usize = 94;
+const WRAP_WIDTH_CHARS: usize = 94;
 
 /// Describes everything that a user can set, command or refer to in a lab.
 pub(super) fn format_lab(lab: &dyn Lab, observed: &NamesInSampleRuns) -> String {
@@ -77,10 +77,10 @@ pub(super) fn format_lab(lab: &dyn Lab, observed: &NamesInSampleRuns) -> String 
 fn rules_table(lab: &dyn Lab, card: &RuleCard) -> Table {
     let mut table = Table::new();
     for rule in &card.rules {
-        let section = if rule.source_section.is_empty() {
+        let section = if rule.citation_section.is_empty() {
             String::new()
         } else {
-            format!(" ({})", rule.source_section)
+            format!(" ({})", rule.citation_section)
         };
         table.add_row([&*format!("{}{section}", rule.title)]);
         for line in &rule.pseudocode_lines {
@@ -136,7 +136,7 @@ fn planted_bugs_table(lab: &dyn Lab) -> Table {
         }
         if !pothole.breaks.is_empty() {
             let titles = pothole.breaks.iter().map(|id| guarantees::describe_guarantee(lab, id).title);
-            add_paragraph(&mut table, &format!("Can violate {}.", join_with_and(titles)));
+            add_paragraph(&mut table, &format!("Can violate {}.", join_and(titles)));
         }
     }
     table
@@ -244,7 +244,7 @@ fn wrap_text(text: &str) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split_whitespace() {
         match lines.last_mut() {
-            Some(line) if line.chars().count() + word.chars().count() < TEXT_WIDTH => {
+            Some(line) if line.chars().count() + word.chars().count() < WRAP_WIDTH_CHARS => {
                 line.push(' ');
                 line.push_str(word);
             }

@@ -10,7 +10,7 @@ use ::run::export::perfetto::{
 use ::run::export::{ExportError, ExportFormat, TimeRange, shiviz};
 use check::read::NetworkMessage;
 use sim::Time;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 
 use crate::cli::{CliError, truncate_for_error_message};
 
@@ -21,7 +21,7 @@ const PERFETTO_STDERR_THREAD_ID: u64 = 2;
 const MAX_STDERR_LINE_CHARS: usize = 200;
 
 /// The sending or arrival of a message.
-struct MessageSendOrArrival<'a> {
+struct MessageEvent<'a> {
     message: &'a NetworkMessage,
     /// The message's index.
     message_index: u64,
@@ -31,7 +31,7 @@ struct MessageSendOrArrival<'a> {
     at_ns: u64,
 }
 
-impl MessageSendOrArrival<'_> {
+impl MessageEvent<'_> {
     /// Describes the message's direction and its peer.
     fn name_and_peer_label(&self) -> String {
         let NetworkMessage { from, to, name, .. } = self.message;
@@ -40,19 +40,19 @@ impl MessageSendOrArrival<'_> {
 }
 
 /// The time window of a run that is being exported.
-struct FinishedRunTimeSlice<'a> {
+struct ExportWindow<'a> {
     finished_run: &'a FinishedRun,
     start_ns: u64,
     end_ns: u64,
 }
 
-impl FinishedRunTimeSlice<'_> {
+impl ExportWindow<'_> {
     fn contains(&self, at_ns: u64) -> bool {
         (self.start_ns..=self.end_ns).contains(&at_ns)
     }
 
     /// The events in the window, in time order.
-    fn message_events_in_range<'m>(&self, messages: &'m [NetworkMessage]) -> Vec<MessageSendOrArrival<'m>> {
+    fn message_events_in_range<'m>(&self, messages: &'m [NetworkMessage]) -> Vec<MessageEvent<'m>> {
         let hosts: BTreeMap<&str, u64> =
             self.finished_run.participant_names().iter().map(String::as_str).zip(0..).collect();
         let mut events = Vec::new();
@@ -63,7 +63,7 @@ impl FinishedRunTimeSlice<'_> {
                 let at_ns =
                     at_ns.and_then(|at_ns| u64::try_from(at_ns).ok()).filter(|at_ns| self.contains(*at_ns));
                 let (Some(at_ns), Some(host)) = (at_ns, hosts.get(&**host_name)) else { continue };
-                events.push(MessageSendOrArrival {
+                events.push(MessageEvent {
                     message,
                     message_index,
                     is_arrival,
@@ -97,8 +97,7 @@ pub(super) fn render_export(
     window: Option<TimeRange>,
 ) -> Result<String, CliError> {
     let (start_ns, to) = window.map_or((0, None), |window| (window.from.0, window.to));
-    let export_window =
-        FinishedRunTimeSlice { finished_run, start_ns, end_ns: to.map_or(u64::MAX, |to| to.0) };
+    let export_window = ExportWindow { finished_run, start_ns, end_ns: to.map_or(u64::MAX, |to| to.0) };
     let messages = finished_run.messages();
     let events = export_window.message_events_in_range(&messages);
     if events.is_empty() {
@@ -124,10 +123,7 @@ pub(super) fn render_export(
 }
 
 /// Formats a ShiViz log. Each event has two lines: its description, then its host and vector clock.
-fn format_shiviz_log(
-    export_window: &FinishedRunTimeSlice<'_>,
-    events: &[MessageSendOrArrival<'_>],
-) -> String {
+fn format_shiviz_log(export_window: &ExportWindow<'_>, events: &[MessageEvent<'_>]) -> String {
     let names = export_window.finished_run.participant_names();
     let mut clocks: Vec<BTreeMap<u64, u64>> = vec![BTreeMap::new(); names.len()];
     // The vector clock of each message in flight.
@@ -157,15 +153,12 @@ fn format_shiviz_log(
 
 /// Formats a Perfetto trace. Each node and client is a process, with slices for its messages and its standard error. Client
 /// requests span their duration, and faults are global.
-fn format_perfetto_trace(
-    export_window: &FinishedRunTimeSlice<'_>,
-    mut events: Vec<MessageSendOrArrival<'_>>,
-) -> String {
+fn format_perfetto_trace(export_window: &ExportWindow<'_>, mut events: Vec<MessageEvent<'_>>) -> String {
     let (finished_run, names) = (export_window.finished_run, export_window.finished_run.participant_names());
     let mut records = ChromeTraceWriter::new(&format!(
         "{} on {}",
         finished_run.report.workload,
-        count_with_noun(finished_run.report.nodes, "node")
+        pluralize(finished_run.report.nodes, "node")
     ));
     let process = |host: u64| host + 1;
     for (host, name) in (0..).zip(names) {

@@ -11,14 +11,14 @@ use super::json_report;
 use crate::cli::{CliError, atomic_write};
 
 /// The folder that holds all runs, relative to the working directory.
-const DEFAULT_STORE: &str = "store";
+const DEFAULT_STORE_FOLDER: &str = "store";
 /// The name of the link to the latest run.
-const LATEST_LINK: &str = "latest";
+const LATEST_SYMLINK_NAME: &str = "latest";
 
 /// Writes all results of a run to a folder.
 pub(super) fn write_store_folder(folder: &Path, finished_run: &FinishedRun) -> Result<(), CliError> {
     let logs = folder.join("node-logs");
-    std::fs::create_dir_all(&logs).map_err(|error| CliError::for_file(&logs, error))?;
+    std::fs::create_dir_all(&logs).map_err(|error| CliError::from_file_io(&logs, error))?;
     atomic_write::write_atomically_with(&folder.join("history.edn"), |file| {
         finished_run.write_history("history.edn", file)
     })?;
@@ -40,13 +40,13 @@ pub(super) fn write_store_folder(folder: &Path, finished_run: &FinishedRun) -> R
 
 /// Saves a run in a new folder under `store`, points the `latest` links at it, and returns the folder.
 pub(super) fn write_to_default_store(finished_run: &FinishedRun) -> Result<PathBuf, CliError> {
-    let (store, workload) = (Path::new(DEFAULT_STORE), finished_run.report.workload.name());
+    let (store, workload) = (Path::new(DEFAULT_STORE_FOLDER), finished_run.report.workload.name());
     let runs = store.join(workload);
-    let name = create_run_folder(&runs).map_err(|error| CliError::for_file(&runs, error))?;
+    let name = create_run_folder(&runs).map_err(|error| CliError::from_file_io(&runs, error))?;
     write_store_folder(&runs.join(&name), finished_run)?;
     for (parent, target) in [(store, Path::new(workload).join(&name)), (&runs, PathBuf::from(&name))] {
-        let link = parent.join(LATEST_LINK);
-        replace_link(&link, &target).map_err(|error| CliError::for_file(&link, error))?;
+        let link = parent.join(LATEST_SYMLINK_NAME);
+        replace_symlink(&link, &target).map_err(|error| CliError::from_file_io(&link, error))?;
     }
     Ok(runs.join(name))
 }
@@ -68,7 +68,7 @@ fn create_run_folder(parent: &Path) -> io::Result<String> {
 
 /// Points a symbolic link at a folder. Anything else of that name is left alone, and is an error.
 #[cfg(unix)]
-fn replace_link(link: &Path, target: &Path) -> io::Result<()> {
+fn replace_symlink(link: &Path, target: &Path) -> io::Result<()> {
     if link.is_symlink() {
         fs::remove_file(link)?;
     }

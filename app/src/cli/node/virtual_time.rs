@@ -9,7 +9,7 @@ use ::run::report::OperationCounts;
 use sim::random::{KeyedRng, RandomPurpose};
 use sim::{ActorId, Span};
 
-use crate::cli::args::{NodeArgs, OutputOptions, ProgramOptions};
+use crate::cli::args::{NodeArgs, ProgramOptions, RunOutputOptions};
 use crate::cli::terminal::Console;
 use crate::cli::{CliError, EXIT_VIOLATION, run, run_spec};
 use crate::within::Within;
@@ -22,7 +22,7 @@ const MIN_LATENCY: Duration = Duration::from_micros(500);
 /// When the first fault starts. The nodes have been initialised by then.
 const FIRST_FAULT_AT: Duration = Duration::from_millis(100);
 /// How long clients keep reading after the recovery time, so that every node's final state is checked.
-const FINAL_READ_TIME: Duration = Duration::from_secs(3);
+const FINAL_READS_DURATION: Duration = Duration::from_secs(3);
 
 /// Runs the cluster in virtual time, prints the report of `potholes run` and returns the exit code.
 pub(super) fn run_in_virtual_time(
@@ -31,13 +31,13 @@ pub(super) fn run_in_virtual_time(
     out: &mut Console<'_, '_>,
 ) -> Result<u8, CliError> {
     reject_unsupported_options(args, config)?;
-    let output_options = OutputOptions {
+    let output_options = RunOutputOptions {
         json: args.json,
         save: args.save.clone(),
         history: args.history.clone(),
         export: args.export.clone(),
         window: args.window.clone(),
-        ..OutputOptions::default()
+        ..RunOutputOptions::default()
     };
     run::validate_output_options(&output_options)?;
     let run = build_run(args, config)?;
@@ -83,7 +83,7 @@ fn to_span(duration: Duration) -> Span {
 }
 
 /// Formats a duration exactly, for a setting or a command.
-fn micros(duration: Duration) -> String {
+fn format_micros(duration: Duration) -> String {
     format!("{}us", duration.as_micros())
 }
 
@@ -100,11 +100,11 @@ fn build_run(args: &NodeArgs, config: &RunConfig) -> Result<Run, CliError> {
         format!("workload={}", args.workload.name()),
         format!("nodes={}", config.nodes.len()),
         format!("clients={clients}"),
-        format!("latency_max={}", micros(slowest)),
-        format!("latency_min={}", micros(fastest)),
-        format!("think={}", micros(think)),
+        format!("latency_max={}", format_micros(slowest)),
+        format!("latency_min={}", format_micros(fastest)),
+        format!("think={}", format_micros(think)),
         format!("load={}", if args.rate > 0.0 { "on" } else { "off" }),
-        format!("settle={}", micros(args.rest.max(Duration::from_millis(10)))),
+        format!("settle={}", format_micros(args.rest.max(Duration::from_millis(10)))),
         "timeout=5s".to_owned(),
         format!("fault_model={}", if has_kills { "no-duplicates" } else { "no-crashes-or-duplicates" }),
     ];
@@ -113,7 +113,7 @@ fn build_run(args: &NodeArgs, config: &RunConfig) -> Result<Run, CliError> {
     let request = RunRequest {
         lab: "yours".to_owned(),
         seed: Some(seed),
-        length: Some(micros(args.time_limit + args.rest + FINAL_READ_TIME.max(think * 4))),
+        length: Some(format_micros(args.time_limit + args.rest + FINAL_READS_DURATION.max(think * 4))),
         set,
         at: fault_schedule(args, config.nodes.len() as u16, seed),
         chaos: None,
@@ -126,7 +126,7 @@ fn build_run(args: &NodeArgs, config: &RunConfig) -> Result<Run, CliError> {
         zero_based_ids: args.node_count.is_some(),
         topology: Some(args.topology),
     };
-    program.attach_to(&mut run)?;
+    program.attach_program_to(&mut run)?;
     Ok(run)
 }
 
@@ -143,7 +143,7 @@ fn fault_schedule(args: &NodeArgs, node_count: u16, seed: u64) -> Vec<String> {
             commands.push(format!(
                 "0s link {from}->{to} loss {:.2}% for {}",
                 args.loss * 100.0,
-                micros(args.time_limit)
+                format_micros(args.time_limit)
             ));
         }
     }
@@ -155,7 +155,8 @@ fn fault_schedule(args: &NodeArgs, node_count: u16, seed: u64) -> Vec<String> {
         shuffled.sort_by_cached_key(|_| rng.random_u64());
         let (minority, majority) =
             shuffled.split_at(1 + rng.random_below(u64::from(node_count / 2).max(1)) as usize);
-        let (from, until) = (micros(start), micros((start + args.nemesis_interval).min(args.time_limit)));
+        let (from, until) =
+            (format_micros(start), format_micros((start + args.nemesis_interval).min(args.time_limit)));
         if args.nemesis[rng.random_below(args.nemesis.len() as u64) as usize] == Fault::Kill {
             commands.extend(
                 minority

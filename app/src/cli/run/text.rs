@@ -1,8 +1,10 @@
 //! The terminal output of `potholes run` and `potholes replay`.
 
-use ::run::report::{FinalState, GuaranteeVerdictReport, InvariantReport, JsonReportDocument, RunExecution};
+use ::run::report::{
+    FinalClusterState, GuaranteeVerdictReport, InvariantReport, JsonReportDocument, RunExecution,
+};
 use ::run::{Run, RunReport, guarantees, sweep};
-use sim::kit::{count_with_noun, join_with_and, plural};
+use sim::kit::{join_and, plural, pluralize};
 use sim::names::{DisplayNames, NameKind};
 use sim::{Lab, Span, Time};
 
@@ -20,7 +22,7 @@ struct GuaranteeOutcome<'a> {
     /// Whether the settings offer the guarantee, so that a violation affects the exit code.
     affects_exit_code: bool,
     /// Whether the guarantee also applies under the faults that occurred in this run.
-    is_guaranteed_under_run_faults: bool,
+    tolerates_run_faults: bool,
     /// When and how it was violated.
     violation_time_and_description: Option<(Time, &'a str)>,
     /// The pothole, fault or bug that is responsible for the violation.
@@ -34,18 +36,18 @@ impl<'a> GuaranteeOutcome<'a> {
             guarantee: id,
             holds: is_satisfied,
             counts: affects_exit_code,
-            promised: is_guaranteed_under_run_faults,
+            promised: tolerates_run_faults,
             ..
         } = *claim;
         let violation_time_and_description =
             claim.evidence.as_ref().map(|evidence| (Time(evidence.at_ns), evidence.sentence.as_str()));
         // Where the guarantee does not apply, `why_not` already names the cause.
-        let violation_cause = claim.blame.clone().filter(|_| is_guaranteed_under_run_faults);
+        let violation_cause = claim.blame.clone().filter(|_| tolerates_run_faults);
         Self {
             id,
             is_satisfied,
             affects_exit_code,
-            is_guaranteed_under_run_faults,
+            tolerates_run_faults,
             violation_time_and_description,
             violation_cause,
             checker_report: Some(claim),
@@ -62,7 +64,7 @@ impl<'a> GuaranteeOutcome<'a> {
             name: id,
             holds: is_satisfied,
             counts: affects_exit_code,
-            promised: is_guaranteed_under_run_faults,
+            promised: tolerates_run_faults,
             ..
         } = *invariant;
         let found = execution
@@ -78,18 +80,18 @@ impl<'a> GuaranteeOutcome<'a> {
             id,
             is_satisfied,
             affects_exit_code,
-            is_guaranteed_under_run_faults,
+            tolerates_run_faults,
             violation_time_and_description,
             violation_cause,
             checker_report: None,
         }
     }
 
-    /// See [`stale_read::more_accurate_anomaly_name`].
-    fn more_accurate_anomaly_name(&self, execution: &RunExecution) -> Option<&'static str> {
+    /// See [`stale_read::anomaly_name_override`].
+    fn anomaly_name_override(&self, execution: &RunExecution) -> Option<&'static str> {
         let proof: Vec<_> =
             self.checker_report?.evidence.as_ref()?.operations.iter().map(|step| step.operation).collect();
-        stale_read::more_accurate_anomaly_name(self.id, &execution.trace().story.operations, &proof)
+        stale_read::anomaly_name_override(self.id, &execution.trace().story.operations, &proof)
     }
 
     fn is_failure(&self) -> bool {
@@ -127,7 +129,7 @@ pub(super) fn format_report(
             "{}, seed {}: {} in {}, trace hash {}",
             report.lab,
             report.seed,
-            count_with_noun(report.events, "event"),
+            pluralize(report.events, "event"),
             Span(report.virtual_ns),
             report.trace_hash
         ),
@@ -152,9 +154,9 @@ pub(super) fn format_report(
     }
     ignored.append_to(&mut lines, "Commands that had no effect");
 
-    let (required, others): (Vec<_>, Vec<_>) = outcomes.iter().partition(|outcome| {
-        outcome.is_guaranteed_under_run_faults || outcome.is_failure() || outcome.is_undecided()
-    });
+    let (required, others): (Vec<_>, Vec<_>) = outcomes
+        .iter()
+        .partition(|outcome| outcome.tolerates_run_faults || outcome.is_failure() || outcome.is_undecided());
     guarantee_table(lab, &required).append_to(&mut lines, "Guarantees");
     guarantee_table(lab, &others).append_to(&mut lines, "Not guaranteed in this run");
     if show_coverage {
@@ -166,7 +168,7 @@ pub(super) fn format_report(
 
     lines.push(format!("\nReplay:  {}", sweep::replay_command_line(run)));
     if run.has_external_program() {
-        lines.push(crate::cli::external::SAVE_HINT.to_owned());
+        lines.push(crate::cli::external::SAVE_AND_OPEN_HINT.to_owned());
         return lines.join("\n");
     }
     lines.push(format!("Link:    {}#{}", page_url.unwrap_or_default(), report.link));
@@ -206,7 +208,7 @@ fn format_verdict(
     outcomes: &[GuaranteeOutcome<'_>],
 ) -> String {
     let headline = |outcome: &GuaranteeOutcome<'_>| match outcome.violation_time_and_description {
-        Some((at, how)) => match outcome.more_accurate_anomaly_name(execution) {
+        Some((at, how)) => match outcome.anomaly_name_override(execution) {
             Some(anomaly) => format!(" at {at}: {anomaly}"),
             None => format!(" at {at}: {}", guarantees::violation_headline(lab, outcome.id, how)),
         },
@@ -222,7 +224,7 @@ fn format_verdict(
     let undecided: Vec<String> =
         undecided.map(|outcome| guarantees::describe_guarantee(lab, outcome.id).title.into_owned()).collect();
     if !undecided.is_empty() {
-        return wording::inconclusive_verdict(&undecided);
+        return wording::format_inconclusive_verdict(&undecided);
     }
     match outcomes.iter().find(|outcome| outcome.is_satisfied == Some(false)) {
         Some(allowed) => {
@@ -302,7 +304,7 @@ fn measure_table(lab: &dyn Lab, report: &RunReport) -> Table {
 }
 
 /// One sentence per leader role, naming the node that holds it at the end and any stale leaders.
-fn describe_leaders(names: DisplayNames, end: &FinalState) -> Vec<String> {
+fn describe_leaders(names: DisplayNames, end: &FinalClusterState) -> Vec<String> {
     let mut roles: Vec<&str> = end.leaders.iter().map(|leader| leader.role).collect();
     roles.sort_unstable();
     roles.dedup();
@@ -321,17 +323,17 @@ fn describe_role_holders(role: &str, current: &[&str], stale: &[&str]) -> String
     let holders = match current {
         [] => None,
         [node] => Some(format!("{node} is the {role}")),
-        nodes => Some(format!("{} are {}", join_with_and(nodes), plural(role))),
+        nodes => Some(format!("{} are {}", join_and(nodes), plural(role))),
     };
     let believers = match stale {
         [] => None,
         [node] => Some(format!("{node} is a stale {role} (it still believes it is the {role})")),
-        nodes => Some(format!("{} are stale {}", join_with_and(nodes), plural(role))),
+        nodes => Some(format!("{} are stale {}", join_and(nodes), plural(role))),
     };
     format!("At the end, {}.", holders.into_iter().chain(believers).collect::<Vec<_>>().join("; "))
 }
 
-fn append_last_responses(end: &FinalState, lines: &mut Vec<String>) {
+fn append_last_responses(end: &FinalClusterState, lines: &mut Vec<String>) {
     let mut table = Table::new().with_right_aligned_columns(1..2);
     for told in end.told.iter().take(MAX_LISTED_CLIENTS) {
         table.add_row([&told.client, &Time(told.at_ns).to_string(), &told.answer]);
@@ -340,7 +342,7 @@ fn append_last_responses(end: &FinalState, lines: &mut Vec<String>) {
     if end.told.len() > MAX_LISTED_CLIENTS {
         lines.push(format!(
             "  … and {}",
-            count_with_noun((end.told.len() - MAX_LISTED_CLIENTS) as u64, "more client")
+            pluralize((end.told.len() - MAX_LISTED_CLIENTS) as u64, "more client")
         ));
     }
 }

@@ -2,7 +2,7 @@
 
 use ::run::guarantees;
 use ::run::sweep::{SweepSummary, SweepViolationRecord};
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::names::NameKind;
 use sim::{Lab, Time};
 
@@ -57,7 +57,7 @@ pub(super) fn format_summary(
     is_complete: bool,
     wall_ms: u64,
 ) -> String {
-    let (seeds, violations) = (count_with_noun(summary.seeds, "seed"), summary.violations);
+    let (seeds, violations) = (pluralize(summary.seeds, "seed"), summary.violations);
     let verdict = match (violations, summary.undecided) {
         _ if summary.seeds == 0 => return "Inconclusive: no seeds were run.".to_owned(),
         (0, 0) if is_complete => format!("No violations in {seeds}."),
@@ -65,12 +65,12 @@ pub(super) fn format_summary(
         (0, undecided) => {
             format!("Inconclusive: no violations in {seeds}, but {undecided} could not be decided.")
         }
-        (_, 0) => format!("{} in {seeds}.", count_with_noun(violations, "violation")),
+        (_, 0) => format!("{} in {seeds}.", pluralize(violations, "violation")),
         (_, undecided) => {
             format!(
                 "{} in {seeds}; {} could not be decided.",
-                count_with_noun(violations, "violation"),
-                count_with_noun(undecided, "seed")
+                pluralize(violations, "violation"),
+                pluralize(undecided, "seed")
             )
         }
     };
@@ -78,14 +78,14 @@ pub(super) fn format_summary(
         verdict,
         format!(
             "Simulated {} in {:.1} s, and ran {} twice to check determinism.",
-            count_with_noun(summary.events, "event"),
+            pluralize(summary.events, "event"),
             wall_ms as f64 / 1000.0,
-            count_with_noun(summary.twice, "seed")
+            pluralize(summary.twice, "seed")
         ),
     ];
     let mut coverage = Table::new().with_right_aligned_columns(0..1);
     for (id, count) in summary.coverage_goal_counts() {
-        let reached = if count == 0 { "not reached".to_owned() } else { count_with_noun(count, "seed") };
+        let reached = if count == 0 { "not reached".to_owned() } else { pluralize(count, "seed") };
         coverage.add_row([reached, guarantees::describe_guarantee(lab, id).title.into_owned()]);
     }
     coverage.append_to(&mut lines, "Coverage goals");

@@ -8,18 +8,18 @@ use crate::state::State;
 /// The program lines that ran in the selected event. Finding them replays part of the run, so they are cached until the event
 /// changes.
 #[derive(Default)]
-pub(super) struct ExecutedLines {
+pub(super) struct ExecutedLineHighlights {
     /// The cache key: the event and the trace's revision ([`run::Playback::trace_version`]).
     cache_key: Option<(EventId, u64)>,
     line_numbers: Vec<u32>,
     caption: Option<String>,
-    should_skip_next_scroll: bool,
+    skips_next_auto_scroll: bool,
 }
 
-impl ExecutedLines {
+impl ExecutedLineHighlights {
     /// Follows the selection. If the event has changed, returns the first line that ran, for the editor to scroll to.
     /// `shows_running_program` says whether the editor shows the running program; line numbers mean nothing in any other text.
-    pub fn update_for_selection(&mut self, state: &State, shows_running_program: bool) -> Option<u32> {
+    pub fn follow_selection(&mut self, state: &State, shows_running_program: bool) -> Option<u32> {
         let playback = &state.playback;
         if state.working.is_some() && shows_running_program {
             return None;
@@ -27,7 +27,7 @@ impl ExecutedLines {
         let event = selected_event(state).or_else(|| event_at_paused_playhead(state));
         let event = event.filter(|_| shows_running_program && !state.is_prediction_pending());
         let key = event.map(|event| (event, playback.trace_version()));
-        let reveals = !std::mem::take(&mut self.should_skip_next_scroll);
+        let reveals = !std::mem::take(&mut self.skips_next_auto_scroll);
         if std::mem::replace(&mut self.cache_key, key) == key {
             return None;
         }
@@ -40,8 +40,8 @@ impl ExecutedLines {
     }
 
     /// Keeps the next change of event from scrolling the editor.
-    pub fn skip_next_scroll(&mut self) {
-        self.should_skip_next_scroll = true;
+    pub fn skip_next_auto_scroll(&mut self) {
+        self.skips_next_auto_scroll = true;
     }
 
     pub fn line_numbers(&self) -> &[u32] {

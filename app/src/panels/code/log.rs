@@ -28,7 +28,7 @@ pub(crate) struct LogPane {
     /// The positions of the log's entries among the trace's facts.
     fact_index_per_log_entry: Vec<usize>,
     /// The number of entries up to the playback position, and the pane's height, when the pane last scrolled to that position.
-    last_scrolled_count_and_height: Option<(usize, f32)>,
+    auto_scroll_cache_key: Option<(usize, f32)>,
     /// An entry was clicked, so the list should stay where it is while the playback position moves there.
     was_entry_clicked: bool,
 }
@@ -64,7 +64,7 @@ impl LogEntry {
 
 impl LogPane {
     /// Indexes some more of the trace. Returns whether the index is complete.
-    fn index_new_facts(&mut self, playback: &Playback) -> bool {
+    fn index_more_facts(&mut self, playback: &Playback) -> bool {
         let facts = &playback.trace().facts;
         if self.trace_version != playback.trace_version() || self.scanned_fact_count > facts.len() {
             *self = LogPane { trace_version: playback.trace_version(), ..LogPane::default() };
@@ -81,7 +81,7 @@ impl LogPane {
     /// Shows the log, scrolled to the playback position. Later entries are pale. Returns the line of an entry that was clicked.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) -> Option<u32> {
         let playback = &state.playback;
-        if !self.index_new_facts(playback) {
+        if !self.index_more_facts(playback) {
             ui.ctx().request_repaint();
         }
         let facts_so_far = playback.trace().facts.first_index_from_event(playback.shown_event_count());
@@ -98,7 +98,7 @@ impl LogPane {
         }
         let row = if theme::is_touch_mode(ui) { spacing::TOUCH_CONTROL_HEIGHT } else { ROW_HEIGHT };
         let height = ui.available_height();
-        let has_moved = self.last_scrolled_count_and_height.replace((past, height)) != Some((past, height))
+        let has_moved = self.auto_scroll_cache_key.replace((past, height)) != Some((past, height))
             && !self.was_entry_clicked;
         self.was_entry_clicked &= state.working.is_some();
         let mut clicked = None;
@@ -189,15 +189,15 @@ mod tests {
         playback.jump_to(RunPosition::end_of(Time::millis(8_000)));
         let logged = playback.trace().facts.iter().filter(|fact| fact.name == "says").count();
         let mut log = LogPane::default();
-        assert!(!log.index_new_facts(&playback));
+        assert!(!log.index_more_facts(&playback));
         assert_eq!(log.scanned_fact_count, MAX_FACTS_SCANNED_PER_FRAME);
-        assert!(log.index_new_facts(&playback) && log.index_new_facts(&playback));
+        assert!(log.index_more_facts(&playback) && log.index_more_facts(&playback));
         assert_eq!(log.fact_index_per_log_entry.len(), logged);
 
-        playback.set_code(None);
+        playback.set_program(None);
         playback.jump_to(RunPosition::end_of(Time::millis(100)));
         assert!(
-            log.index_new_facts(&playback) && log.fact_index_per_log_entry.is_empty(),
+            log.index_more_facts(&playback) && log.fact_index_per_log_entry.is_empty(),
             "another program starts a new log"
         );
     }

@@ -30,13 +30,13 @@ enum MarkdownBlock {
 
 /// The state of the reference page.
 #[derive(Default)]
-pub(crate) struct ReferencePage {
+pub(crate) struct LanguageReferencePage {
     blocks: Vec<MarkdownBlock>,
     /// The index in [`COMPARED_LANGUAGES`] of the language that a narrow page shows.
     compared_language_index: usize,
 }
 
-impl ReferencePage {
+impl LanguageReferencePage {
     /// Shows the page. Returns whether the reader closed it.
     pub fn show(&mut self, ui: &mut Ui) -> bool {
         ui.set_max_width(ui.available_width().min(MAX_PAGE_WIDTH));
@@ -51,7 +51,7 @@ impl ReferencePage {
                 is_closed |= widgets::icon_button(ui, Icon::Close, "Close the reference", "Esc").clicked();
             });
         });
-        if !loading::is_downloaded_else_show_notice(ui, "the reference") {
+        if !loading::require_download(ui, "the reference") {
             return is_closed;
         }
         if self.blocks.is_empty() {

@@ -6,13 +6,13 @@
 use eframe::egui::{Context, Event, Rect};
 
 #[derive(Default)]
-pub(super) struct TypeaheadBuffer {
+pub(super) struct DeferredKeyBuffer {
     /// Where the editor's text was in the last frame, if it was visible.
     editor_rect: Option<Rect>,
     deferred_events: Vec<Event>,
 }
 
-impl TypeaheadBuffer {
+impl DeferredKeyBuffer {
     /// Records where the editor's text is in this frame.
     pub fn set_editor_rect(&mut self, editor: Rect) {
         self.editor_rect = Some(editor);

@@ -14,15 +14,15 @@ use eframe::egui::{
 };
 
 use self::thumbnail::{ThumbnailCache, ThumbnailSubject};
-use self::tile::{LessonProgressMark, Tile, TileGrid};
-use super::command_palette::SearchField;
+use self::tile::{LessonProgressMark, ThumbnailTile, TileGrid};
+use super::command_palette::CommandSearch;
 use super::{loading, top_bar};
 use crate::action::{AppPage, LessonAction, UiAction};
 use crate::command::Command;
 use crate::downloads;
 use crate::icons::{self, Icon};
 use crate::state::State;
-use crate::state::gallery::{self, GalleryFailure, ObservableFailureSymptom};
+use crate::state::gallery::{self, FailureSymptom, GalleryFailure};
 use crate::state::home::{self, LessonCompletion};
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 use crate::widgets::{self, Button, layout_limited_lines, paint_focus_ring};
@@ -45,7 +45,7 @@ const MAX_DESCRIPTION_LINES: usize = 5;
 /// The state of the home page: the search, the cached thumbnails and the section last scrolled to.
 #[derive(Default)]
 pub struct HomePage {
-    search_field: SearchField,
+    search_field: CommandSearch,
     thumbnails: ThumbnailCache,
     last_scrolled_to_section: Option<AppPage>,
 }
@@ -53,7 +53,7 @@ pub struct HomePage {
 impl HomePage {
     /// Focuses the search field and passes it the input that was already typed.
     pub fn focus_search(&mut self, typed_events: &[Event]) {
-        self.search_field.focus(typed_events);
+        self.search_field.focus_and_type(typed_events);
     }
 
     /// Resets the search and the scroll position after the user has left the page.
@@ -267,7 +267,7 @@ impl HomePage {
     fn show_lessons_section(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) -> f32 {
         if !downloads::are_texts_available() {
             let top = show_section_heading(ui, "Lessons", "");
-            loading::is_downloaded_else_show_notice(ui, "the lessons");
+            loading::require_download(ui, "the lessons");
             return top;
         }
         let paths = home::learning_paths();
@@ -286,7 +286,7 @@ impl HomePage {
             true,
             |ui, grid, rect, group, at| {
                 let lesson = paths[group].lessons[at];
-                let (progress, note) = match state.lesson_completion(lesson) {
+                let (progress_mark, note) = match state.lesson_completion(lesson) {
                     LessonCompletion::Finished => (LessonProgressMark::Done, "Done".to_owned()),
                     _ if next == Some(&lesson.id) => (LessonProgressMark::Recommended, "Next".to_owned()),
                     LessonCompletion::Steps(steps) => {
@@ -300,8 +300,15 @@ impl HomePage {
                     }
                 };
                 let told = format!("{note}. {}", lesson.say);
-                let (subject, title) = (ThumbnailSubject::Lesson(&lesson.id), lesson.title.as_str());
-                let tile = Tile { subject, title, subtitle: &note, accessible_description: &told, progress };
+                let (thumbnail_subject, title) =
+                    (ThumbnailSubject::Lesson(&lesson.id), lesson.title.as_str());
+                let tile = ThumbnailTile {
+                    thumbnail_subject,
+                    title,
+                    subtitle: &note,
+                    accessible_description: &told,
+                    progress_mark,
+                };
                 let id = Id::unique(("lesson", &lesson.id));
                 if tile::show_tile(ui, &mut self.thumbnails, grid, rect, id, &tile).clicked() {
                     actions.push(UiAction::Lesson(LessonAction::Begin(lesson.id.clone())));
@@ -325,12 +332,12 @@ impl HomePage {
                 let lab = troubles[group].1[at];
                 let about = lab.about();
                 let (title, subtitle, accessible_description) = (about.title, about.subtitle, about.summary);
-                let tile = Tile {
-                    subject: ThumbnailSubject::Lab(lab),
+                let tile = ThumbnailTile {
+                    thumbnail_subject: ThumbnailSubject::Lab(lab),
                     title,
                     subtitle,
                     accessible_description,
-                    progress: LessonProgressMark::Unmarked,
+                    progress_mark: LessonProgressMark::Unmarked,
                 };
                 let id = Id::unique(("lab", about.id));
                 let response = tile::show_tile(ui, &mut self.thumbnails, grid, rect, id, &tile);
@@ -437,7 +444,7 @@ fn show_famous_failures(ui: &mut Ui, actions: &mut Vec<UiAction>) -> f32 {
     const MIN_CARD_WIDTH: f32 = 300.0;
     let top =
         show_section_heading(ui, "Famous failures", "Replay each failure, fix it, or break it another way");
-    loading::is_downloaded_else_show_notice(ui, "the failures");
+    loading::require_download(ui, "the failures");
     let width = ui.available_width();
     let gap = spacing::WIDE_GAP;
     let columns = ((width + gap) / (MIN_CARD_WIDTH + gap)).floor().max(1.0);
@@ -489,13 +496,13 @@ fn show_failure_card(ui: &mut Ui, rect: Rect, failure: &GalleryFailure, actions:
     ui.painter().galley(pos2(inner.left(), below), told, palette.soft);
     // The footer has the outcome and the copy-link button.
     let foot = inner.bottom() - spacing::ROW_HEIGHT / 2.0;
-    let verdict = if matches!(failure.outcome, ObservableFailureSymptom::Breaks(_)) {
+    let verdict = if matches!(failure.outcome, FailureSymptom::Breaks(_)) {
         Verdict::Violated
     } else {
         Verdict::Undecided
     };
     let (icon, colour) = (widgets::verdict_icon(verdict), palette.verdict_colour(verdict));
-    icons::paint_on_background(
+    icons::paint_icon_on_background(
         ui.painter(),
         icon,
         pos2(inner.left() + 8.0, foot),
@@ -504,7 +511,7 @@ fn show_failure_card(ui: &mut Ui, rect: Rect, failure: &GalleryFailure, actions:
         fill,
     );
     let room = inner.width() - 24.0 - spacing::ROW_HEIGHT;
-    let outcome = layout_limited_lines(ui, &failure.result_label(), font, palette.text, (room, 1));
+    let outcome = layout_limited_lines(ui, &failure.symptom_label(), font, palette.text, (room, 1));
     let at = pos2(inner.left() + 24.0, foot - outcome.size().y / 2.0);
     ui.painter().galley(at, outcome, palette.text);
     let link = Rect::from_center_size(pos2(inner.right() - 8.0, foot), theme::square_control_size(ui));

@@ -29,7 +29,7 @@ const THUMBNAIL_SNAPSHOT_TIME: Time = Time::millis(1_520);
 /// The maximum number of thumbnails built per frame, so that the page appears immediately.
 const MAX_THUMBNAILS_PER_FRAME: usize = 3;
 /// A thumbnail is laid out at this width and then scaled down, so that it has the canvas's proportions.
-const LAYOUT_WIDTH_BEFORE_SCALING: f32 = 380.0;
+const UNSCALED_LAYOUT_WIDTH: f32 = 380.0;
 /// The space for a crown above the topmost node, before scaling.
 const CROWN_HEIGHT: f32 = 22.0;
 /// The maximum number of links drawn.
@@ -55,9 +55,9 @@ struct ThumbnailDrawing {
 /// The cache of thumbnails.
 #[derive(Default)]
 pub struct ThumbnailCache {
-    scene_and_drawing_by_key: SortedMap<String, (ThumbnailScene, ThumbnailDrawing)>,
+    thumbnails_by_key: SortedMap<String, (ThumbnailScene, ThumbnailDrawing)>,
     /// Identifies the open run and the moment that its cached thumbnail shows.
-    open_run_index_and_moment: Option<(u32, RunPosition)>,
+    open_run_cache_key: Option<(u32, RunPosition)>,
     thumbnails_built_this_frame: usize,
 }
 
@@ -74,23 +74,23 @@ impl ThumbnailCache {
             ThumbnailSubject::Lesson(name) => format!("lesson {name}"),
             ThumbnailSubject::OpenRun(state) => {
                 let now = Some((state.run_navigation_index(), state.playback.shown_moment()));
-                if self.open_run_index_and_moment != now {
-                    self.open_run_index_and_moment = now;
-                    self.scene_and_drawing_by_key.remove("");
+                if self.open_run_cache_key != now {
+                    self.open_run_cache_key = now;
+                    self.thumbnails_by_key.remove("");
                 }
                 String::new()
             }
         };
-        if !self.scene_and_drawing_by_key.contains_key(&name) {
+        if !self.thumbnails_by_key.contains_key(&name) {
             if self.thumbnails_built_this_frame >= MAX_THUMBNAILS_PER_FRAME {
                 ui.ctx().request_repaint();
                 return;
             }
             self.thumbnails_built_this_frame += 1;
-            self.scene_and_drawing_by_key
+            self.thumbnails_by_key
                 .insert(name.clone(), (ThumbnailScene::from_subject(subject), ThumbnailDrawing::default()));
         }
-        let Some((scene, drawing)) = self.scene_and_drawing_by_key.get_mut(&name) else { return };
+        let Some((scene, drawing)) = self.thumbnails_by_key.get_mut(&name) else { return };
         let palette = theme::palette(ui);
         if drawing.size != rect.size() || drawing.is_dark_theme != palette.dark {
             *drawing = scene.draw(rect.size(), palette);
@@ -148,7 +148,7 @@ impl ThumbnailScene {
     fn draw(&self, size: Vec2, palette: &Palette) -> ThumbnailDrawing {
         let mut drawing =
             ThumbnailDrawing { size, is_dark_theme: palette.dark, ..ThumbnailDrawing::default() };
-        let scale = size.x / LAYOUT_WIDTH_BEFORE_SCALING;
+        let scale = size.x / UNSCALED_LAYOUT_WIDTH;
         let room = size / scale;
         let mut actors: Vec<ActorId> = self.view.actors.iter().map(|actor| actor.id).collect();
         actors.sort_unstable();

@@ -22,15 +22,15 @@ pub enum LessonProgressMark {
 }
 
 /// The contents of a tile.
-pub struct Tile<'a> {
+pub struct ThumbnailTile<'a> {
     /// The run that the thumbnail shows.
-    pub subject: ThumbnailSubject<'a>,
+    pub thumbnail_subject: ThumbnailSubject<'a>,
     pub title: &'a str,
     /// The short text below the title.
     pub subtitle: &'a str,
     /// The description for screen readers.
     pub accessible_description: &'a str,
-    pub progress: LessonProgressMark,
+    pub progress_mark: LessonProgressMark,
 }
 
 /// The geometry of a grid of tiles.
@@ -53,7 +53,7 @@ const LIST_THUMBNAIL_SIZE: Vec2 = vec2(92.0, 56.0);
 const THUMBNAIL_TEXT_GAP: f32 = 12.0;
 
 /// The height of two lines of a title and the remaining lines of a note.
-fn text_height(line_count: usize) -> f32 {
+fn tile_text_height(line_count: usize) -> f32 {
     2.0 * TextSize::Body.line_height() + (line_count - 2) as f32 * TextSize::Secondary.line_height()
 }
 
@@ -71,7 +71,7 @@ impl TileGrid {
     fn new(width: f32, min_tile_width: f32, line_count: usize) -> Self {
         if width < 520.0 {
             let tile_size =
-                vec2(width, LIST_THUMBNAIL_SIZE.y.max(text_height(line_count)) + spacing::STANDARD_GAP);
+                vec2(width, LIST_THUMBNAIL_SIZE.y.max(tile_text_height(line_count)) + spacing::STANDARD_GAP);
             return Self {
                 column_count: 1,
                 tile_size,
@@ -84,7 +84,7 @@ impl TileGrid {
         let columns = ((width + gap) / (min_tile_width + gap)).floor().max(1.0);
         let across = ((width + gap) / columns - gap).floor();
         let tile_size =
-            vec2(across, (across * 0.56).round() + spacing::STANDARD_GAP + text_height(line_count));
+            vec2(across, (across * 0.56).round() + spacing::STANDARD_GAP + tile_text_height(line_count));
         Self {
             column_count: columns as usize,
             tile_size,
@@ -107,7 +107,10 @@ impl TileGrid {
         }
         Rect::from_min_size(
             tile.min,
-            vec2(tile.width(), tile.height() - spacing::STANDARD_GAP - text_height(self.text_line_count)),
+            vec2(
+                tile.width(),
+                tile.height() - spacing::STANDARD_GAP - tile_text_height(self.text_line_count),
+            ),
         )
     }
 }
@@ -116,7 +119,7 @@ impl TileGrid {
 fn lay_out_title_and_subtitle(
     ui: &Ui,
     grid: TileGrid,
-    tile: &Tile<'_>,
+    tile: &ThumbnailTile<'_>,
     note_colour: Color32,
 ) -> [Arc<Galley>; 2] {
     let width = if grid.is_list_layout {
@@ -149,7 +152,7 @@ pub fn show_tile(
     grid: TileGrid,
     rect: Rect,
     id: Id,
-    tile: &Tile<'_>,
+    tile: &ThumbnailTile<'_>,
 ) -> Response {
     let palette = theme::palette(ui);
     let response = ui.interact(rect, id, Sense::click());
@@ -167,14 +170,14 @@ pub fn show_tile(
     } else {
         spacing::CARD_CORNER_RADIUS
     });
-    let line = match tile.progress {
+    let line = match tile.progress_mark {
         LessonProgressMark::Recommended => Stroke::new(spacing::LINE_WIDTH, palette.act),
         LessonProgressMark::Unmarked | LessonProgressMark::Done => theme::divider_stroke(ui),
     };
     let fill = widgets::hover_or_press_fill(ui, &response, palette.panel);
     ui.painter().rect(frame, corner, fill, line, StrokeKind::Inside);
-    thumbnails.paint(ui, frame, tile.subject);
-    if tile.progress == LessonProgressMark::Done {
+    thumbnails.paint(ui, frame, tile.thumbnail_subject);
+    if tile.progress_mark == LessonProgressMark::Done {
         let at = frame.right_top() + vec2(-12.0, 12.0);
         ui.painter().circle_filled(at, 8.0, palette.soft);
         icons::paint_icon(ui.painter(), Icon::Check, at, 11.0, palette.panel);
@@ -190,7 +193,7 @@ pub fn show_tile(
     } else {
         Rect::from_min_max(pos2(rect.left(), frame.bottom() + spacing::STANDARD_GAP), rect.max)
     };
-    let ink = if tile.progress == LessonProgressMark::Recommended { palette.act } else { palette.soft };
+    let ink = if tile.progress_mark == LessonProgressMark::Recommended { palette.act } else { palette.soft };
     let [title, note] = lay_out_title_and_subtitle(ui, grid, tile, ink);
     let whole = title.size().y + note.size().y;
     let top = if grid.is_list_layout { words.center().y - whole / 2.0 } else { words.top() };
@@ -242,12 +245,12 @@ mod tests {
                     assert!(!galley.elided, "{heading} in {shape:?}");
                     for lab in labs {
                         let (title, subtitle) = (lab.about().title, lab.about().subtitle);
-                        let tile = Tile {
-                            subject: ThumbnailSubject::Lab(lab),
+                        let tile = ThumbnailTile {
+                            thumbnail_subject: ThumbnailSubject::Lab(lab),
                             title,
                             subtitle,
                             accessible_description: "",
-                            progress: LessonProgressMark::Unmarked,
+                            progress_mark: LessonProgressMark::Unmarked,
                         };
                         let galleys = lay_out_title_and_subtitle(ui, shape, &tile, Color32::BLACK);
                         assert!(
@@ -255,7 +258,10 @@ mod tests {
                             "{title}, {subtitle} in {shape:?}"
                         );
                         let height: f32 = galleys.iter().map(|galley| galley.size().y).sum();
-                        assert!(height <= text_height(shape.text_line_count) + 0.5, "{title} in {shape:?}");
+                        assert!(
+                            height <= tile_text_height(shape.text_line_count) + 0.5,
+                            "{title} in {shape:?}"
+                        );
                     }
                 }
             }

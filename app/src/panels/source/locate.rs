@@ -7,7 +7,7 @@ use super::syntax::{self, TokenizedLine};
 
 /// Space-separated path fragments of the files that searches skip. By the labs' convention, these files observe or describe
 /// the protocol and are not part of it.
-const NON_PROTOCOL_PATH_SUBSTRINGS: &str =
+const NON_PROTOCOL_PATH_PARTS: &str =
     "/figure /invariants. /lab. /measure. /monitor. /names. /notes. /scan. /view. /whiteboard";
 /// The maximum distance, in lines, from a string literal with a rule's ID to the `Context::rule` call that uses it.
 const RULE_ID_LOOKBACK_LINES: usize = 10;
@@ -91,7 +91,7 @@ fn search_protocol_lines(
     let mut found = Vec::new();
     for (file_index, source) in files.iter().enumerate() {
         if !source.text.contains(needle)
-            || NON_PROTOCOL_PATH_SUBSTRINGS.split(' ').any(|name| source.path.contains(name))
+            || NON_PROTOCOL_PATH_PARTS.split(' ').any(|name| source.path.contains(name))
         {
             continue;
         }

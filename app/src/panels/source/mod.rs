@@ -33,26 +33,26 @@ const MIN_LISTING_HEIGHT: f32 = 60.0;
 #[derive(Clone)]
 struct ViewCodeRequest {
     lab_id: &'static str,
-    title: String,
-    rule_or_bug: RuleOrBugToLocate,
+    dialog_title: String,
+    search_target: CodeSearchTarget,
 }
 
 #[derive(Clone)]
-enum RuleOrBugToLocate {
+enum CodeSearchTarget {
     /// A rule's ID, and its firings in the selected event.
     Rule(String, Vec<RuleFiring>),
     /// A pothole's ID.
     Pothole(&'static str),
 }
 
-impl RuleOrBugToLocate {
+impl CodeSearchTarget {
     /// The lines to show, and a caption that says what they are.
     fn find_lines_and_caption(&self, files: &[SourceFile]) -> (Vec<SourcePosition>, &'static str) {
         match self {
-            RuleOrBugToLocate::Pothole(id) => {
+            CodeSearchTarget::Pothole(id) => {
                 (locate::find_pothole_lines(files, id), "checks whether this bug is switched on")
             }
-            RuleOrBugToLocate::Rule(id, firings) => {
+            CodeSearchTarget::Rule(id, firings) => {
                 let mut ran = Vec::new();
                 for position in firings.iter().filter_map(|firing| locate::find_firing_line(files, firing)) {
                     if !ran.contains(&position) {
@@ -72,7 +72,7 @@ impl RuleOrBugToLocate {
 /// Shows a link to the code of a rule. If the rule is among `firings`, the link leads to the line that ran.
 pub fn show_rule_code_link(ui: &mut Ui, playback: &Playback, rule: &Rule, firings: &[RuleFiring]) {
     show_code_link(ui, playback, &rule.title, &|| {
-        RuleOrBugToLocate::Rule(
+        CodeSearchTarget::Rule(
             rule.id.clone(),
             firings.iter().filter(|firing| firing.rule_id == rule.id).cloned().collect(),
         )
@@ -81,17 +81,17 @@ pub fn show_rule_code_link(ui: &mut Ui, playback: &Playback, rule: &Rule, firing
 
 /// Shows a link to the code that a pothole switches on.
 pub fn show_pothole_code_link(ui: &mut Ui, playback: &Playback, pothole: &Pothole) {
-    show_code_link(ui, playback, pothole.title, &|| RuleOrBugToLocate::Pothole(pothole.id));
+    show_code_link(ui, playback, pothole.title, &|| CodeSearchTarget::Pothole(pothole.id));
 }
 
-fn show_code_link(ui: &mut Ui, playback: &Playback, title: &str, subject: &dyn Fn() -> RuleOrBugToLocate) {
+fn show_code_link(ui: &mut Ui, playback: &Playback, title: &str, subject: &dyn Fn() -> CodeSearchTarget) {
     let lab_id = playback.lab().about().id;
     if sources::has_source_code(lab_id)
         && widgets::text_link(ui, SHOW_CODE_LABEL)
             .accessible_name(format!("{SHOW_CODE_LABEL}: {title}"))
             .clicked()
     {
-        let request = ViewCodeRequest { lab_id, title: title.to_owned(), rule_or_bug: subject() };
+        let request = ViewCodeRequest { lab_id, dialog_title: title.to_owned(), search_target: subject() };
         ui.data_mut(|data| data.insert_temp(Id::unique(SHOW_CODE_LABEL), Some(request)));
     }
 }
@@ -127,10 +127,10 @@ impl SourceViewer {
             ui.set_width((window.x - 3.0 * margin).within(200.0, MAX_DIALOG_WIDTH));
             ui.set_height(height);
             let bottom = ui.max_rect().top() + height;
-            closes |= show_title_bar(ui, &request.title);
-            if let Some(files) = files_or_loading_notice(ui, request.lab_id) {
+            closes |= show_title_bar(ui, &request.dialog_title);
+            if let Some(files) = files_or_show_loading(ui, request.lab_id) {
                 self.browser
-                    .get_or_insert_with(|| SourceBrowser::new(files, &request.rule_or_bug))
+                    .get_or_insert_with(|| SourceBrowser::new(files, &request.search_target))
                     .show(ui, bottom);
             }
         });
@@ -156,7 +156,7 @@ fn show_title_bar(ui: &mut Ui, title: &str) -> bool {
 }
 
 /// Returns the lab's source files. If they are still loading or failed to download, shows a notice and returns `None`.
-fn files_or_loading_notice(ui: &mut Ui, lab: &'static str) -> Option<&'static [SourceFile]> {
+fn files_or_show_loading(ui: &mut Ui, lab: &'static str) -> Option<&'static [SourceFile]> {
     match sources::source_files(lab) {
         LoadState::Ready(files) => return Some(files),
         LoadState::Loading => drop(ui.label(theme::secondary_text(ui, "Loading the source code…"))),
@@ -185,7 +185,7 @@ struct SourceBrowser {
 }
 
 impl SourceBrowser {
-    fn new(files: &'static [SourceFile], subject: &RuleOrBugToLocate) -> Self {
+    fn new(files: &'static [SourceFile], subject: &CodeSearchTarget) -> Self {
         let (matches, match_caption) = subject.find_lines_and_caption(files);
         let mut browser = Self {
             files,

@@ -182,12 +182,12 @@ fn a_failed_download_can_be_retried() {
     window.get_by_label("Loading the source code…");
     for wrong in ["", "<!doctype html>", "\u{c}clocks/src/a.rs\ncut short"] {
         assert_eq!(sources::next_lab_to_download(), Some("lock"));
-        sources::receive_download("lock", wrong.to_owned());
+        sources::receive_source_download("lock", wrong.to_owned());
         assert_eq!(sources::next_lab_to_download(), None);
         window.run_steps(2);
         press(&mut window, "Try again");
     }
-    sources::receive_download(
+    sources::receive_source_download(
         "lock",
         "\u{c}clocks/src/a.rs\n\ncontext.rule(\"grant\", why);\n\u{c}end\n".to_owned(),
     );

@@ -13,11 +13,11 @@ fn playback(ms: u64) -> Playback {
     playback
 }
 
-fn viewport<'a>(story: &'a TimelineData, moment: u64, until: u64) -> ChartViewport<'a> {
+fn viewport<'a>(story: &'a TimelineData, moment: u64, until: u64) -> SharedPlotContext<'a> {
     let window = timeline::axis::VisibleRange { from: 0.0, span: 8.0 };
     let spacing = timeline::axis::AxisSpacing::ByTime;
     let time_axis = TimeAxis { across: Rangef::new(63.0, 685.0), window, spacing, arrows: &story.arrows };
-    ChartViewport {
+    SharedPlotContext {
         time_axis,
         current_time: Time::millis(moment),
         data_end_seconds: Time::millis(until).seconds(),
@@ -31,7 +31,7 @@ fn a_plot_as_text() {
     playback.issue_command(sim::command::parse_command("crash @leader").unwrap()).unwrap();
     playback.jump_to(RunPosition::end_of(Time::millis(7_500)));
     let wanted = plot::default_plots(playback.lab());
-    let mut plots = PlotData::default();
+    let mut plots = PlotDataCache::default();
     plots.update_and_check_work_remains(&playback, &wanted, 0);
     let rect = Rect::from_min_size(pos2(0.0, 30.0), vec2(703.0, 92.0));
     let told = |moment, until| {
@@ -51,7 +51,7 @@ fn the_y_axis_does_not_reveal_a_hidden_future() {
     let mut playback = playback(20_000);
     playback.jump_to(RunPosition::end_of(Time::millis(1_000)));
     let plot = [Plot::for_fact_field("committed", 0)];
-    let mut plots = PlotData::default();
+    let mut plots = PlotDataCache::default();
     plots.update_and_check_work_remains(&playback, &plot, 0);
     let rect = Rect::from_min_size(pos2(0.0, 30.0), vec2(703.0, 92.0));
     let axis = |until| {

@@ -4,15 +4,14 @@ use std::sync::Arc;
 
 use check::read::{HistoryContents, ImportedHistory};
 use sim::timeline_data::{
-    ActorStatePeriod, ActorTimelineState, ExecutedCommand, OperationOutcome, OperationRecord, TimelineLane,
-    Value,
+    ActorStatePeriod, ExecutedCommand, OperationOutcome, OperationRecord, TimelineLane, TimelineState, Value,
 };
 use sim::{ActorId, EventId, OperationId, Time, TimelineData};
 
 use super::messages;
 
 /// The spacing between consecutive events in a file without timestamps, in nanoseconds.
-const DEFAULT_EVENT_SPACING_NS: i64 = 1_000_000;
+const UNTIMED_EVENT_SPACING_NS: i64 = 1_000_000;
 /// The highest lane number.
 const MAX_TIMELINE_LANE: u32 = 0x7ffe;
 
@@ -29,10 +28,10 @@ pub(super) struct ConvertedHistory {
 struct NormalizedOperation {
     history_index: u32,
     lane: u32,
-    process: u64,
+    process_id: u64,
     invoked_at: i64,
     completed_at: Option<i64>,
-    function: &'static str,
+    function_name: &'static str,
     label: String,
     output: Vec<Value>,
     outcome: OperationOutcome,
@@ -46,7 +45,7 @@ pub(super) fn convert_to_timeline_data(imported: &ImportedHistory) -> ConvertedH
     let mut unsorted = normalized_operations(imported, has_timestamps);
     unsorted.sort_by_key(|entry| entry.invoked_at);
     let flag = |mark: &check::read::NemesisEvent| {
-        if has_timestamps { mark.time } else { Some(mark.position as i64 * DEFAULT_EVENT_SPACING_NS) }
+        if has_timestamps { mark.time } else { Some(mark.position as i64 * UNTIMED_EVENT_SPACING_NS) }
     };
     let first = unsorted
         .iter()
@@ -69,8 +68,8 @@ pub(super) fn convert_to_timeline_data(imported: &ImportedHistory) -> ConvertedH
         timeline_data.operations.push(OperationRecord {
             id: OperationId(at as u64),
             client: actor(entry.lane),
-            process: entry.process,
-            function: entry.function,
+            process: entry.process_id,
+            function: entry.function_name,
             key: Arc::from(""),
             input: Default::default(),
             output: entry.output.into_iter().collect(),
@@ -103,11 +102,7 @@ pub(super) fn convert_to_timeline_data(imported: &ImportedHistory) -> ConvertedH
         .map(|(name, lane)| TimelineLane {
             actor: actor(lane),
             name: Arc::clone(name),
-            bands: vec![ActorStatePeriod {
-                from: Time::ZERO,
-                event: EventId(0),
-                state: ActorTimelineState::Up,
-            }],
+            bands: vec![ActorStatePeriod { from: Time::ZERO, event: EventId(0), state: TimelineState::Up }],
         })
         .collect();
     // Without timestamps, messages cannot be positioned relative to operations.
@@ -141,24 +136,24 @@ fn normalized_operations(imported: &ImportedHistory, has_timestamps: bool) -> Ve
                 let origin = origin(history_index).filter(|_| has_timestamps);
                 let by_clock = origin.and_then(|origin| origin.invoked_nanos());
                 let completed_by_clock = origin.and_then(|origin| origin.completed_nanos());
-                let time_of = |position: u64| position as i64 * DEFAULT_EVENT_SPACING_NS;
+                let time_of = |position: u64| position as i64 * UNTIMED_EVENT_SPACING_NS;
                 let completed = operation.completed.map(time_of);
                 // The synthetic writes that set initial values complete before everything else.
                 let made_up = (history_index < imported.made_up as usize).then_some(i64::MIN);
                 NormalizedOperation {
                     history_index: history_index as u32,
                     lane: operation.lane,
-                    process: operation.process,
+                    process_id: operation.process,
                     invoked_at: if has_timestamps {
                         by_clock.unwrap_or(i64::MIN)
                     } else {
                         time_of(operation.invoked)
                     },
                     completed_at: if has_timestamps { completed_by_clock.or(made_up) } else { completed },
-                    function: intern_known_function_name(&operation.function),
+                    function_name: intern_operation_name(&operation.function),
                     label: operation_label(operation),
-                    output: operation.output.iter().map(convert_value).collect(),
-                    outcome: convert_outcome(operation.outcome),
+                    output: operation.output.iter().map(from_checker_value).collect(),
+                    outcome: from_checker_outcome(operation.outcome),
                 }
             };
             history.operations().iter().enumerate().map(entry).collect()
@@ -167,16 +162,16 @@ fn normalized_operations(imported: &ImportedHistory, has_timestamps: bool) -> Ve
             let entry = |history_index: u32| {
                 let transaction = history.get(history_index);
                 let origin = origin(history_index as usize).filter(|_| has_timestamps);
-                let nth = i64::from(history_index) * 2 * DEFAULT_EVENT_SPACING_NS;
+                let nth = i64::from(history_index) * 2 * UNTIMED_EVENT_SPACING_NS;
                 let began =
-                    transaction.began.map_or(nth, |moment| moment.at as i64 * DEFAULT_EVENT_SPACING_NS);
-                let ended = transaction.ended.map_or(began + DEFAULT_EVENT_SPACING_NS, |moment| {
-                    moment.at as i64 * DEFAULT_EVENT_SPACING_NS
+                    transaction.began.map_or(nth, |moment| moment.at as i64 * UNTIMED_EVENT_SPACING_NS);
+                let ended = transaction.ended.map_or(began + UNTIMED_EVENT_SPACING_NS, |moment| {
+                    moment.at as i64 * UNTIMED_EVENT_SPACING_NS
                 });
                 NormalizedOperation {
                     history_index,
                     lane: transaction.process,
-                    process: history.original_process_id(transaction.process),
+                    process_id: history.original_process_id(transaction.process),
                     invoked_at: if has_timestamps {
                         origin.and_then(|o| o.invoked_nanos()).unwrap_or(i64::MIN)
                     } else {
@@ -187,10 +182,10 @@ fn normalized_operations(imported: &ImportedHistory, has_timestamps: bool) -> Ve
                     } else {
                         Some(ended)
                     },
-                    function: "transaction",
+                    function_name: "transaction",
                     label: history.describe_transaction(history_index),
                     output: Vec::new(),
-                    outcome: convert_outcome(transaction.outcome),
+                    outcome: from_checker_outcome(transaction.outcome),
                 }
             };
             (0..history.len()).map(entry).collect()
@@ -198,12 +193,12 @@ fn normalized_operations(imported: &ImportedHistory, has_timestamps: bool) -> Ve
     }
 }
 
-fn intern_known_function_name(name: &str) -> &'static str {
-    const KNOWN_FUNCTIONS: [&str; 12] = [
+fn intern_operation_name(name: &str) -> &'static str {
+    const KNOWN_OPERATION_NAMES: [&str; 12] = [
         "read", "write", "cas", "append", "add", "enqueue", "dequeue", "transfer", "acquire", "release",
         "get", "put",
     ];
-    KNOWN_FUNCTIONS.into_iter().find(|known| *known == name).unwrap_or("operation")
+    KNOWN_OPERATION_NAMES.into_iter().find(|known| *known == name).unwrap_or("operation")
 }
 
 fn operation_label(operation: &check::Operation) -> String {
@@ -217,7 +212,7 @@ fn operation_label(operation: &check::Operation) -> String {
     label
 }
 
-fn convert_outcome(outcome: check::Outcome) -> OperationOutcome {
+fn from_checker_outcome(outcome: check::Outcome) -> OperationOutcome {
     match outcome {
         check::Outcome::Pending => OperationOutcome::Pending,
         check::Outcome::Ok => OperationOutcome::Ok,
@@ -226,7 +221,7 @@ fn convert_outcome(outcome: check::Outcome) -> OperationOutcome {
     }
 }
 
-fn convert_value(value: &check::Value) -> Value {
+fn from_checker_value(value: &check::Value) -> Value {
     match value {
         check::Value::Nil => Value::Nil,
         check::Value::Int(number) => Value::Int(*number),

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use check::read::{ImportedHistory, NetworkMessage};
 use sim::timeline_data::{
-    ActorStatePeriod, ActorTimelineState, MessageArrow, MessageOutcome, RoleCategory, TimelineLane,
+    ActorStatePeriod, MessageArrow, MessageOutcome, RoleCategory, TimelineLane, TimelineState,
 };
 use sim::{ActorId, EventId, Time, TimelineData};
 
@@ -37,8 +37,7 @@ pub(super) fn add_message_arrows(
         });
         let actor = ActorId::node(number);
         actors.insert(Arc::clone(name), actor);
-        let bands =
-            vec![ActorStatePeriod { from: Time::ZERO, event: EventId(0), state: ActorTimelineState::Up }];
+        let bands = vec![ActorStatePeriod { from: Time::ZERO, event: EventId(0), state: TimelineState::Up }];
         lanes.push(TimelineLane { actor, name: Arc::clone(name), bands });
     }
     lanes.append(&mut story.lanes);
@@ -55,11 +54,11 @@ pub(super) fn add_message_arrows(
     let mut kinds: BTreeMap<&str, u16> = BTreeMap::new();
     for (index, ((message, from, to), sent_by)) in (1..).zip(sent.iter().zip(causes)) {
         let kind = *kinds.entry(&message.name).or_insert_with(|| {
-            story.kinds.push(intern_kind_name(&message.name));
+            story.kinds.push(intern_message_kind(&message.name));
             story.kinds.len() as u16 - 1
         });
         let end = match (message.lost.as_deref(), message.ended) {
-            (Some("cut"), _) => MessageOutcome::Partitioned,
+            (Some("cut"), _) => MessageOutcome::LostToPartition,
             (Some("down"), _) => MessageOutcome::ReceiverDown,
             (Some(_), _) => MessageOutcome::LostOnLink,
             (None, Some(_)) => MessageOutcome::Delivered,
@@ -107,7 +106,7 @@ fn infer_message_causes(sent: &[(&NetworkMessage, ActorId, ActorId)]) -> Vec<Eve
 }
 
 /// Interns the name of a message kind, because a story needs `'static` names.
-fn intern_kind_name(name: &str) -> &'static str {
+fn intern_message_kind(name: &str) -> &'static str {
     static INTERNED_NAMES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
     let mut names = INTERNED_NAMES.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(known) = names.get(name) {

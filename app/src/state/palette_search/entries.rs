@@ -2,7 +2,7 @@
 
 use glossary::Term;
 use run::guarantees;
-use sim::kit::{capitalized, join_with_and};
+use sim::kit::{capitalized, join_and};
 use sim::lab::InvariantMode;
 use sim::names::{DisplayNames, NameKind};
 use sim::{ActorId, Lab, Parameters};
@@ -165,7 +165,7 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
             .find(|setting| setting.id == pothole.id)
             .map_or("", |setting| setting.doc);
         let violated =
-            join_with_and(pothole.breaks.iter().map(|id| guarantees::describe_guarantee(lab, id).title));
+            join_and(pothole.breaks.iter().map(|id| guarantees::describe_guarantee(lab, id).title));
         let description =
             if violated.is_empty() { doc.to_owned() } else { format!("{doc} Violates {violated}.") };
         entries.push(
@@ -231,7 +231,7 @@ fn add_other_fault_entries(state: &State, actor: ActorId, entries: &mut Vec<Sear
     let choices = [
         faults::clock_fault_menu(actor),
         faults::disk_fault_menu(actor),
-        faults::miscellaneous_fault_menu(actor, state.lab()),
+        faults::other_faults_menu(actor, state.lab()),
     ];
     for command in choices.into_iter().flatten().map(|choice| choice.command) {
         let (label, spelling) =

@@ -11,7 +11,7 @@ use crate::downloads;
 use crate::state::State;
 
 /// The most results that a search returns.
-const MAX_RESULTS: usize = 40;
+const MAX_SEARCH_RESULTS: usize = 40;
 /// Results that score less than this fraction of the best one are left out.
 const MIN_FRACTION_OF_BEST_SCORE: f32 = 0.15;
 /// The factor by which each further result of one kind counts less, so that a lesson, a lab and a failure all come near the top.
@@ -62,7 +62,7 @@ impl SearchIndex {
         typed_command_entry(state, query)
             .into_iter()
             .chain(ranked.into_iter().cloned())
-            .take(MAX_RESULTS)
+            .take(MAX_SEARCH_RESULTS)
             .collect()
     }
 

@@ -10,7 +10,7 @@ use super::words;
 /// Further words of a query are ignored.
 const MAX_QUERY_WORDS: usize = 12;
 /// A phrase of at least this weight is a name of its document.
-const MIN_WEIGHT_COUNTED_AS_NAME: f32 = 0.8;
+const MIN_NAME_PHRASE_WEIGHT: f32 = 0.8;
 /// Breaks ties in favour of a document that has the query in its title.
 const TITLE_MATCH_SCORE_BONUS: f32 = 0.02;
 
@@ -214,7 +214,7 @@ fn score_document(query: &[QueryWord], phrases: &[WeightedPhrase]) -> f32 {
         let completeness = (matched_words as f32 / phrase.vocabulary_indices.len() as f32).min(1.0);
         closest = closest.max(phrase.weight * share * completeness);
         query_has_a_name |=
-            matched_words >= phrase.vocabulary_indices.len() && phrase.weight >= MIN_WEIGHT_COUNTED_AS_NAME;
+            matched_words >= phrase.vocabulary_indices.len() && phrase.weight >= MIN_NAME_PHRASE_WEIGHT;
     }
     let matches = || query.iter().zip(best_matches).filter(|(_, best)| *best > 0.0);
     let matched_share: f32 = matches().map(|(word, _)| word.importance).sum();

@@ -15,15 +15,15 @@ use crate::action::{LessonAction, UiAction};
 use crate::state::gallery;
 
 /// The weight of the entry's own names.
-const NAME_WEIGHT: f32 = 1.0;
+const NAME_PHRASE_WEIGHT: f32 = 1.0;
 /// The weight of a subject that the entry is about.
-const TOPIC_WEIGHT: f32 = 0.9;
+const TOPIC_PHRASE_WEIGHT: f32 = 0.9;
 /// The weight of a glossary term that the entry illustrates.
 const GLOSSARY_TERM_WEIGHT: f32 = 0.85;
 /// The weight of a term that occurs in a lab, and of the name of the lab that the entry belongs to.
 const LAB_CONTEXT_WEIGHT: f32 = 0.55;
 /// The weight of descriptions and other running text.
-const PROSE_WEIGHT: f32 = 0.35;
+const DESCRIPTION_WEIGHT: f32 = 0.35;
 /// The factor by which a synonym counts less than the name that it stands for.
 const SYNONYM_WEIGHT_FACTOR: f32 = 0.92;
 
@@ -47,8 +47,8 @@ pub(super) fn weighted_phrases<'a>(
     open_lab: &'static dyn Lab,
 ) -> Vec<(&'a str, f32)> {
     let mut phrases = WeightedPhrases(vec![
-        (&entry.label, NAME_WEIGHT),
-        (&entry.told, PROSE_WEIGHT),
+        (&entry.label, NAME_PHRASE_WEIGHT),
+        (&entry.told, DESCRIPTION_WEIGHT),
         (entry.category_label(), LAB_CONTEXT_WEIGHT),
     ]);
     let lab = catalog::labs().iter().copied().find(|lab| lab.about().title == entry.of).unwrap_or(open_lab);
@@ -64,7 +64,7 @@ pub(super) fn weighted_phrases<'a>(
         | SearchEntryKind::WindowCommand
         | SearchEntryKind::SelectActor
         | SearchEntryKind::Fault => {
-            phrases.add_all(entry.also.split(", "), NAME_WEIGHT);
+            phrases.add_phrases(entry.also.split(", "), NAME_PHRASE_WEIGHT);
         }
     }
     phrases.0
@@ -73,7 +73,7 @@ pub(super) fn weighted_phrases<'a>(
 struct WeightedPhrases<'a>(Vec<(&'a str, f32)>);
 
 impl<'a> WeightedPhrases<'a> {
-    fn add_all<'b: 'a>(&mut self, texts: impl IntoIterator<Item = &'b str>, weight: f32) {
+    fn add_phrases<'b: 'a>(&mut self, texts: impl IntoIterator<Item = &'b str>, weight: f32) {
         self.0.extend(texts.into_iter().map(|text| (text as &str, weight)));
     }
 
@@ -81,7 +81,10 @@ impl<'a> WeightedPhrases<'a> {
         for name in names {
             self.0.push((name, weight));
             if let Some(term) = GLOSSARY_TERMS_BY_NORMALIZED_NAME.get(&words::normalized_name_key(name)) {
-                self.add_all(name_and_synonyms(term), weight.min(TOPIC_WEIGHT) * SYNONYM_WEIGHT_FACTOR);
+                self.add_phrases(
+                    name_and_synonyms(term),
+                    weight.min(TOPIC_PHRASE_WEIGHT) * SYNONYM_WEIGHT_FACTOR,
+                );
             }
         }
     }
@@ -89,37 +92,37 @@ impl<'a> WeightedPhrases<'a> {
     /// Adds the names of the lab that the entry belongs to, and of the real systems that the lab is closest to.
     fn add_lab_context(&mut self, lab_id: &str) {
         let Some(about) = catalog::lab(lab_id).map(|lab| lab.about()) else { return };
-        self.add_all([about.id, about.title], LAB_CONTEXT_WEIGHT);
+        self.add_phrases([about.id, about.title], LAB_CONTEXT_WEIGHT);
         let systems =
             glossary::REAL_SYSTEM_TERMS.iter().filter(|system| system.lab_ids().next() == Some(lab_id));
-        self.add_all(systems.map(Term::name), LAB_CONTEXT_WEIGHT * SYNONYM_WEIGHT_FACTOR);
+        self.add_phrases(systems.map(Term::name), LAB_CONTEXT_WEIGHT * SYNONYM_WEIGHT_FACTOR);
     }
 
     fn add_failure_phrases(&mut self, entry: &'a SearchEntry) {
         // A long list starts with names for the failure itself and ends with looser associations.
-        self.add_with_synonyms(entry.also.split(", ").take(MAX_FULL_WEIGHT_ALIASES), NAME_WEIGHT);
+        self.add_with_synonyms(entry.also.split(", ").take(MAX_FULL_WEIGHT_ALIASES), NAME_PHRASE_WEIGHT);
         self.add_with_synonyms(entry.also.split(", ").skip(MAX_FULL_WEIGHT_ALIASES), GLOSSARY_TERM_WEIGHT);
-        self.add_all(entry.label.split([':', ',']), NAME_WEIGHT);
+        self.add_phrases(entry.label.split([':', ',']), NAME_PHRASE_WEIGHT);
         if let Some(failure) = gallery::all_failures().find(|failure| failure.title == entry.label) {
             self.add_with_synonyms(failure.topics.split(", "), GLOSSARY_TERM_WEIGHT);
-            self.0.push((failure.source, PROSE_WEIGHT));
+            self.0.push((failure.source, DESCRIPTION_WEIGHT));
             self.add_lab_context(failure.lab_id());
         }
     }
 
     fn add_lab_phrases(&mut self, entry: &'a SearchEntry) {
-        self.add_with_synonyms(entry.label.split(['(', ')']), NAME_WEIGHT);
+        self.add_with_synonyms(entry.label.split(['(', ')']), NAME_PHRASE_WEIGHT);
         self.0.push((entry.also, LAB_CONTEXT_WEIGHT));
         let [UiAction::OpenLab(id)] = entry.actions() else { return };
         let Some(about) = catalog::lab(id).map(|lab| lab.about()) else { return };
         self.0.extend([
-            (about.id, NAME_WEIGHT),
+            (about.id, NAME_PHRASE_WEIGHT),
             (about.family, LAB_CONTEXT_WEIGHT),
             (about.source, LAB_CONTEXT_WEIGHT),
         ]);
         for term in glossary::all_terms() {
             if let Some(rank) = term.lab_ids().position(|lab| lab == about.id) {
-                self.add_all(
+                self.add_phrases(
                     name_and_synonyms(term),
                     if rank == 0 { GLOSSARY_TERM_WEIGHT } else { LAB_CONTEXT_WEIGHT },
                 );
@@ -127,20 +130,20 @@ impl<'a> WeightedPhrases<'a> {
         }
         let lessons = lessons::all().iter().filter(|lesson| lesson.lab == about.id);
         let topics = lessons.filter_map(|lesson| lesson_topics::topic_of_lesson(&lesson.id));
-        self.add_all(topics.flat_map(|topic| topic.keywords.split(", ")), LAB_CONTEXT_WEIGHT);
+        self.add_phrases(topics.flat_map(|topic| topic.keywords.split(", ")), LAB_CONTEXT_WEIGHT);
     }
 
     fn add_lesson_phrases(&mut self, entry: &'a SearchEntry) {
-        self.add_with_synonyms(entry.also.split(", "), TOPIC_WEIGHT);
+        self.add_with_synonyms(entry.also.split(", "), TOPIC_PHRASE_WEIGHT);
         let [UiAction::Lesson(LessonAction::Begin(id))] = entry.actions() else { return };
         let Some(lesson) = lessons::find(id) else { return };
         self.0.extend([
             (entry.told.as_str(), GLOSSARY_TERM_WEIGHT),
             (&lesson.path, LAB_CONTEXT_WEIGHT),
-            (&lesson.source, PROSE_WEIGHT),
+            (&lesson.source, DESCRIPTION_WEIGHT),
         ]);
         let taught = glossary::all_terms().filter(|term| term.lesson_id() == Some(id));
-        self.add_all(taught.flat_map(name_and_synonyms), TOPIC_WEIGHT);
+        self.add_phrases(taught.flat_map(name_and_synonyms), TOPIC_PHRASE_WEIGHT);
         self.add_lab_context(&lesson.lab);
     }
 
@@ -149,32 +152,32 @@ impl<'a> WeightedPhrases<'a> {
         else {
             return;
         };
-        self.add_all(term.synonyms(), NAME_WEIGHT * SYNONYM_WEIGHT_FACTOR);
-        self.add_all(term.informal_names(), LAB_CONTEXT_WEIGHT);
+        self.add_phrases(term.synonyms(), NAME_PHRASE_WEIGHT * SYNONYM_WEIGHT_FACTOR);
+        self.add_phrases(term.informal_names(), LAB_CONTEXT_WEIGHT);
         self.add_lab_context(term.lab_ids().next().unwrap_or_default());
     }
 
     fn add_guarantee_phrases(&mut self, entry: &'a SearchEntry, lab: &'static dyn Lab) {
         let id = lab.names().id_for_alias(NameKind::Guarantee, entry.also);
         let violation = lab.names().get(NameKind::Guarantee, id).and_then(|name| name.violation_name());
-        self.add_all([entry.also, id], NAME_WEIGHT);
-        self.add_all(violation, TOPIC_WEIGHT);
+        self.add_phrases([entry.also, id], NAME_PHRASE_WEIGHT);
+        self.add_phrases(violation, TOPIC_PHRASE_WEIGHT);
         self.add_lab_context(lab.about().id);
     }
 
     fn add_setting_phrases(&mut self, entry: &'a SearchEntry, lab: &'static dyn Lab) {
         let id = lab.names().id_for_alias(NameKind::Setting, entry.also);
-        self.add_all([entry.also, id], NAME_WEIGHT);
+        self.add_phrases([entry.also, id], NAME_PHRASE_WEIGHT);
         let counterpart = lab.names().get(NameKind::Setting, id).and_then(|name| name.real_system_setting());
-        self.add_all(
+        self.add_phrases(
             counterpart.map(|text| text.split_once(": ").map_or(text, |(_, setting)| setting)),
-            NAME_WEIGHT,
+            NAME_PHRASE_WEIGHT,
         );
         let values = lab.names().lab_names().iter().filter(|name| {
             name.kind() == NameKind::Choice
                 && name.id().split_once('=').is_some_and(|(setting, _)| setting == id)
         });
-        self.add_all(values.map(|name| name.title()), LAB_CONTEXT_WEIGHT);
+        self.add_phrases(values.map(|name| name.title()), LAB_CONTEXT_WEIGHT);
         self.add_lab_context(lab.about().id);
     }
 }

@@ -2,18 +2,18 @@
 
 use nix::libc;
 
-use super::random::{Purpose, Random};
-use super::vdso::Lease;
-use crate::Clocks;
+use super::random::{Random, RngPurpose};
+use super::vdso::ClockLease;
+use crate::ClockReadings;
 
 pub(super) const MICROSECOND: u64 = 1_000;
 pub(super) const MILLISECOND: u64 = 1_000_000;
 pub(super) const SECOND: u64 = 1_000_000_000;
 /// The machine's apparent uptime at time zero, so that a program can subtract a duration from an early reading.
-const UPTIME_AT_ZERO: u64 = 100_000 * SECOND;
+const INITIAL_UPTIME_NS: u64 = 100_000 * SECOND;
 
 /// The number of readings in a lease to the vDSO.
-const READINGS_PER_LEASE: u64 = 32;
+const CLOCK_READS_PER_LEASE: u64 = 32;
 
 /// The kinds of clock that a program can read.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -40,23 +40,23 @@ impl ClockKind {
 pub(super) struct VirtualClock {
     now: u64,
     /// The wall clock minus `now`.
-    wall_offset: i128,
+    wall_offset_ns: i128,
     cpu_time: u64,
-    ticks: Random,
+    tick_rng: Random,
 }
 
 impl VirtualClock {
     pub fn new(seed: u64) -> Self {
-        Self { now: 0, wall_offset: 0, cpu_time: 0, ticks: Random::new(seed, Purpose::ClockTicks) }
+        Self { now: 0, wall_offset_ns: 0, cpu_time: 0, tick_rng: Random::new(seed, RngPurpose::ClockTicks) }
     }
 
     pub fn now(&self) -> u64 {
         self.now
     }
 
-    pub fn set(&mut self, clocks: Clocks) {
+    pub fn sync_to(&mut self, clocks: ClockReadings) {
         self.advance_to(clocks.monotonic_ns);
-        self.wall_offset = i128::from(clocks.wall_ns) - i128::from(clocks.monotonic_ns);
+        self.wall_offset_ns = i128::from(clocks.wall_ns) - i128::from(clocks.monotonic_ns);
     }
 
     pub fn advance_to(&mut self, time: u64) {
@@ -66,48 +66,48 @@ impl VirtualClock {
     /// Reads a clock, which takes a fraction of a microsecond. Two readings therefore always differ, and nodes that
     /// start at the same moment and seed a generator from the time get different sequences.
     pub fn read(&mut self, kind: ClockKind) -> u64 {
-        self.spend_ticks(1);
-        self.showing(kind)
+        self.advance_by_ticks(1);
+        self.peek_reading(kind)
     }
 
     /// Sets aside the next readings for the vDSO. The clock moves past them at once, whether or not the program uses them.
-    pub fn lease(&mut self) -> Lease {
-        let (monotonic, wall) = (self.showing(ClockKind::Monotonic), self.showing(ClockKind::Wall));
-        [READINGS_PER_LEASE, self.spend_ticks(READINGS_PER_LEASE), monotonic, wall]
+    pub fn lease_readings(&mut self) -> ClockLease {
+        let (monotonic, wall) = (self.peek_reading(ClockKind::Monotonic), self.peek_reading(ClockKind::Wall));
+        [CLOCK_READS_PER_LEASE, self.advance_by_ticks(CLOCK_READS_PER_LEASE), monotonic, wall]
     }
 
     /// Advances the clock by `count` ticks of one random length, and returns that length.
-    fn spend_ticks(&mut self, count: u64) -> u64 {
-        let tick = 50 + self.ticks.below(250);
+    fn advance_by_ticks(&mut self, count: u64) -> u64 {
+        let tick = 50 + self.tick_rng.below(250);
         self.now = self.now.saturating_add(count * tick);
         self.cpu_time += count * tick;
         tick
     }
 
-    fn showing(&self, kind: ClockKind) -> u64 {
-        clamp(i128::from(self.now) + self.offset(kind))
+    fn peek_reading(&self, kind: ClockKind) -> u64 {
+        saturate_to_u64(i128::from(self.now) + self.offset(kind))
     }
 
     /// The deadline that is `duration` from now.
-    pub fn after(&self, duration: u64) -> u64 {
+    pub fn deadline_after(&self, duration: u64) -> u64 {
         self.now.saturating_add(duration)
     }
 
     /// The deadline at which a clock will show `reading`, unless the wall clock jumps first.
-    pub fn when_showing(&self, kind: ClockKind, reading: u64) -> u64 {
-        if reading == u64::MAX { reading } else { clamp(i128::from(reading) - self.offset(kind)) }
+    pub fn time_of_reading(&self, kind: ClockKind, reading: u64) -> u64 {
+        if reading == u64::MAX { reading } else { saturate_to_u64(i128::from(reading) - self.offset(kind)) }
     }
 
     fn offset(&self, kind: ClockKind) -> i128 {
         match kind {
-            ClockKind::Wall => self.wall_offset,
-            ClockKind::Monotonic => i128::from(UPTIME_AT_ZERO),
+            ClockKind::Wall => self.wall_offset_ns,
+            ClockKind::Monotonic => i128::from(INITIAL_UPTIME_NS),
             ClockKind::CpuTime => i128::from(self.cpu_time) - i128::from(self.now),
         }
     }
 }
 
-fn clamp(time: i128) -> u64 {
+fn saturate_to_u64(time: i128) -> u64 {
     u64::try_from(time.max(0)).unwrap_or(u64::MAX)
 }
 
@@ -118,11 +118,11 @@ mod tests {
     #[test]
     fn the_wall_clock_can_jump_back_but_the_monotonic_clock_cannot() {
         let mut clock = VirtualClock::new(1);
-        clock.set(Clocks { monotonic_ns: 5 * SECOND, wall_ns: 900 * SECOND });
+        clock.sync_to(ClockReadings { monotonic_ns: 5 * SECOND, wall_ns: 900 * SECOND });
         let before = clock.read(ClockKind::Monotonic);
-        clock.set(Clocks { monotonic_ns: 5 * SECOND, wall_ns: 800 * SECOND });
+        clock.sync_to(ClockReadings { monotonic_ns: 5 * SECOND, wall_ns: 800 * SECOND });
         assert!(clock.read(ClockKind::Monotonic) > before);
         assert_eq!(clock.read(ClockKind::Wall) / SECOND, 800);
-        assert_eq!(clock.when_showing(ClockKind::Wall, 802 * SECOND), 7 * SECOND);
+        assert_eq!(clock.time_of_reading(ClockKind::Wall, 802 * SECOND), 7 * SECOND);
     }
 }

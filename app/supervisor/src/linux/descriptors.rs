@@ -6,16 +6,16 @@ use std::os::unix::fs::{FileTypeExt, MetadataExt};
 use nix::libc;
 use nix::unistd::Pid;
 
-use super::streams::{Output, Streams};
+use super::streams::{OutputStream, StdioStreams};
 use super::tracee::Tracee;
 
 /// `/dev/random` and `/dev/urandom`.
 const RANDOM_DEVICES: [libc::dev_t; 2] = [libc::makedev(1, 8), libc::makedev(1, 9)];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Descriptor {
+pub(super) enum DescriptorKind {
     Stdin,
-    Output(Output),
+    Output(OutputStream),
     RandomDevice,
     /// A regular file or a directory, which never blocks.
     File,
@@ -27,36 +27,42 @@ pub(super) enum Descriptor {
 }
 
 #[derive(Default)]
-pub(super) struct Descriptors(BTreeMap<(Pid, i32), Descriptor>);
+pub(super) struct DescriptorTable(BTreeMap<(Pid, i32), DescriptorKind>);
 
-impl Descriptors {
-    pub fn classify(&mut self, process: Pid, thread: Tracee, fd: i32, streams: &Streams) -> Descriptor {
+impl DescriptorTable {
+    pub fn classify(
+        &mut self,
+        process: Pid,
+        thread: Tracee,
+        fd: i32,
+        streams: &StdioStreams,
+    ) -> DescriptorKind {
         if let Some(&known) = self.0.get(&(process, fd)) {
             return known;
         }
         let Ok(file) = std::fs::metadata(format!("/proc/{}/fd/{fd}", thread.0)) else {
-            return Descriptor::Other;
+            return DescriptorKind::Other;
         };
         let descriptor = if file.file_type().is_fifo() {
             match file.ino() {
-                inode if inode == streams.stdin.inode => Descriptor::Stdin,
-                inode if inode == streams.stdout.inode => Descriptor::Output(Output::Stdout),
-                inode if inode == streams.stderr.inode => Descriptor::Output(Output::Stderr),
-                inode => Descriptor::Pipe { inode },
+                inode if inode == streams.stdin.inode => DescriptorKind::Stdin,
+                inode if inode == streams.stdout.inode => DescriptorKind::Output(OutputStream::Stdout),
+                inode if inode == streams.stderr.inode => DescriptorKind::Output(OutputStream::Stderr),
+                inode => DescriptorKind::Pipe { inode },
             }
         } else if file.file_type().is_char_device() && RANDOM_DEVICES.contains(&file.rdev()) {
-            Descriptor::RandomDevice
-        } else if (file.is_file() || file.is_dir()) && !is_anonymous(thread, fd) {
-            Descriptor::File
+            DescriptorKind::RandomDevice
+        } else if (file.is_file() || file.is_dir()) && !is_pathless_fd(thread, fd) {
+            DescriptorKind::File
         } else {
-            Descriptor::Other
+            DescriptorKind::Other
         };
         self.0.insert((process, fd), descriptor);
         descriptor
     }
 
     /// Forgets one descriptor, and returns what was known about it.
-    pub fn forget(&mut self, process: Pid, fd: i32) -> Option<Descriptor> {
+    pub fn forget(&mut self, process: Pid, fd: i32) -> Option<DescriptorKind> {
         self.0.remove(&(process, fd))
     }
 
@@ -66,7 +72,7 @@ impl Descriptors {
 }
 
 /// Whether the descriptor has no path. Some kernels report an eventfd or a signalfd as a regular file.
-fn is_anonymous(thread: Tracee, fd: i32) -> bool {
+fn is_pathless_fd(thread: Tracee, fd: i32) -> bool {
     !std::fs::read_link(format!("/proc/{}/fd/{fd}", thread.0)).is_ok_and(|target| target.is_absolute())
 }
 

@@ -11,22 +11,24 @@ use super::{runtimes, vdso};
 use crate::Error;
 
 /// The code segment of a 64-bit process.
-const CODE_SEGMENT_64: u64 = 0x33;
+const USER_CS_64_BIT: u64 = 0x33;
 
 /// Replaces the vDSO and the kernel's random bytes, and adds runtime flags. Returns the address of the vDSO's clock lease.
-pub(super) fn prepare_image(tracee: Tracee, entropy: &mut Random) -> Result<u64> {
+pub(super) fn patch_exec_image(tracee: Tracee, entropy: &mut Random) -> Result<u64> {
     let mut registers = tracee.registers()?;
-    if registers.cs != CODE_SEGMENT_64 {
+    if registers.cs != USER_CS_64_BIT {
         return Err(Error::UnsupportedSyscall { syscall: "execve", feature: "a 32-bit executable" }.into());
     }
-    let (mut table, auxiliary_start) = read_table(tracee, registers.rsp)?;
+    let (mut table, auxiliary_start) = read_initial_stack(tracee, registers.rsp)?;
     // The lease and the flags take the place of the end of the table, which moves down to make room.
-    let lease_address = registers.rsp + 8 * table.len() as u64 - size_of::<vdso::Lease>() as u64;
+    let lease_address = registers.rsp + 8 * table.len() as u64 - size_of::<vdso::ClockLease>() as u64;
     for entry in table[auxiliary_start..].chunks_exact_mut(2) {
         match entry[0] {
             libc::AT_RANDOM => tracee.write(entry[1], &entropy.bytes(16))?,
             // Without a vDSO, the program makes a system call for each clock reading, which is only slower.
-            libc::AT_SYSINFO_EHDR if tracee.write_code(entry[1], &vdso::image(lease_address)).is_err() => {
+            libc::AT_SYSINFO_EHDR
+                if tracee.write_code(entry[1], &vdso::build_elf_image(lease_address)).is_err() =>
+            {
                 entry[0] = libc::AT_IGNORE;
             }
             _ => {}
@@ -34,7 +36,7 @@ pub(super) fn prepare_image(tracee: Tracee, entropy: &mut Random) -> Result<u64>
     }
 
     let mut table_end = lease_address;
-    for (index, flag) in runtimes::flags(&tracee.executable_name()).iter().enumerate() {
+    for (index, flag) in runtimes::extra_flags_for(&tracee.executable_name()).iter().enumerate() {
         table_end -= flag.len() as u64 + 1;
         tracee.write(table_end, format!("{flag}\0").as_bytes())?;
         table.insert(2 + index, table_end);
@@ -47,7 +49,7 @@ pub(super) fn prepare_image(tracee: Tracee, entropy: &mut Random) -> Result<u64>
 }
 
 /// Reads the words at the top of the initial stack. Also returns the index at which the auxiliary vector starts.
-fn read_table(tracee: Tracee, address: u64) -> Result<(Vec<u64>, usize)> {
+fn read_initial_stack(tracee: Tracee, address: u64) -> Result<(Vec<u64>, usize)> {
     let mut table = Vec::new();
     let read_next = |table: &mut Vec<u64>| -> Result<u64> {
         let word = tracee.read_word(address + 8 * table.len() as u64)?;

@@ -4,13 +4,13 @@ use nix::libc::{self, c_long, sock_filter};
 
 const AUDIT_ARCH_X86_64: u32 = 0xc000_003e;
 /// Offsets in `seccomp_data`.
-const NUMBER: u32 = 0;
-const ARCHITECTURE: u32 = 4;
+const SYSCALL_NR_OFFSET: u32 = 0;
+const ARCH_OFFSET: u32 = 4;
 
 /// Frequent calls that neither wait for another thread nor reveal the time, randomness or an ID. They run at full speed. The
 /// tracer learns of the effects of `execve` and `exit_group` from ptrace events.
 #[rustfmt::skip]
-const UNTRACED: &[c_long] = &[
+const UNTRACED_SYSCALLS: &[c_long] = &[
     libc::SYS_mmap, libc::SYS_munmap, libc::SYS_mprotect, libc::SYS_mremap, libc::SYS_madvise, libc::SYS_brk,
     libc::SYS_membarrier, libc::SYS_rt_sigaction, libc::SYS_rt_sigprocmask, libc::SYS_rt_sigreturn, libc::SYS_sigaltstack,
     libc::SYS_stat, libc::SYS_fstat, libc::SYS_lstat, libc::SYS_newfstatat, libc::SYS_statx, libc::SYS_statfs,
@@ -24,13 +24,13 @@ const UNTRACED: &[c_long] = &[
 
 /// Calls that fail as they do on an older kernel. Runtimes then fall back to calls that the tracer handles.
 #[rustfmt::skip]
-const MISSING: &[c_long] = &[
+const ENOSYS_SYSCALLS: &[c_long] = &[
     libc::SYS_clone3, libc::SYS_rseq, libc::SYS_pidfd_open, libc::SYS_pidfd_send_signal, libc::SYS_openat2,
     libc::SYS_timer_create, libc::SYS_futex_waitv, libc::SYS_copy_file_range, libc::SYS_perf_event_open,
 ];
 
 /// Builds the BPF program. A call that is in neither list stops for the tracer.
-pub(super) fn program() -> Vec<sock_filter> {
+pub(super) fn build_bpf_program() -> Vec<sock_filter> {
     let instruction = |code: u32, k, jt, jf| sock_filter { code: code as u16, jt, jf, k };
     let load = |offset| instruction(libc::BPF_LD | libc::BPF_W | libc::BPF_ABS, offset, 0, 0);
     let skip_if_equal =
@@ -38,9 +38,13 @@ pub(super) fn program() -> Vec<sock_filter> {
     let finish = |action| instruction(libc::BPF_RET | libc::BPF_K, action, 0, 0);
     let no_such_call = libc::SECCOMP_RET_ERRNO | libc::ENOSYS as u32;
 
-    let mut program =
-        vec![load(ARCHITECTURE), skip_if_equal(AUDIT_ARCH_X86_64, 1), finish(no_such_call), load(NUMBER)];
-    for (numbers, action) in [(UNTRACED, libc::SECCOMP_RET_ALLOW), (MISSING, no_such_call)] {
+    let mut program = vec![
+        load(ARCH_OFFSET),
+        skip_if_equal(AUDIT_ARCH_X86_64, 1),
+        finish(no_such_call),
+        load(SYSCALL_NR_OFFSET),
+    ];
+    for (numbers, action) in [(UNTRACED_SYSCALLS, libc::SECCOMP_RET_ALLOW), (ENOSYS_SYSCALLS, no_such_call)] {
         for (index, &number) in numbers.iter().enumerate() {
             program.push(skip_if_equal(number as u32, (numbers.len() - index) as u8));
         }

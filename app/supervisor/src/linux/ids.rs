@@ -4,37 +4,43 @@ use std::collections::BTreeMap;
 
 use nix::unistd::Pid;
 
-use super::random::{Purpose, Random};
+use super::random::{Random, RngPurpose};
 
 /// Virtual IDs start above the largest real ID (2^22), so one that escapes translation cannot name an unrelated process.
-const LOWEST_ID: i32 = 5_000_000;
+const MIN_VIRTUAL_PID: i32 = 5_000_000;
 
-pub(super) struct Ids {
+pub(super) struct VirtualPidMap {
     /// The ID of every process outside the program, such as the first process's parent.
-    outsider: i32,
-    last: i32,
+    outsider_pid: i32,
+    last_assigned: i32,
     virtual_by_real: BTreeMap<Pid, i32>,
     real_by_virtual: BTreeMap<i32, Pid>,
 }
 
-impl Ids {
+impl VirtualPidMap {
     /// The first ID depends on the seed, because programs build unique IDs from their process ID.
     pub fn new(seed: u64) -> Self {
-        let outsider = LOWEST_ID + Random::new(seed, Purpose::ProcessIds).below(4_000_000) as i32;
-        Self { outsider, last: outsider, virtual_by_real: BTreeMap::new(), real_by_virtual: BTreeMap::new() }
+        let outsider_pid =
+            MIN_VIRTUAL_PID + Random::new(seed, RngPurpose::ProcessIds).below(4_000_000) as i32;
+        Self {
+            outsider_pid,
+            last_assigned: outsider_pid,
+            virtual_by_real: BTreeMap::new(),
+            real_by_virtual: BTreeMap::new(),
+        }
     }
 
     pub fn assign(&mut self, real: Pid) -> i32 {
-        self.last += 1;
-        if let Some(stale) = self.virtual_by_real.insert(real, self.last) {
+        self.last_assigned += 1;
+        if let Some(stale) = self.virtual_by_real.insert(real, self.last_assigned) {
             self.real_by_virtual.remove(&stale);
         }
-        self.real_by_virtual.insert(self.last, real);
-        self.last
+        self.real_by_virtual.insert(self.last_assigned, real);
+        self.last_assigned
     }
 
     pub fn to_virtual(&self, real: Pid) -> i32 {
-        self.virtual_by_real.get(&real).copied().unwrap_or(self.outsider)
+        self.virtual_by_real.get(&real).copied().unwrap_or(self.outsider_pid)
     }
 
     /// Translates a system call's argument, in which 0 and -1 are wildcards and other negative numbers are process groups.

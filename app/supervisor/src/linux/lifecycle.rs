@@ -4,21 +4,21 @@ use nix::libc;
 use nix::unistd::Pid;
 
 use super::exec;
-use super::scheduler::Next;
-use super::syscalls::{Outcome, Syscall};
-use super::thread::{State, Thread};
-use super::tracee::{Event, Failure, Result, Tracee, next_event};
+use super::scheduler::SchedulerAction;
+use super::syscalls::{Syscall, SyscallOutcome};
+use super::thread::{Thread, ThreadState};
+use super::tracee::{Result, Tracee, TraceeError, TraceeEvent, next_event};
 use super::tracer::Tracer;
-use crate::{Error, Exit};
+use crate::{Error, ProcessExit};
 
 impl Tracer {
     /// Waits until the running thread stops. Fails with `ThreadEnded` if it ends instead.
-    pub fn wait_for(&mut self, tracee: Tracee) -> Result<Event> {
+    pub fn wait_for_stop(&mut self, tracee: Tracee) -> Result<TraceeEvent> {
         loop {
-            match self.observe(tracee)? {
+            match self.wait_for_any_event(tracee)? {
                 // A thread that execs takes over the ID of its process, so the event may carry another ID.
-                (_, Event::Exec) => return Ok(Event::Exec),
-                (tid, Event::Ended(_)) if tid == tracee.0 => return Err(Failure::ThreadEnded),
+                (_, TraceeEvent::Exec) => return Ok(TraceeEvent::Exec),
+                (tid, TraceeEvent::Ended(_)) if tid == tracee.0 => return Err(TraceeError::ThreadEnded),
                 (tid, event) if tid == tracee.0 => return Ok(event),
                 _ => {}
             }
@@ -26,25 +26,25 @@ impl Tracer {
     }
 
     /// Waits for one event of any thread, while the watchdog watches `watched`, and records threads that appear or end.
-    fn observe(&mut self, watched: Tracee) -> Result<(Pid, Event)> {
-        self.progress.begin_wait(watched.0);
+    fn wait_for_any_event(&mut self, watched: Tracee) -> Result<(Pid, TraceeEvent)> {
+        self.watchdog_progress.begin_wait(watched.0);
         let result = next_event();
-        self.progress.end_wait();
-        let (tid, event) =
-            result.map_err(|errno| Error::Tracing { reason: format!("waitpid failed with {errno}") })?;
+        self.watchdog_progress.end_wait();
+        let (tid, event) = result
+            .map_err(|errno| Error::TracingFailed { reason: format!("waitpid failed with {errno}") })?;
         match event {
-            Event::Ended(exit) => self.remove_thread(Tracee(tid), exit)?,
-            Event::Interrupted if tid != watched.0 => self.early_arrivals.push(tid),
+            TraceeEvent::Ended(exit) => self.remove_thread(Tracee(tid), exit)?,
+            TraceeEvent::Interrupted if tid != watched.0 => self.unreported_new_threads.push(tid),
             _ => {}
         }
-        self.progress.verdict().map_or(Ok((tid, event)), |error| Err(error.clone().into()))
+        self.watchdog_progress.kill_reason().map_or(Ok((tid, event)), |error| Err(error.clone().into()))
     }
 
     /// Waits until a dying thread is gone, with any process that is dying with it. Nothing else may run before that, because
     /// the order in which the kernel finishes them varies.
     pub fn reap_thread(&mut self, tracee: Tracee) -> Result<()> {
-        while self.thread(tracee).is_ok() {
-            self.observe(tracee)?;
+        while self.thread_mut(tracee).is_ok() {
+            self.wait_for_any_event(tracee)?;
         }
         while let Some(&process) = self.dying_processes.last() {
             self.reap_process(process)?;
@@ -55,14 +55,14 @@ impl Tracer {
 
     /// Waits until a process that has been killed is gone.
     pub fn reap_process(&mut self, process: Pid) -> Result<()> {
-        while self.thread(Tracee(process)).is_ok() {
-            self.observe(Tracee(process))?;
+        while self.thread_mut(Tracee(process)).is_ok() {
+            self.wait_for_any_event(Tracee(process))?;
         }
         Ok(())
     }
 
-    fn remove_thread(&mut self, tracee: Tracee, exit: Exit) -> Result<()> {
-        self.early_arrivals.retain(|&tid| tid != tracee.0);
+    fn remove_thread(&mut self, tracee: Tracee, exit: ProcessExit) -> Result<()> {
+        self.unreported_new_threads.retain(|&tid| tid != tracee.0);
         let Some(index) = self.threads.iter().position(|thread| thread.tracee == tracee) else {
             return Ok(());
         };
@@ -71,16 +71,17 @@ impl Tracer {
         if tracee.0 == process {
             // The kernel reports a process's first thread last.
             self.timers.retain(|timer| timer.owner != process);
-            self.release_image(process);
+            self.on_exit_or_exec(process);
             self.signals_may_be_pending = true;
-            if process == self.root {
-                self.exit = Some(exit);
+            if process == self.root_pid {
+                self.root_exit = Some(exit);
             }
         } else if thread.is_exiting {
-            self.wake_joiners(process, thread.exit_futex);
-            if self.count_threads(process) == 1 && self.thread(Tracee(process))?.state == State::ExitedLeader
+            self.wake_joiners(process, thread.exit_futex_address);
+            if self.count_threads(process) == 1
+                && self.thread_mut(Tracee(process))?.state == ThreadState::ZombieGroupLeader
             {
-                self.thread(Tracee(process))?.wake();
+                self.thread_mut(Tracee(process))?.wake();
             }
         } else {
             self.dying_processes.push(process);
@@ -93,31 +94,35 @@ impl Tracer {
     }
 
     /// Accounts for a process that has exited or exec'd: it has closed descriptors, and its `vfork` parent can continue.
-    fn release_image(&mut self, process: Pid) {
+    fn on_exit_or_exec(&mut self, process: Pid) {
         self.descriptors.forget_process(process);
-        self.retry_io();
-        for parent in self.threads.iter_mut().filter(|thread| thread.state == State::Vforked(process)) {
+        self.retry_blocked_io();
+        for parent in self
+            .threads
+            .iter_mut()
+            .filter(|thread| thread.state == ThreadState::WaitingForVforkChild(process))
+        {
             parent.wake();
         }
     }
 
-    pub fn handle_exec(&mut self, tracee: Tracee) -> Result<Next> {
-        let process = self.thread(tracee)?.process;
+    pub fn handle_exec(&mut self, tracee: Tracee) -> Result<SchedulerAction> {
+        let process = self.thread_mut(tracee)?.process;
         // The process's other threads have ended, but the process lives on.
         self.dying_processes.retain(|&dying| dying != process);
         self.threads.retain(|thread| thread.process != process || thread.tracee.0 == process);
 
-        self.release_image(process);
-        let lease_address = exec::prepare_image(Tracee(process), &mut self.entropy)?;
-        *self.thread(Tracee(process))? = Thread::new(Tracee(process), process, lease_address);
-        self.last_lease = None;
-        Ok(Next::Reschedule)
+        self.on_exit_or_exec(process);
+        let lease_address = exec::patch_exec_image(Tracee(process), &mut self.entropy_rng)?;
+        *self.thread_mut(Tracee(process))? = Thread::new(Tracee(process), process, lease_address);
+        self.last_clock_lease = None;
+        Ok(SchedulerAction::Reschedule)
     }
 
     /// Handles `clone`, `fork` and `vfork`, and replaces the child's ID wherever the kernel has stored it.
-    pub fn clone_thread(&mut self, call: &Syscall) -> Result<Outcome> {
-        if self.threads.len() >= self.limits.threads {
-            return Err(Error::TooManyThreads { limit: self.limits.threads }.into());
+    pub fn clone_thread(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+        if self.threads.len() >= self.limits.max_threads {
+            return Err(Error::TooManyThreads { limit: self.limits.max_threads }.into());
         }
         let [flags, _, parent_slot, child_slot, ..] = call.args;
         let has_flag = |flag: i32| call.number == libc::SYS_clone && flags & flag as u64 != 0;
@@ -127,21 +132,23 @@ impl Tracer {
             );
         }
         call.tracee.resume_until_syscall_exit()?;
-        let Event::Cloned { vfork } = self.wait_for(call.tracee)? else { return Ok(Outcome::Proceed) };
-        let child = Tracee(call.tracee.new_child()?);
+        let TraceeEvent::Cloned { vfork } = self.wait_for_stop(call.tracee)? else {
+            return Ok(SyscallOutcome::PassToKernel);
+        };
+        let child = Tracee(call.tracee.cloned_child_pid()?);
         let process = if has_flag(libc::CLONE_THREAD) { call.process } else { child.0 };
-        let mut thread = Thread::new(child, process, self.thread(call.tracee)?.lease_address);
+        let mut thread = Thread::new(child, process, self.thread_mut(call.tracee)?.clock_lease_address);
         if has_flag(libc::CLONE_CHILD_CLEARTID) {
-            thread.exit_futex = child_slot;
+            thread.exit_futex_address = child_slot;
         }
         self.threads.push(thread);
-        if self.early_arrivals.contains(&child.0) {
-            self.early_arrivals.retain(|&tid| tid != child.0);
+        if self.unreported_new_threads.contains(&child.0) {
+            self.unreported_new_threads.retain(|&tid| tid != child.0);
         } else {
-            self.wait_for(child)?;
+            self.wait_for_stop(child)?;
         }
 
-        let id = self.ids.assign(child.0);
+        let id = self.pid_map.assign(child.0);
         // The kernel, too, ignores an invalid address here.
         if has_flag(libc::CLONE_PARENT_SETTID) {
             let _ = call.tracee.write(parent_slot, &id.to_le_bytes());
@@ -149,36 +156,36 @@ impl Tracer {
         if has_flag(libc::CLONE_CHILD_SETTID) {
             let _ = child.write(child_slot, &id.to_le_bytes());
         }
-        let parent = self.thread(call.tracee)?;
-        parent.clone_result = Some(id);
+        let parent = self.thread_mut(call.tracee)?;
+        parent.pending_clone_result = Some(id);
         if vfork {
-            parent.state = State::Vforked(child.0);
+            parent.state = ThreadState::WaitingForVforkChild(child.0);
         }
-        Ok(Outcome::Suspended)
+        Ok(SyscallOutcome::ThreadSuspended)
     }
 
     /// If the thread is in the middle of creating a child, completes that call with the child's virtual ID.
     pub fn finish_clone(&mut self, tracee: Tracee) -> Result<()> {
-        let Some(id) = self.thread(tracee)?.clone_result.take() else { return Ok(()) };
+        let Some(id) = self.thread_mut(tracee)?.pending_clone_result.take() else { return Ok(()) };
         tracee.resume_until_syscall_exit()?;
-        self.wait_for(tracee)?;
+        self.wait_for_stop(tracee)?;
         let mut registers = tracee.registers()?;
         registers.rax = id as u64;
         tracee.set_registers(registers)
     }
 
-    /// Handles `exit`. The kernel would not report the end of a first thread while others live, so that one is held back.
-    pub fn exit_thread(&mut self, call: &Syscall) -> Result<Outcome> {
+    /// Handles `root_exit`. The kernel would not report the end of a first thread while others live, so that one is held back.
+    pub fn exit_thread(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let must_wait = call.tracee.0 == call.process && self.count_threads(call.process) > 1;
-        let thread = self.thread(call.tracee)?;
+        let thread = self.thread_mut(call.tracee)?;
         thread.is_exiting = true;
         if !must_wait {
-            return Ok(Outcome::Proceed);
+            return Ok(SyscallOutcome::PassToKernel);
         }
-        thread.state = State::ExitedLeader;
-        let exit_futex = thread.exit_futex;
+        thread.state = ThreadState::ZombieGroupLeader;
+        let exit_futex = thread.exit_futex_address;
         let _ = call.tracee.write(exit_futex, &[0; 4]);
         self.wake_joiners(call.process, exit_futex);
-        Ok(Outcome::Suspended)
+        Ok(SyscallOutcome::ThreadSuspended)
     }
 }

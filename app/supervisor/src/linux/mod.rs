@@ -30,34 +30,34 @@ use std::thread::JoinHandle;
 use nix::sched::{CpuSet, sched_getcpu, sched_setaffinity};
 use nix::unistd::Pid;
 
-use crate::{Clocks, Error, Launch, Limits, Step};
+use crate::{ClockReadings, Error, LaunchConfig, ProcessLimits, StepOutput};
 use tracer::Tracer;
-use watchdog::{Progress, Watchdog};
+use watchdog::{TracerProgress, Watchdog};
 
 /// Loads this executable under the supervisor, which tries every facility that it needs, and kills it before it runs.
-pub(crate) fn availability() -> Result<(), Error> {
-    Process::spawn(&Launch::new("/proc/self/exe", 0)).map(drop)
+pub(crate) fn check_platform_support() -> Result<(), Error> {
+    Process::spawn(&LaunchConfig::new("/proc/self/exe", 0)).map(drop)
 }
 
-type Request = (Clocks, Option<String>);
+type StepRequest = (ClockReadings, Option<String>);
 
 #[derive(Debug)]
 pub(crate) struct Process {
     // Fields are dropped in order: closing this channel tells the tracer thread to kill the program and finish.
-    requests: Sender<Request>,
-    replies: Receiver<Result<Step, Error>>,
-    progress: Arc<Progress>,
-    limits: Limits,
+    requests: Sender<StepRequest>,
+    replies: Receiver<Result<StepOutput, Error>>,
+    progress: Arc<TracerProgress>,
+    limits: ProcessLimits,
     /// The result of every further step, once the program has exited or failed.
-    ending: Option<Result<Step, Error>>,
+    final_result: Option<Result<StepOutput, Error>>,
     _tracer_thread: JoinOnDrop,
 }
 
 impl Process {
-    pub(crate) fn spawn(launch: &Launch) -> Result<Self, Error> {
+    pub(crate) fn spawn(launch: &LaunchConfig) -> Result<Self, Error> {
         let (requests, request_receiver) = mpsc::channel();
         let (reply_sender, replies) = mpsc::channel();
-        let progress = Arc::new(Progress::default());
+        let progress = Arc::new(TracerProgress::default());
         let cpu = sched_getcpu().ok();
         let thread = std::thread::Builder::new().name("tracer".to_owned()).spawn({
             let (launch, progress) = (launch.clone(), Arc::clone(&progress));
@@ -65,7 +65,7 @@ impl Process {
                 if let Some(cpu) = cpu {
                     pin_to_cpu(cpu);
                 }
-                if let Err(error) = serve(&launch, progress, &request_receiver, &reply_sender) {
+                if let Err(error) = serve_step_requests(&launch, progress, &request_receiver, &reply_sender) {
                     let _ = reply_sender.send(Err(error));
                 }
             }
@@ -79,35 +79,35 @@ impl Process {
             replies,
             progress,
             limits: launch.limits,
-            ending: None,
+            final_result: None,
             _tracer_thread: JoinOnDrop(Some(thread)),
         };
         process.await_reply()?;
         Ok(process)
     }
 
-    pub(crate) fn step(&mut self, clocks: Clocks, input: Option<&str>) -> Result<Step, Error> {
-        if let Some(ending) = &self.ending {
+    pub(crate) fn step(&mut self, clocks: ClockReadings, input: Option<&str>) -> Result<StepOutput, Error> {
+        if let Some(ending) = &self.final_result {
             return ending.clone();
         }
         // If the tracer thread is gone, waiting for its reply reports that.
         let _ = self.requests.send((clocks, input.map(str::to_owned)));
         let reply = self.await_reply();
-        self.ending = match &reply {
-            Ok(step) => step.exit.map(|exit| Ok(Step { exit: Some(exit), ..Step::default() })),
+        self.final_result = match &reply {
+            Ok(step) => step.exit.map(|exit| Ok(StepOutput { exit: Some(exit), ..StepOutput::default() })),
             Err(error) => Some(Err(error.clone())),
         };
         reply
     }
 
-    fn await_reply(&self) -> Result<Step, Error> {
+    fn await_reply(&self) -> Result<StepOutput, Error> {
         let mut watchdog = Watchdog::new(&self.progress, self.limits);
         loop {
-            match self.replies.recv_timeout(watchdog::INTERVAL) {
+            match self.replies.recv_timeout(watchdog::INSPECTION_INTERVAL) {
                 Ok(reply) => return reply,
-                Err(RecvTimeoutError::Timeout) => watchdog.inspect(),
+                Err(RecvTimeoutError::Timeout) => watchdog.inspect_thread(),
                 Err(RecvTimeoutError::Disconnected) => {
-                    return Err(Error::Tracing { reason: "the tracer thread ended".to_owned() });
+                    return Err(Error::TracingFailed { reason: "the tracer thread ended".to_owned() });
                 }
             }
         }
@@ -115,14 +115,14 @@ impl Process {
 }
 
 /// Starts the program, acknowledges that with an empty step, and runs one step per request. Returning kills the program.
-fn serve(
-    launch: &Launch,
-    progress: Arc<Progress>,
-    requests: &Receiver<Request>,
-    replies: &Sender<Result<Step, Error>>,
+fn serve_step_requests(
+    launch: &LaunchConfig,
+    progress: Arc<TracerProgress>,
+    requests: &Receiver<StepRequest>,
+    replies: &Sender<Result<StepOutput, Error>>,
 ) -> Result<(), Error> {
     let mut tracer = Tracer::start(launch, progress)?;
-    let _ = replies.send(Ok(Step::default()));
+    let _ = replies.send(Ok(StepOutput::default()));
     for (clocks, input) in requests {
         let step = tracer.step(clocks, input.as_deref())?;
         if step.exit.is_some() {

@@ -2,7 +2,7 @@
 
 /// What a generator is used for. Each purpose has its own sequence, so an extra value for one does not shift the others.
 #[derive(Clone, Copy)]
-pub(super) enum Purpose {
+pub(super) enum RngPurpose {
     Entropy = 1,
     Scheduling,
     ClockTicks,
@@ -12,7 +12,7 @@ pub(super) enum Purpose {
 pub(super) struct Random(u64);
 
 impl Random {
-    pub fn new(seed: u64, purpose: Purpose) -> Self {
+    pub fn new(seed: u64, purpose: RngPurpose) -> Self {
         Self(Self(Self(seed).next() ^ purpose as u64).next())
     }
 

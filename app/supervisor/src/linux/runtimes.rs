@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 
-const DEFAULT_VARIABLES: &[(&str, &str)] = &[
+const DEFAULT_ENV_VARS: &[(&str, &str)] = &[
     // Only one thread runs at a time, so more processors would only make Go's idle threads look for work.
     ("GOMAXPROCS", "1"),
     // A run that writes the bytecode cache makes other system calls than the next run, which reads it.
@@ -16,30 +16,32 @@ const DEFAULT_VARIABLES: &[(&str, &str)] = &[
 ];
 
 /// Variables that differ from one terminal or command to the next. They would move the program's stack and heap.
-const SESSION_VARIABLES: &[&str] =
-    &["_", "OLDPWD", "SHLVL", "WINDOWID", "COLUMNS", "LINES", "STY", "GPG_TTY"];
-const SESSION_PREFIXES: &[&str] = &["SSH_", "TMUX", "TERM", "XDG_SESSION_", "DBUS_", "VSCODE_", "GNOME_"];
+const SESSION_ENV_VARS: &[&str] = &["_", "OLDPWD", "SHLVL", "WINDOWID", "COLUMNS", "LINES", "STY", "GPG_TTY"];
+const SESSION_ENV_PREFIXES: &[&str] = &["SSH_", "TMUX", "TERM", "XDG_SESSION_", "DBUS_", "VSCODE_", "GNOME_"];
 
 /// The program's environment: any inherited variables, then the supervisor's defaults, then `extra`.
-pub(super) fn environment(inherits: bool, extra: &[(OsString, OsString)]) -> BTreeMap<OsString, OsString> {
+pub(super) fn build_environment(
+    inherits: bool,
+    extra: &[(OsString, OsString)],
+) -> BTreeMap<OsString, OsString> {
     let inherited =
         std::env::vars_os().filter(|(name, _)| inherits && !name.to_str().is_some_and(is_session_variable));
-    let defaults = DEFAULT_VARIABLES.iter().map(|&(name, value)| (name.into(), value.into()));
+    let defaults = DEFAULT_ENV_VARS.iter().map(|&(name, value)| (name.into(), value.into()));
     inherited.chain(defaults).chain(extra.iter().cloned()).collect()
 }
 
 fn is_session_variable(name: &str) -> bool {
-    SESSION_VARIABLES.contains(&name) || SESSION_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
+    SESSION_ENV_VARS.contains(&name) || SESSION_ENV_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
 }
 
-pub(super) fn is_node(executable: &str) -> bool {
+pub(super) fn is_nodejs(executable: &str) -> bool {
     matches!(executable, "node" | "nodejs")
 }
 
 /// The flags to insert before the arguments of an executable with this file name. Later flags override them.
-pub(super) fn flags(executable: &str) -> &'static [&'static str] {
+pub(super) fn extra_flags_for(executable: &str) -> &'static [&'static str] {
     match executable {
-        _ if is_node(executable) => &["--single-threaded"],
+        _ if is_nodejs(executable) => &["--single-threaded"],
         // Performance counters need a sampling thread and a file in /tmp. The optimising compiler does not pay off in a short
         // run. A JVM that is not "server class" defaults to the serial garbage collector.
         "java" => &[

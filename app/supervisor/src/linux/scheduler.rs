@@ -1,31 +1,31 @@
 //! Runs one thread at a time, in an order that the seed determines, and expires deadlines.
 
 use super::clock::{MICROSECOND, MILLISECOND, SECOND};
-use super::thread::{Interest, State};
-use super::tracee::{Event, Failure, Result, Tracee};
+use super::thread::{ThreadState, WakeCondition};
+use super::tracee::{Result, Tracee, TraceeError, TraceeEvent};
 use super::tracer::Tracer;
 use crate::Error;
 
 /// A wait this short passes within the step, instead of costing the caller an alarm.
-const SHORT_WAIT: u64 = 100 * MICROSECOND;
+const MAX_IN_STEP_WAIT_NS: u64 = 100 * MICROSECOND;
 /// How far short waits may advance the clock in one step.
-const MAX_ADVANCE_PER_STEP: u64 = 2 * MILLISECOND;
+const MAX_STEP_ADVANCE_NS: u64 = 2 * MILLISECOND;
 /// A deadline beyond this time (146 years) stands for "never".
-const NEVER: u64 = 1 << 62;
+const INFINITE_DEADLINE_NS: u64 = 1 << 62;
 
 /// A thread is throttled each time that it has polled this often without waiting or doing I/O.
 const POLLS_PER_THROTTLE: u64 = 200;
 /// After this many polls the thread is taken to be busy-waiting. Its polls are then wasted, so it is throttled more often.
-const BUSY_WAIT_POLLS: u64 = 2_000;
+const BUSY_WAIT_POLL_THRESHOLD: u64 = 2_000;
 const BUSY_POLLS_PER_THROTTLE: u64 = 10;
-const MAX_THROTTLE: u64 = 20 * MILLISECOND;
+const MAX_THROTTLE_NS: u64 = 20 * MILLISECOND;
 /// Busy-waiting is an error once the thread has polled this often and input has gone unanswered for this long.
-const MAX_POLLS: u64 = 4_000;
-const MAX_UNANSWERED: u64 = 5 * SECOND;
+const MAX_BUSY_WAIT_POLLS: u64 = 4_000;
+const MAX_UNANSWERED_NS: u64 = 5 * SECOND;
 
 /// What the scheduler does after it has handled a stop of the running thread.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Next {
+pub(super) enum SchedulerAction {
     /// Keeps running the thread.
     Continue,
     /// Picks any runnable thread.
@@ -37,23 +37,23 @@ pub(super) enum Next {
 impl Tracer {
     /// Runs threads until all are blocked or the program has exited. Returns the earliest deadline.
     pub fn run_until_blocked(&mut self) -> Result<Option<u64>> {
-        let horizon = self.clock.after(MAX_ADVANCE_PER_STEP);
+        let horizon = self.clock.deadline_after(MAX_STEP_ADVANCE_NS);
         let mut yielded = None;
-        while self.exit.is_none() {
-            if self.streams.feed_input() {
-                self.wake_for_input();
+        while self.root_exit.is_none() {
+            if self.streams.flush_input_backlog() {
+                self.wake_input_waiters();
             }
             self.expire_deadlines()?;
             if let Some(tracee) = self.pick_thread(yielded.take()) {
                 match self.run_thread(tracee) {
-                    Ok(next) => yielded = (next == Next::Yield).then_some(tracee),
-                    Err(Failure::ThreadEnded) => self.reap_thread(tracee)?,
+                    Ok(next) => yielded = (next == SchedulerAction::Yield).then_some(tracee),
+                    Err(TraceeError::ThreadEnded) => self.reap_thread(tracee)?,
                     Err(failure) => return Err(failure),
                 }
                 continue;
             }
             match self.earliest_deadline() {
-                Some(deadline) if deadline <= horizon.min(self.clock.after(SHORT_WAIT)) => {
+                Some(deadline) if deadline <= horizon.min(self.clock.deadline_after(MAX_IN_STEP_WAIT_NS)) => {
                     self.clock.advance_to(deadline)
                 }
                 deadline => return Ok(deadline),
@@ -65,94 +65,101 @@ impl Tracer {
     fn pick_thread(&mut self, yielded: Option<Tracee>) -> Option<Tracee> {
         let mut candidates = Vec::new();
         for thread in &self.threads {
-            if matches!(thread.state, State::Runnable) && Some(thread.tracee) != yielded {
+            if matches!(thread.state, ThreadState::Runnable) && Some(thread.tracee) != yielded {
                 candidates.push(thread.tracee);
             }
         }
         match candidates.len() {
             0 => yielded,
             1 => Some(candidates[0]),
-            count => Some(candidates[self.scheduling.below(count as u64) as usize]),
+            count => Some(candidates[self.scheduler_rng.below(count as u64) as usize]),
         }
     }
 
-    fn run_thread(&mut self, tracee: Tracee) -> Result<Next> {
+    fn run_thread(&mut self, tracee: Tracee) -> Result<SchedulerAction> {
         self.finish_clone(tracee)?;
-        let thread = self.thread(tracee)?;
-        let (process, lease_address) = (thread.process, thread.lease_address);
+        let thread = self.thread_mut(tracee)?;
+        let (process, lease_address) = (thread.process, thread.clock_lease_address);
         if let Some(registers) = thread.pending_registers.take() {
             tracee.set_registers(registers)?;
         }
         let mut signal = 0;
         loop {
-            if self.last_lease != Some((process, self.clock.now())) {
-                tracee.write_words(lease_address, &self.clock.lease())?;
-                self.last_lease = Some((process, self.clock.now()));
+            if self.last_clock_lease != Some((process, self.clock.now())) {
+                tracee.write_words(lease_address, &self.clock.lease_readings())?;
+                self.last_clock_lease = Some((process, self.clock.now()));
             }
             tracee.resume(std::mem::take(&mut signal))?;
-            let event = self.wait_for(tracee)?;
-            self.stops_in_step += 1;
-            if self.stops_in_step > self.limits.syscalls_per_step {
-                return Err(Error::TooManySyscalls { limit: self.limits.syscalls_per_step }.into());
+            let event = self.wait_for_stop(tracee)?;
+            self.ptrace_stops_in_step += 1;
+            if self.ptrace_stops_in_step > self.limits.max_syscalls_per_step {
+                return Err(Error::TooManySyscalls { limit: self.limits.max_syscalls_per_step }.into());
             }
             let next = match event {
-                Event::SyscallEntry => self.handle_syscall(tracee)?,
-                Event::Signal(number) if self.emulate_time_stamp_counter(tracee, number)? => {
+                TraceeEvent::SyscallEntry => self.handle_syscall(tracee)?,
+                TraceeEvent::Signal(number) if self.emulate_time_stamp_counter(tracee, number)? => {
                     self.count_poll(tracee)?
                 }
-                Event::Signal(number) => {
+                TraceeEvent::Signal(number) => {
                     signal = self.prepare_delivery(tracee, number)?;
-                    Next::Continue
+                    SchedulerAction::Continue
                 }
-                Event::Exec => self.handle_exec(tracee)?,
-                _ => Next::Continue,
+                TraceeEvent::Exec => self.handle_exec(tracee)?,
+                _ => SchedulerAction::Continue,
             };
-            if next != Next::Continue {
+            if next != SchedulerAction::Continue {
                 return Ok(next);
             }
         }
     }
 
     /// Sometimes switches threads at a point where a real kernel is likely to, such as after waking another thread.
-    pub fn maybe_preempt(&mut self) -> Next {
-        if self.scheduling.below(4) == 0 { Next::Reschedule } else { Next::Continue }
+    pub fn maybe_preempt(&mut self) -> SchedulerAction {
+        if self.scheduler_rng.below(4) == 0 { SchedulerAction::Reschedule } else { SchedulerAction::Continue }
     }
 
     /// Notes that a thread has polled. One that keeps polling is put to sleep for longer and longer, so that time passes.
-    pub fn count_poll(&mut self, tracee: Tracee) -> Result<Next> {
+    pub fn count_poll(&mut self, tracee: Tracee) -> Result<SchedulerAction> {
         let now = self.clock.now();
-        let is_unresponsive = self.unanswered_since.is_some_and(|since| now - since > MAX_UNANSWERED);
-        let thread = self.thread(tracee)?;
-        thread.polls += 1;
-        let period =
-            if thread.polls < BUSY_WAIT_POLLS { POLLS_PER_THROTTLE } else { BUSY_POLLS_PER_THROTTLE };
-        if thread.polls % period != 0 {
-            return Ok(Next::Continue);
+        let is_unresponsive =
+            self.input_unanswered_since.is_some_and(|since| now - since > MAX_UNANSWERED_NS);
+        let thread = self.thread_mut(tracee)?;
+        thread.consecutive_polls += 1;
+        let period = if thread.consecutive_polls < BUSY_WAIT_POLL_THRESHOLD {
+            POLLS_PER_THROTTLE
+        } else {
+            BUSY_POLLS_PER_THROTTLE
+        };
+        if thread.consecutive_polls % period != 0 {
+            return Ok(SchedulerAction::Continue);
         }
-        if thread.polls > MAX_POLLS && is_unresponsive {
+        if thread.consecutive_polls > MAX_BUSY_WAIT_POLLS && is_unresponsive {
             return Err(Error::BusyWaiting.into());
         }
-        let doublings = thread.polls.min(BUSY_WAIT_POLLS) / POLLS_PER_THROTTLE;
-        thread.state = State::Throttled;
-        thread.deadline = Some(now.saturating_add((SHORT_WAIT << doublings).min(MAX_THROTTLE)));
-        Ok(Next::Reschedule)
+        let doublings = thread.consecutive_polls.min(BUSY_WAIT_POLL_THRESHOLD) / POLLS_PER_THROTTLE;
+        thread.state = ThreadState::Throttled;
+        thread.wake_deadline =
+            Some(now.saturating_add((MAX_IN_STEP_WAIT_NS << doublings).min(MAX_THROTTLE_NS)));
+        Ok(SchedulerAction::Reschedule)
     }
 
     fn earliest_deadline(&self) -> Option<u64> {
-        let threads = self.threads.iter().filter_map(|thread| thread.deadline);
+        let threads = self.threads.iter().filter_map(|thread| thread.wake_deadline);
         threads
             .chain(self.timers.iter().filter_map(|timer| timer.deadline))
             .min()
-            .filter(|&deadline| deadline < NEVER)
+            .filter(|&deadline| deadline < INFINITE_DEADLINE_NS)
     }
 
     fn expire_deadlines(&mut self) -> Result<()> {
         let now = self.clock.now();
         self.fire_timers(now)?;
         for thread in &mut self.threads {
-            match (thread.deadline, thread.state) {
+            match (thread.wake_deadline, thread.state) {
                 (Some(deadline), _) if deadline > now => {}
-                (Some(_), State::Io { timeout_result: Some(result), .. }) => thread.wake_with(result),
+                (Some(_), ThreadState::BlockedOnIo { timeout_result: Some(result), .. }) => {
+                    thread.wake_with_result(result)
+                }
                 (Some(_), _) => thread.wake(),
                 (None, _) => {}
             }
@@ -160,27 +167,36 @@ impl Tracer {
         Ok(())
     }
 
-    fn wake_for_input(&mut self) {
+    fn wake_input_waiters(&mut self) {
         for thread in &mut self.threads {
-            if matches!(thread.state, State::Io { .. } | State::Throttled) {
+            if matches!(thread.state, ThreadState::BlockedOnIo { .. } | ThreadState::Throttled) {
                 thread.wake();
             }
         }
     }
 
     /// Retries the blocked calls that a write, a close or a process's exit may have unblocked.
-    pub fn retry_io(&mut self) {
+    pub fn retry_blocked_io(&mut self) {
         for thread in &mut self.threads {
-            if matches!(thread.state, State::Io { interest: Interest::Readable | Interest::Anything, .. }) {
+            if matches!(
+                thread.state,
+                ThreadState::BlockedOnIo {
+                    wake_condition: WakeCondition::Readable | WakeCondition::ReadableOrWritable,
+                    ..
+                }
+            ) {
                 thread.wake();
             }
         }
     }
 
     /// Retries the blocked calls that a read may have unblocked.
-    pub fn retry_writers(&mut self) {
+    pub fn retry_blocked_writes(&mut self) {
         for thread in &mut self.threads {
-            if matches!(thread.state, State::Io { interest: Interest::Anything, .. }) {
+            if matches!(
+                thread.state,
+                ThreadState::BlockedOnIo { wake_condition: WakeCondition::ReadableOrWritable, .. }
+            ) {
                 thread.wake();
             }
         }

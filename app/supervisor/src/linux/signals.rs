@@ -8,35 +8,35 @@ use nix::libc;
 use nix::unistd::{Pid, getpgid};
 
 use super::clock::ClockKind;
-use super::syscalls::{Outcome, Syscall, error_result};
-use super::thread::State;
-use super::timers::Target;
+use super::syscalls::{Syscall, SyscallOutcome, error_result};
+use super::thread::ThreadState;
+use super::timers::ExpiryAction;
 use super::tracee::{Result, SignalInfo, Tracee};
 use super::tracer::Tracer;
 
-const fn bit(signal: i32) -> u64 {
+const fn signal_bit(signal: i32) -> u64 {
     1 << (signal - 1)
 }
 
 /// Signals that do nothing unless they have a handler. Job control is not simulated, so the stop signals are among them.
-const HARMLESS_BY_DEFAULT: u64 = bit(libc::SIGCHLD)
-    | bit(libc::SIGURG)
-    | bit(libc::SIGWINCH)
-    | bit(libc::SIGCONT)
-    | bit(libc::SIGSTOP)
-    | bit(libc::SIGTSTP)
-    | bit(libc::SIGTTIN)
-    | bit(libc::SIGTTOU);
+const DEFAULT_HARMLESS_SIGNALS: u64 = signal_bit(libc::SIGCHLD)
+    | signal_bit(libc::SIGURG)
+    | signal_bit(libc::SIGWINCH)
+    | signal_bit(libc::SIGCONT)
+    | signal_bit(libc::SIGSTOP)
+    | signal_bit(libc::SIGTSTP)
+    | signal_bit(libc::SIGTTIN)
+    | signal_bit(libc::SIGTTOU);
 
 /// The signals that would neither run a handler in this thread nor kill it.
 fn ineffective_signals(ignored: u64, caught: u64) -> u64 {
-    ignored | (HARMLESS_BY_DEFAULT & !caught)
+    ignored | (DEFAULT_HARMLESS_SIGNALS & !caught)
 }
 
 impl Tracer {
     /// Handles `kill`, `tkill` and `tgkill`, whose first `id_count` arguments are IDs. Only the program itself can be a target.
-    pub fn send_signal(&mut self, call: &Syscall, id_count: usize) -> Result<Outcome> {
-        let args = self.with_real_ids(call, id_count)?;
+    pub fn send_signal(&mut self, call: &Syscall, id_count: usize) -> Result<SyscallOutcome> {
+        let args = self.args_with_real_ids(call, id_count)?;
         let target = args[id_count - 1] as i32;
         let group = if target == 0 { getpgid(Some(call.process))? } else { Pid::from_raw(-target) };
         let receivers = self.threads.iter().filter(|thread| match target {
@@ -52,7 +52,7 @@ impl Tracer {
         if is_fatal {
             self.dying_processes.extend(&receivers);
         }
-        let result = self.execute(call, args)?;
+        let result = self.execute_with_args(call, args)?;
         if is_fatal {
             self.dying_processes.retain(|dying| !receivers.contains(dying));
             if result == 0 {
@@ -61,7 +61,7 @@ impl Tracer {
         }
         self.signals_may_be_pending = true;
         self.wake_for_signals()?;
-        Ok(Outcome::Return(result))
+        Ok(SyscallOutcome::Return(result))
     }
 
     /// Ends the wait of each thread that has a signal to handle.
@@ -70,34 +70,37 @@ impl Tracer {
             return Ok(());
         }
         // A signalfd or `sigtimedwait` can be waiting for a blocked signal.
-        self.retry_io();
+        self.retry_blocked_io();
         let now = self.clock.now();
         for thread in &mut self.threads {
-            if matches!(thread.state, State::Runnable | State::Vforked(_) | State::ExitedLeader) {
+            if matches!(
+                thread.state,
+                ThreadState::Runnable | ThreadState::WaitingForVforkChild(_) | ThreadState::ZombieGroupLeader
+            ) {
                 continue;
             }
             let [own, shared, blocked, ignored, caught] =
-                thread.tracee.signal_sets(["SigPnd:", "ShdPnd:", "SigBlk:", "SigIgn:", "SigCgt:"]);
+                thread.tracee.read_signal_sets(["SigPnd:", "ShdPnd:", "SigBlk:", "SigIgn:", "SigCgt:"]);
             // As in the kernel, a signal for the whole process interrupts its first thread if that thread accepts it.
             let is_leader = thread.tracee.0 == thread.process;
             let shared = if is_leader || shared == 0 {
                 shared
             } else {
-                shared & Tracee(thread.process).signal_sets(["SigBlk:"])[0]
+                shared & Tracee(thread.process).read_signal_sets(["SigBlk:"])[0]
             };
             if (own | shared) & !blocked & !ineffective_signals(ignored, caught) == 0 {
                 continue;
             }
             match thread.state {
-                State::Sleeping { remainder } => {
+                ThreadState::Sleeping { remainder_address } => {
                     let _ = thread.tracee.write_time(
-                        remainder,
+                        remainder_address,
                         1,
-                        thread.deadline.unwrap_or(now).saturating_sub(now),
+                        thread.wake_deadline.unwrap_or(now).saturating_sub(now),
                     );
-                    thread.wake_with(error_result(Errno::EINTR));
+                    thread.wake_with_result(error_result(Errno::EINTR));
                 }
-                State::Futex(_) => thread.wake_with(error_result(Errno::EINTR)),
+                ThreadState::WaitingOnFutex(_) => thread.wake_with_result(error_result(Errno::EINTR)),
                 _ => thread.wake(),
             }
         }
@@ -110,11 +113,11 @@ impl Tracer {
         for timer in &mut self.timers {
             if timer.fire_if_due(now) {
                 has_fired = true;
-                self.signals_may_be_pending |= matches!(timer.target, Target::Alarm);
+                self.signals_may_be_pending |= matches!(timer.on_expiry, ExpiryAction::SendSigalrm);
             }
         }
         if has_fired {
-            self.retry_io();
+            self.retry_blocked_io();
         }
         self.wake_for_signals()
     }
@@ -125,12 +128,12 @@ impl Tracer {
         if signal == libc::SIGSEGV {
             return Ok(signal);
         }
-        let [ignored, caught] = tracee.signal_sets(["SigIgn:", "SigCgt:"]);
-        if ineffective_signals(ignored, caught) & bit(signal) != 0 {
+        let [ignored, caught] = tracee.read_signal_sets(["SigIgn:", "SigCgt:"]);
+        if ineffective_signals(ignored, caught) & signal_bit(signal) != 0 {
             return Ok(0);
         }
         // The handler makes an interrupted call fail with EINTR, so the next call has a deadline of its own.
-        self.thread(tracee)?.restart_deadline = None;
+        self.thread_mut(tracee)?.io_restart_deadline = None;
         tracee.edit_signal_info(|info| self.virtualize_signal_info(info))?;
         Ok(signal)
     }
@@ -140,7 +143,7 @@ impl Tracer {
         let field = |at: usize| i32::from_le_bytes([info[at], info[at + 1], info[at + 2], info[at + 3]]);
         let (signal, code, sender) = (field(0), field(8), field(16));
         if sender != 0 && (signal == libc::SIGCHLD || code == libc::SI_USER || code == libc::SI_TKILL) {
-            info[16..20].copy_from_slice(&self.ids.to_virtual(Pid::from_raw(sender)).to_le_bytes());
+            info[16..20].copy_from_slice(&self.pid_map.to_virtual(Pid::from_raw(sender)).to_le_bytes());
             info[32..48].fill(0);
         }
     }

@@ -17,42 +17,42 @@ use nix::sys::ptrace::{self, Options};
 use nix::sys::signal::{SigSet, Signal, kill};
 use nix::unistd::{AccessFlags, Pid, access, getpid};
 
-use super::streams::Streams;
-use super::tracee::{Event, Tracee, next_event};
+use super::streams::StdioStreams;
+use super::tracee::{Tracee, TraceeEvent, next_event};
 use super::{filter, runtimes};
-use crate::{Error, Launch};
+use crate::{Error, LaunchConfig};
 
 const CHILD_STACK_BYTES: usize = 64 * 1024;
 
 /// Everything that the child needs, prepared in advance because it must not allocate.
-struct Plan<'a> {
+struct ExecPlan<'a> {
     path: &'a CString,
     args: Vec<*const c_char>,
     env: Vec<*const c_char>,
-    filter: libc::sock_fprog,
+    seccomp_filter: libc::sock_fprog,
     stdio: [RawFd; 3],
     supervisor: Pid,
     /// The step at which the child gave up. It is read only after the child has ended.
-    failure: OnceLock<(Stage, Errno)>,
+    failure: OnceLock<(SpawnStage, Errno)>,
 }
 
 #[derive(Clone, Copy)]
-enum Stage {
+enum SpawnStage {
     Setup,
     /// Enabling the named kernel facility.
-    Facility(&'static str),
+    EnableFacility(&'static str),
     Exec,
 }
 
 /// Starts the program, and returns its first thread, stopped at the exec event.
-pub(super) fn spawn(launch: &Launch, streams: &mut Streams) -> Result<Tracee, Error> {
+pub(super) fn spawn(launch: &LaunchConfig, streams: &mut StdioStreams) -> Result<Tracee, Error> {
     let cannot_start =
         |reason: &str| Error::CannotStart { program: launch.program.clone(), reason: reason.to_owned() };
     let c_string = |text: &OsStr| {
         CString::new(text.as_bytes())
             .map_err(|_| cannot_start("its command or environment contains a NUL byte"))
     };
-    let environment = runtimes::environment(launch.inherits_env, &launch.env);
+    let environment = runtimes::build_environment(launch.inherits_env, &launch.env);
     let path = find_program(&launch.program, environment.get(OsStr::new("PATH"))).ok_or_else(|| {
         cannot_start("it is not in PATH. For a file in this folder, put ./ before its name")
     })?;
@@ -61,12 +61,12 @@ pub(super) fn spawn(launch: &Launch, streams: &mut Streams) -> Result<Tracee, Er
     let env =
         environment.iter().map(|(name, value)| c_string(&[name.as_os_str(), value].join(OsStr::new("="))));
     let env = env.collect::<Result<Vec<_>, _>>()?;
-    let mut filter = filter::program();
-    let plan = Plan {
+    let mut filter = filter::build_bpf_program();
+    let plan = ExecPlan {
         path: &c_string(path.as_os_str())?,
         args: null_terminated(&args),
         env: null_terminated(&env),
-        filter: libc::sock_fprog { len: filter.len() as u16, filter: filter.as_mut_ptr() },
+        seccomp_filter: libc::sock_fprog { len: filter.len() as u16, filter: filter.as_mut_ptr() },
         stdio: streams.child_descriptors(),
         supervisor: getpid(),
         failure: OnceLock::new(),
@@ -88,12 +88,13 @@ pub(super) fn spawn(launch: &Launch, streams: &mut Streams) -> Result<Tracee, Er
     };
     let child = Tracee(Pid::from_raw(Errno::result(child).map_err(|errno| cannot_start(errno.desc()))?));
     let attached = attach(child, streams);
-    let forbidden = |facility, errno: Errno| Error::Forbidden { facility, reason: errno.desc().to_owned() };
+    let forbidden =
+        |facility, errno: Errno| Error::FacilityForbidden { facility, reason: errno.desc().to_owned() };
     match (attached, plan.failure.get()) {
         (Ok(()), _) => Ok(child),
-        (_, Some(&(Stage::Facility(facility), errno))) => Err(forbidden(facility, errno)),
-        (_, Some(&(Stage::Exec, errno))) => Err(cannot_start(explain_exec_error(&path, errno))),
-        (_, Some(&(Stage::Setup, errno))) => Err(cannot_start(errno.desc())),
+        (_, Some(&(SpawnStage::EnableFacility(facility), errno))) => Err(forbidden(facility, errno)),
+        (_, Some(&(SpawnStage::Exec, errno))) => Err(cannot_start(explain_exec_error(&path, errno))),
+        (_, Some(&(SpawnStage::Setup, errno))) => Err(cannot_start(errno.desc())),
         (Err(Errno::ECHILD), None) => Err(cannot_start("it was killed while it was loading")),
         (Err(errno), None) => Err(forbidden("ptrace", errno)),
     }
@@ -125,7 +126,7 @@ fn explain_exec_error(path: &Path, errno: Errno) -> &'static str {
 }
 
 /// Attaches to the child and runs it to its exec event. On failure, the child has been reaped.
-fn attach(child: Tracee, streams: &mut Streams) -> nix::Result<()> {
+fn attach(child: Tracee, streams: &mut StdioStreams) -> nix::Result<()> {
     let options = Options::PTRACE_O_EXITKILL
         | Options::PTRACE_O_TRACESECCOMP
         | Options::PTRACE_O_TRACESYSGOOD
@@ -133,22 +134,22 @@ fn attach(child: Tracee, streams: &mut Streams) -> nix::Result<()> {
         | Options::PTRACE_O_TRACEFORK
         | Options::PTRACE_O_TRACEVFORK
         | Options::PTRACE_O_TRACEEXEC;
-    let attached = ptrace::seize(child.0, options).and_then(|()| streams.release_child());
+    let attached = ptrace::seize(child.0, options).and_then(|()| streams.send_start_signal());
     if attached.is_err() {
         let _ = kill(child.0, Signal::SIGKILL);
     }
     loop {
         match next_event() {
-            Ok((_, Event::Exec)) => return Ok(()),
-            Ok((_, Event::Ended(_))) | Err(_) => return attached.and(Err(Errno::ECHILD)),
+            Ok((_, TraceeEvent::Exec)) => return Ok(()),
+            Ok((_, TraceeEvent::Ended(_))) | Err(_) => return attached.and(Err(Errno::ECHILD)),
             Ok(_) => drop(child.resume(0)),
         }
     }
 }
 
 extern "C" fn run_child(plan: *mut c_void) -> c_int {
-    // SAFETY: `spawn` passes a `Plan` that stays alive, and that it does not modify, while this function runs.
-    let plan = unsafe { &*plan.cast::<Plan>() };
+    // SAFETY: `spawn` passes a `ExecPlan` that stays alive, and that it does not modify, while this function runs.
+    let plan = unsafe { &*plan.cast::<ExecPlan>() };
     if let Err(failure) = prepare_and_exec(plan) {
         let _ = plan.failure.set(failure);
     }
@@ -156,7 +157,7 @@ extern "C" fn run_child(plan: *mut c_void) -> c_int {
 }
 
 /// Runs in the child. It shares thread-local storage with the tracer thread, so it may not call the C library.
-fn prepare_and_exec(plan: &Plan) -> Result<(), (Stage, Errno)> {
+fn prepare_and_exec(plan: &ExecPlan) -> Result<(), (SpawnStage, Errno)> {
     let call = |stage, number, args: [usize; 4]| {
         // SAFETY: each pointer in the calls below refers to a live value of the type that the call expects, and only `read`
         // writes through one, to a local byte.
@@ -171,44 +172,48 @@ fn prepare_and_exec(plan: &Plan) -> Result<(), (Stage, Errno)> {
     let zeros = zeros.as_ptr() as usize;
 
     // Until the tracer has attached, this is what kills the child if the supervisor dies.
-    prctl(Stage::Setup, libc::PR_SET_PDEATHSIG, libc::SIGKILL as usize, 0)?;
-    if call(Stage::Setup, libc::SYS_getppid, [0; 4])? != c_long::from(plan.supervisor.as_raw()) {
-        return Err((Stage::Setup, Errno::ESRCH));
+    prctl(SpawnStage::Setup, libc::PR_SET_PDEATHSIG, libc::SIGKILL as usize, 0)?;
+    if call(SpawnStage::Setup, libc::SYS_getppid, [0; 4])? != c_long::from(plan.supervisor.as_raw()) {
+        return Err((SpawnStage::Setup, Errno::ESRCH));
     }
     // In a session of its own, the program neither gets the terminal's signals nor sends its own to the supervisor's group.
-    call(Stage::Setup, libc::SYS_setsid, [0; 4])?;
+    call(SpawnStage::Setup, libc::SYS_setsid, [0; 4])?;
     for (target, &source) in plan.stdio.iter().enumerate() {
-        call(Stage::Setup, libc::SYS_dup2, [source as usize, target, 0, 0])?;
+        call(SpawnStage::Setup, libc::SYS_dup2, [source as usize, target, 0, 0])?;
     }
     // Kernels before 5.9 lack this call. There, only descriptors marked close-on-exec are closed.
-    let _ = call(Stage::Setup, libc::SYS_close_range, [3, u32::MAX as usize, 0, 0]);
+    let _ = call(SpawnStage::Setup, libc::SYS_close_range, [3, u32::MAX as usize, 0, 0]);
     let mut release = 0_u8;
-    call(Stage::Setup, libc::SYS_read, [0, &raw mut release as usize, 1, 0])?;
+    call(SpawnStage::Setup, libc::SYS_read, [0, &raw mut release as usize, 1, 0])?;
 
     for signal in 1..=64 {
         // This fails for SIGKILL and SIGSTOP, whose actions cannot be changed.
-        let _ = call(Stage::Setup, libc::SYS_rt_sigaction, [signal, zeros, 0, 8]);
+        let _ = call(SpawnStage::Setup, libc::SYS_rt_sigaction, [signal, zeros, 0, 8]);
     }
-    call(Stage::Setup, libc::SYS_rt_sigprocmask, [libc::SIG_SETMASK as usize, zeros, 0, 8])?;
-    call(Stage::Setup, libc::SYS_setrlimit, [libc::RLIMIT_CORE as usize, zeros, 0, 0])?;
+    call(SpawnStage::Setup, libc::SYS_rt_sigprocmask, [libc::SIG_SETMASK as usize, zeros, 0, 8])?;
+    call(SpawnStage::Setup, libc::SYS_setrlimit, [libc::RLIMIT_CORE as usize, zeros, 0, 0])?;
     let fixed_addresses = libc::ADDR_NO_RANDOMIZE as usize;
-    call(Stage::Facility("fixed memory addresses"), libc::SYS_personality, [fixed_addresses, 0, 0, 0])?;
+    call(
+        SpawnStage::EnableFacility("fixed memory addresses"),
+        libc::SYS_personality,
+        [fixed_addresses, 0, 0, 0],
+    )?;
     prctl(
-        Stage::Facility("control of the time stamp counter"),
+        SpawnStage::EnableFacility("control of the time stamp counter"),
         libc::PR_SET_TSC,
         libc::PR_TSC_SIGSEGV as usize,
         0,
     )?;
-    let seccomp = Stage::Facility("seccomp");
+    let seccomp = SpawnStage::EnableFacility("seccomp");
     prctl(seccomp, libc::PR_SET_NO_NEW_PRIVS, 1, 0)?;
     prctl(
         seccomp,
         libc::PR_SET_SECCOMP,
         libc::SECCOMP_MODE_FILTER as usize,
-        &raw const plan.filter as usize,
+        &raw const plan.seccomp_filter as usize,
     )?;
     let command = [plan.path.as_ptr() as usize, plan.args.as_ptr() as usize, plan.env.as_ptr() as usize, 0];
-    call(Stage::Exec, libc::SYS_execve, command).map(drop)
+    call(SpawnStage::Exec, libc::SYS_execve, command).map(drop)
 }
 
 /// Makes a system call without touching `errno`, and returns its result or a negated error number.

@@ -11,11 +11,11 @@ use std::os::unix::fs::MetadataExt;
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 
 use super::clock::SECOND;
-use crate::{Error, Limits};
+use crate::{Error, ProcessLimits};
 
-const MAX_INPUT_BACKLOG: usize = 64 << 20;
+const MAX_INPUT_BACKLOG_BYTES: usize = 64 << 20;
 /// How long a line of output may stay unfinished, in virtual time.
-const NEWLINE_TIMEOUT: u64 = SECOND;
+const NEWLINE_TIMEOUT_NS: u64 = SECOND;
 const MAX_EXCERPT_CHARS: usize = 80;
 
 pub(super) struct Pipe {
@@ -39,12 +39,12 @@ impl Pipe {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Output {
+pub(super) enum OutputStream {
     Stdout,
     Stderr,
 }
 
-pub(super) struct Streams {
+pub(super) struct StdioStreams {
     pub stdin: Pipe,
     pub stdout: Pipe,
     pub stderr: Pipe,
@@ -53,12 +53,12 @@ pub(super) struct Streams {
     stderr_bytes: Vec<u8>,
     lines_in_step: usize,
     /// When a step first ended with the current unfinished line.
-    unfinished_since: Option<u64>,
-    limits: Limits,
+    partial_line_since: Option<u64>,
+    limits: ProcessLimits,
 }
 
-impl Streams {
-    pub fn new(limits: Limits) -> io::Result<Self> {
+impl StdioStreams {
+    pub fn new(limits: ProcessLimits) -> io::Result<Self> {
         Ok(Self {
             stdin: Pipe::new(false, true)?,
             stdout: Pipe::new(true, false)?,
@@ -67,7 +67,7 @@ impl Streams {
             stdout_bytes: Vec::new(),
             stderr_bytes: Vec::new(),
             lines_in_step: 0,
-            unfinished_since: None,
+            partial_line_since: None,
             limits,
         })
     }
@@ -77,13 +77,13 @@ impl Streams {
     }
 
     /// Sends the byte that the new child waits for before it loads the program.
-    pub fn release_child(&mut self) -> nix::Result<()> {
+    pub fn send_start_signal(&mut self) -> nix::Result<()> {
         nix::unistd::write(&self.stdin.writer, &[0]).map(drop)
     }
 
     pub fn queue_input(&mut self, line: &str) -> Result<(), Error> {
-        if self.input_backlog.len() > MAX_INPUT_BACKLOG {
-            return Err(Error::UnreadInput { limit: MAX_INPUT_BACKLOG });
+        if self.input_backlog.len() > MAX_INPUT_BACKLOG_BYTES {
+            return Err(Error::StdinBacklogFull { limit: MAX_INPUT_BACKLOG_BYTES });
         }
         self.input_backlog.extend(line.as_bytes());
         self.input_backlog.push_back(b'\n');
@@ -91,7 +91,7 @@ impl Streams {
     }
 
     /// Moves as much queued input into the pipe as fits. Returns true if it moved any.
-    pub fn feed_input(&mut self) -> bool {
+    pub fn flush_input_backlog(&mut self) -> bool {
         if self.input_backlog.is_empty() {
             return false;
         }
@@ -100,18 +100,18 @@ impl Streams {
         written > 0
     }
 
-    pub fn record(&mut self, output: Output, bytes: &[u8]) -> Result<(), Error> {
+    pub fn buffer_output(&mut self, output: OutputStream, bytes: &[u8]) -> Result<(), Error> {
         match output {
-            Output::Stdout => self.stdout_bytes.extend_from_slice(bytes),
-            Output::Stderr => self.stderr_bytes.extend_from_slice(bytes),
+            OutputStream::Stdout => self.stdout_bytes.extend_from_slice(bytes),
+            OutputStream::Stderr => self.stderr_bytes.extend_from_slice(bytes),
         }
         self.lines_in_step += bytes.iter().filter(|&&byte| byte == b'\n').count();
         let (stdout, stderr) = (self.stdout_bytes.len(), self.stderr_bytes.len());
         let stream = if stdout >= stderr { "standard output" } else { "standard error" };
-        if stdout + stderr > self.limits.output_bytes_per_step {
-            Err(Error::OutputFlood { stream, limit: self.limits.output_bytes_per_step, unit: "bytes" })
-        } else if self.lines_in_step > self.limits.output_lines_per_step {
-            Err(Error::OutputFlood { stream, limit: self.limits.output_lines_per_step, unit: "lines" })
+        if stdout + stderr > self.limits.max_bytes_per_step {
+            Err(Error::OutputFlood { stream, limit: self.limits.max_bytes_per_step, unit: "bytes" })
+        } else if self.lines_in_step > self.limits.max_lines_per_step {
+            Err(Error::OutputFlood { stream, limit: self.limits.max_lines_per_step, unit: "lines" })
         } else {
             Ok(())
         }
@@ -119,12 +119,12 @@ impl Streams {
 
     /// Records output that reached the pipes through a call that the tracer does not emulate, such as `splice`.
     pub fn drain_pipes(&mut self) -> Result<(), Error> {
-        for output in [Output::Stdout, Output::Stderr] {
-            let pipe = if output == Output::Stdout { &mut self.stdout } else { &mut self.stderr };
+        for output in [OutputStream::Stdout, OutputStream::Stderr] {
+            let pipe = if output == OutputStream::Stdout { &mut self.stdout } else { &mut self.stderr };
             let mut bytes = Vec::new();
             // This always ends with `WouldBlock`, after reading what there is.
             let _ = pipe.reader.read_to_end(&mut bytes);
-            self.record(output, &bytes)?;
+            self.buffer_output(output, &bytes)?;
         }
         Ok(())
     }
@@ -140,7 +140,7 @@ impl Streams {
             String::from_utf8_lossy(&self.stdout_bytes[..complete]).lines().map(str::to_owned).collect();
         self.stdout_bytes.drain(..complete);
         if complete > 0 {
-            self.unfinished_since = None;
+            self.partial_line_since = None;
         }
         self.lines_in_step = 0;
         (lines, String::from_utf8_lossy(&std::mem::take(&mut self.stderr_bytes)).into_owned())
@@ -152,7 +152,7 @@ impl Streams {
         if self.stdout_bytes.trim_ascii().is_empty() {
             return Ok(alarm);
         }
-        let due = self.unfinished_since.get_or_insert(now).saturating_add(NEWLINE_TIMEOUT);
+        let due = self.partial_line_since.get_or_insert(now).saturating_add(NEWLINE_TIMEOUT_NS);
         match alarm {
             Some(alarm) if now < due => Ok(Some(alarm.min(due))),
             _ => {

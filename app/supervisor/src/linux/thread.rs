@@ -9,75 +9,75 @@ pub(super) struct Thread {
     /// The real ID of its process.
     pub process: Pid,
     /// Where its process's vDSO expects the clock lease.
-    pub lease_address: u64,
-    pub state: State,
+    pub clock_lease_address: u64,
+    pub state: ThreadState,
     /// When the current wait times out.
-    pub deadline: Option<u64>,
+    pub wake_deadline: Option<u64>,
     /// The registers to install before it next runs. For a waiting thread, they hold the result of a timeout.
     pub pending_registers: Option<Registers>,
     /// The deadline of an I/O call that the kernel is about to restart.
-    pub restart_deadline: Option<u64>,
+    pub io_restart_deadline: Option<u64>,
     /// The virtual ID that an unfinished `clone`, `fork` or `vfork` has to return.
-    pub clone_result: Option<i32>,
+    pub pending_clone_result: Option<i32>,
     /// The futex that is cleared and woken when the thread exits, or 0.
-    pub exit_futex: u64,
+    pub exit_futex_address: u64,
     /// Whether it has called `exit`, which ends only this thread.
     pub is_exiting: bool,
     /// How often it has polled or read a clock since it last waited or did I/O.
-    pub polls: u64,
+    pub consecutive_polls: u64,
 }
 
 impl Thread {
-    pub fn new(tracee: Tracee, process: Pid, lease_address: u64) -> Self {
+    pub fn new(tracee: Tracee, process: Pid, clock_lease_address: u64) -> Self {
         Self {
             tracee,
             process,
-            lease_address,
-            state: State::Runnable,
-            deadline: None,
+            clock_lease_address,
+            state: ThreadState::Runnable,
+            wake_deadline: None,
             pending_registers: None,
-            restart_deadline: None,
-            clone_result: None,
-            exit_futex: 0,
+            io_restart_deadline: None,
+            pending_clone_result: None,
+            exit_futex_address: 0,
             is_exiting: false,
-            polls: 0,
+            consecutive_polls: 0,
         }
     }
 
     pub fn wake(&mut self) {
-        self.state = State::Runnable;
-        self.deadline = None;
+        self.state = ThreadState::Runnable;
+        self.wake_deadline = None;
     }
 
     /// Wakes the thread, and makes its system call return `result`.
-    pub fn wake_with(&mut self, result: i64) {
+    pub fn wake_with_result(&mut self, result: i64) {
         if let Some(registers) = &mut self.pending_registers {
             registers.rax = result as u64;
         }
-        self.restart_deadline = None;
+        self.io_restart_deadline = None;
         self.wake();
     }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum State {
+pub(super) enum ThreadState {
     Runnable,
-    Futex(FutexWait),
+    WaitingOnFutex(FutexWait),
     /// Sleeping. If a signal interrupts the sleep, the time left is written to this address, unless it is null.
     Sleeping {
-        remainder: u64,
+        remainder_address: u64,
     },
     /// Its system call would block. Waking it makes the kernel restart the call, unless `timeout_result` replaces that.
-    Io {
-        interest: Interest,
+    BlockedOnIo {
+        wake_condition: WakeCondition,
         timeout_result: Option<i64>,
     },
     /// Held back for a moment because it is busy-waiting.
     Throttled,
     /// Waiting for this child of `vfork` to exec or exit.
-    Vforked(Pid),
+    WaitingForVforkChild(Pid),
     /// A process's first thread that has called `exit`, and waits for the other threads to do so.
-    ExitedLeader,
+    ZombieGroupLeader,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -87,16 +87,16 @@ pub(super) struct FutexWait {
     /// Whether another process can wake it.
     pub is_shared: bool,
     /// Its position in the order in which threads began to wait.
-    pub ticket: u64,
+    pub arrival_order: u64,
 }
 
 /// What can unblock a system call. It saves retrying calls that cannot succeed yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Interest {
+pub(super) enum WakeCondition {
     /// Input from the caller.
     Stdin,
     /// Input, or anything that the program writes or closes.
     Readable,
     /// The same, or any read that makes room in a pipe.
-    Anything,
+    ReadableOrWritable,
 }

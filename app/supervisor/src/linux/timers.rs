@@ -11,26 +11,26 @@ use super::streams::Pipe;
 pub(super) struct Timer {
     /// The process that created the timer.
     pub owner: Pid,
-    pub target: Target,
+    pub on_expiry: ExpiryAction,
     pub deadline: Option<u64>,
     /// The period, or 0 if the timer fires once.
     pub interval: u64,
 }
 
-pub(super) enum Target {
+pub(super) enum ExpiryAction {
     /// Sends SIGALRM to the owner.
-    Alarm,
+    SendSigalrm,
     /// A pipe stands in for the timerfd. It holds either nothing or one 8-byte count of expirations.
-    Descriptor { pipe: Pipe, clock: ClockKind },
+    NotifyTimerfd { pipe: Pipe, clock: ClockKind },
 }
 
 impl Timer {
-    pub fn new(owner: Pid, target: Target) -> Self {
-        Self { owner, target, deadline: None, interval: 0 }
+    pub fn new(owner: Pid, on_expiry: ExpiryAction) -> Self {
+        Self { owner, on_expiry, deadline: None, interval: 0 }
     }
 
     pub fn uses_pipe(&self, inode: u64) -> bool {
-        matches!(&self.target, Target::Descriptor { pipe, .. } if pipe.inode == inode)
+        matches!(&self.on_expiry, ExpiryAction::NotifyTimerfd { pipe, .. } if pipe.inode == inode)
     }
 
     /// The time until the next expiration, or 0 if the timer is disarmed.
@@ -40,8 +40,8 @@ impl Timer {
 
     pub fn set(&mut self, deadline: Option<u64>, interval: u64) {
         (self.deadline, self.interval) = (deadline, interval);
-        if let Target::Descriptor { pipe, .. } = &mut self.target {
-            take_count(pipe);
+        if let ExpiryAction::NotifyTimerfd { pipe, .. } = &mut self.on_expiry {
+            take_expiration_count(pipe);
         }
     }
 
@@ -51,10 +51,10 @@ impl Timer {
         let expirations = (now - deadline).checked_div(self.interval).unwrap_or(0).saturating_add(1);
         self.deadline =
             (self.interval > 0).then(|| deadline.saturating_add(expirations.saturating_mul(self.interval)));
-        match &mut self.target {
-            Target::Alarm => drop(kill(self.owner, Signal::SIGALRM)),
-            Target::Descriptor { pipe, .. } => {
-                let count = take_count(pipe).saturating_add(expirations);
+        match &mut self.on_expiry {
+            ExpiryAction::SendSigalrm => drop(kill(self.owner, Signal::SIGALRM)),
+            ExpiryAction::NotifyTimerfd { pipe, .. } => {
+                let count = take_expiration_count(pipe).saturating_add(expirations);
                 let _ = pipe.writer.write(&count.to_le_bytes());
             }
         }
@@ -62,7 +62,7 @@ impl Timer {
     }
 }
 
-fn take_count(pipe: &mut Pipe) -> u64 {
+fn take_expiration_count(pipe: &mut Pipe) -> u64 {
     let mut count = [0; 8];
     pipe.reader.read_exact(&mut count).map_or(0, |()| u64::from_le_bytes(count))
 }

@@ -9,16 +9,16 @@ use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
 use nix::unistd::Pid;
 
 use super::clock::SECOND;
-use crate::{Error, Exit};
+use crate::{Error, ProcessExit};
 
 pub(super) type Registers = libc::user_regs_struct;
-pub(super) type Result<T> = std::result::Result<T, Failure>;
+pub(super) type Result<T> = std::result::Result<T, TraceeError>;
 
 pub(super) const PAGE_SIZE: u64 = 4096;
 
 /// Why the tracer could not finish what it was doing for a thread.
 #[derive(Debug)]
-pub(super) enum Failure {
+pub(super) enum TraceeError {
     /// The thread's system call is invalid, and returns this error.
     Errno(Errno),
     /// The thread has exited or been killed.
@@ -27,31 +27,31 @@ pub(super) enum Failure {
     Fatal(Error),
 }
 
-impl From<Errno> for Failure {
+impl From<Errno> for TraceeError {
     fn from(errno: Errno) -> Self {
         Self::Errno(errno)
     }
 }
 
-impl From<Error> for Failure {
+impl From<Error> for TraceeError {
     fn from(error: Error) -> Self {
         Self::Fatal(error)
     }
 }
 
-impl From<Failure> for Error {
-    fn from(failure: Failure) -> Self {
+impl From<TraceeError> for Error {
+    fn from(failure: TraceeError) -> Self {
         match failure {
-            Failure::Errno(errno) => Self::Tracing { reason: errno.to_string() },
-            Failure::ThreadEnded => Self::Tracing { reason: "it was killed".to_owned() },
-            Failure::Fatal(error) => error,
+            TraceeError::Errno(errno) => Self::TracingFailed { reason: errno.to_string() },
+            TraceeError::ThreadEnded => Self::TracingFailed { reason: "it was killed".to_owned() },
+            TraceeError::Fatal(error) => error,
         }
     }
 }
 
 /// Why a traced thread is no longer running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Event {
+pub(super) enum TraceeEvent {
     /// It is about to make a system call that the filter intercepts.
     SyscallEntry,
     SyscallExit,
@@ -64,12 +64,12 @@ pub(super) enum Event {
     Interrupted,
     /// It is about to receive this signal.
     Signal(i32),
-    Ended(Exit),
+    Ended(ProcessExit),
 }
 
 /// Waits for the next event of any thread that the calling thread traces. Fails with `ECHILD` if there is none.
 #[allow(unsafe_code)]
-pub(super) fn next_event() -> nix::Result<(Pid, Event)> {
+pub(super) fn next_event() -> nix::Result<(Pid, TraceeEvent)> {
     let mut status = 0;
     let tid = loop {
         // SAFETY: `status` is valid for writes. nix's wrapper is not used because it rejects real-time signals.
@@ -79,15 +79,15 @@ pub(super) fn next_event() -> nix::Result<(Pid, Event)> {
         }
     };
     let event = match status >> 16 {
-        _ if libc::WIFEXITED(status) => Event::Ended(Exit::Code(libc::WEXITSTATUS(status))),
-        _ if libc::WIFSIGNALED(status) => Event::Ended(Exit::Signal(libc::WTERMSIG(status))),
-        libc::PTRACE_EVENT_SECCOMP => Event::SyscallEntry,
-        libc::PTRACE_EVENT_CLONE | libc::PTRACE_EVENT_FORK => Event::Cloned { vfork: false },
-        libc::PTRACE_EVENT_VFORK => Event::Cloned { vfork: true },
-        libc::PTRACE_EVENT_EXEC => Event::Exec,
-        0 if libc::WSTOPSIG(status) == libc::SIGTRAP | 0x80 => Event::SyscallExit,
-        0 => Event::Signal(libc::WSTOPSIG(status)),
-        _ => Event::Interrupted,
+        _ if libc::WIFEXITED(status) => TraceeEvent::Ended(ProcessExit::Code(libc::WEXITSTATUS(status))),
+        _ if libc::WIFSIGNALED(status) => TraceeEvent::Ended(ProcessExit::Signal(libc::WTERMSIG(status))),
+        libc::PTRACE_EVENT_SECCOMP => TraceeEvent::SyscallEntry,
+        libc::PTRACE_EVENT_CLONE | libc::PTRACE_EVENT_FORK => TraceeEvent::Cloned { vfork: false },
+        libc::PTRACE_EVENT_VFORK => TraceeEvent::Cloned { vfork: true },
+        libc::PTRACE_EVENT_EXEC => TraceeEvent::Exec,
+        0 if libc::WSTOPSIG(status) == libc::SIGTRAP | 0x80 => TraceeEvent::SyscallExit,
+        0 => TraceeEvent::Signal(libc::WSTOPSIG(status)),
+        _ => TraceeEvent::Interrupted,
     };
     Ok((tid, event))
 }
@@ -102,54 +102,54 @@ impl Tracee {
     pub fn resume(self, signal: i32) -> Result<()> {
         // SAFETY: PTRACE_CONT dereferences neither argument. nix's wrapper cannot deliver real-time signals.
         let result = unsafe { libc::ptrace(libc::PTRACE_CONT, self.0.as_raw(), 0_usize, signal as usize) };
-        checked(Errno::result(result)).map(drop)
+        map_ptrace_error(Errno::result(result)).map(drop)
     }
 
     pub fn resume_until_syscall_exit(self) -> Result<()> {
-        checked(ptrace::syscall(self.0, None))
+        map_ptrace_error(ptrace::syscall(self.0, None))
     }
 
     /// Lets the thread run its system call with an interrupt pending, so that the kernel returns instead of sleeping.
-    pub fn resume_interrupted(self) -> Result<()> {
-        checked(ptrace::interrupt(self.0))?;
+    pub fn resume_nonblocking(self) -> Result<()> {
+        map_ptrace_error(ptrace::interrupt(self.0))?;
         self.resume(0)
     }
 
     pub fn registers(self) -> Result<Registers> {
-        checked(ptrace::getregs(self.0))
+        map_ptrace_error(ptrace::getregs(self.0))
     }
 
     pub fn set_registers(self, registers: Registers) -> Result<()> {
-        checked(ptrace::setregs(self.0, registers))
+        map_ptrace_error(ptrace::setregs(self.0, registers))
     }
 
-    /// The real ID of the thread or process that a [`Event::Cloned`] reports.
-    pub fn new_child(self) -> Result<Pid> {
-        checked(ptrace::getevent(self.0)).map(|tid| Pid::from_raw(tid as i32))
+    /// The real ID of the thread or process that a [`TraceeEvent::Cloned`] reports.
+    pub fn cloned_child_pid(self) -> Result<Pid> {
+        map_ptrace_error(ptrace::getevent(self.0)).map(|tid| Pid::from_raw(tid as i32))
     }
 
     /// Rewrites the details (`siginfo_t`) of the signal that the thread is about to receive.
     #[allow(unsafe_code)]
     pub fn edit_signal_info(self, edit: impl FnOnce(&mut SignalInfo)) -> Result<()> {
-        let info = checked(ptrace::getsiginfo(self.0))?;
+        let info = map_ptrace_error(ptrace::getsiginfo(self.0))?;
         // SAFETY: `siginfo_t` is 128 bytes of plain data, all of which the kernel has written.
         let mut fields = unsafe { std::mem::transmute::<libc::siginfo_t, SignalInfo>(info) };
         edit(&mut fields);
         // SAFETY: every bit pattern is a valid `siginfo_t`.
         let info = unsafe { std::mem::transmute::<SignalInfo, libc::siginfo_t>(fields) };
-        checked(ptrace::setsiginfo(self.0, &info))
+        map_ptrace_error(ptrace::setsiginfo(self.0, &info))
     }
 
     /// Fills `buffer` from the thread's memory. An invalid address is the program's error, `EFAULT`.
     pub fn read(self, address: u64, buffer: &mut [u8]) -> Result<()> {
         let len = buffer.len();
         let remote = RemoteIoVec { base: address as usize, len };
-        transferred(process_vm_readv(self.0, &mut [IoSliceMut::new(buffer)], &[remote]), len)
+        check_full_transfer(process_vm_readv(self.0, &mut [IoSliceMut::new(buffer)], &[remote]), len)
     }
 
     pub fn write(self, address: u64, bytes: &[u8]) -> Result<()> {
         let remote = RemoteIoVec { base: address as usize, len: bytes.len() };
-        transferred(process_vm_writev(self.0, &[IoSlice::new(bytes)], &[remote]), bytes.len())
+        check_full_transfer(process_vm_writev(self.0, &[IoSlice::new(bytes)], &[remote]), bytes.len())
     }
 
     pub fn write_words(self, address: u64, words: &[u64]) -> Result<()> {
@@ -163,7 +163,11 @@ impl Tracee {
     /// Writes whole words to read-only memory, as a debugger does. The process gets a private copy of the page.
     pub fn write_code(self, address: u64, code: &[u8]) -> Result<()> {
         for (address, &word) in (address..).step_by(8).zip(code.as_chunks().0) {
-            checked(ptrace::write(self.0, address as ptrace::AddressType, i64::from_le_bytes(word)))?;
+            map_ptrace_error(ptrace::write(
+                self.0,
+                address as ptrace::AddressType,
+                i64::from_le_bytes(word),
+            ))?;
         }
         Ok(())
     }
@@ -178,7 +182,7 @@ impl Tracee {
         self.read_array(address).map(u64::from_le_bytes)
     }
 
-    pub fn read_pair(self, address: u64) -> Result<(u64, u64)> {
+    pub fn read_word_pair(self, address: u64) -> Result<(u64, u64)> {
         let both = u128::from_le_bytes(self.read_array(address)?);
         Ok((both as u64, (both >> 64) as u64))
     }
@@ -197,7 +201,7 @@ impl Tracee {
 
     /// Reads a `timespec` (if `unit` is 1) or a `timeval` (if it is 1,000) as nanoseconds, saturating at `u64::MAX`.
     pub fn read_time(self, address: u64, unit: u64) -> Result<u64> {
-        let (seconds, fraction) = self.read_pair(address)?;
+        let (seconds, fraction) = self.read_word_pair(address)?;
         if (seconds as i64) < 0 || (fraction as i64) < 0 {
             return Err(Errno::EINVAL.into());
         }
@@ -214,7 +218,7 @@ impl Tracee {
     }
 
     /// Reads signal bit sets, such as `SigBlk:`, from the thread's status in `/proc`.
-    pub fn signal_sets<const N: usize>(self, names: [&str; N]) -> [u64; N] {
+    pub fn read_signal_sets<const N: usize>(self, names: [&str; N]) -> [u64; N] {
         let status = std::fs::read(format!("/proc/{}/status", self.0)).unwrap_or_default();
         let status = String::from_utf8_lossy(&status);
         names.map(|name| {
@@ -233,21 +237,22 @@ impl Tracee {
 /// The bytes of a `siginfo_t`.
 pub(super) type SignalInfo = [u8; 128];
 
-fn checked<T>(result: nix::Result<T>) -> Result<T> {
+fn map_ptrace_error<T>(result: nix::Result<T>) -> Result<T> {
     result.map_err(|errno| match errno {
-        Errno::ESRCH => Failure::ThreadEnded,
-        _ => Error::Tracing { reason: format!("ptrace failed with {errno}") }.into(),
+        Errno::ESRCH => TraceeError::ThreadEnded,
+        _ => Error::TracingFailed { reason: format!("ptrace failed with {errno}") }.into(),
     })
 }
 
-fn transferred(result: nix::Result<usize>, expected: usize) -> Result<()> {
+fn check_full_transfer(result: nix::Result<usize>, expected: usize) -> Result<()> {
     match result {
         Ok(count) if count == expected => Ok(()),
         Ok(_) | Err(Errno::EFAULT | Errno::EINVAL) => Err(Errno::EFAULT.into()),
-        Err(Errno::ESRCH) => Err(Failure::ThreadEnded),
-        Err(errno) => {
-            Err(Error::Forbidden { facility: "access to a child's memory", reason: errno.desc().to_owned() }
-                .into())
+        Err(Errno::ESRCH) => Err(TraceeError::ThreadEnded),
+        Err(errno) => Err(Error::FacilityForbidden {
+            facility: "access to a child's memory",
+            reason: errno.desc().to_owned(),
         }
+        .into()),
     }
 }

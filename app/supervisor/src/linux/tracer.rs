@@ -6,111 +6,122 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
 use super::clock::VirtualClock;
-use super::descriptors::Descriptors;
-use super::ids::Ids;
-use super::random::{Purpose, Random};
-use super::streams::Streams;
+use super::descriptors::DescriptorTable;
+use super::ids::VirtualPidMap;
+use super::random::{Random, RngPurpose};
+use super::streams::StdioStreams;
 use super::thread::Thread;
 use super::timers::Timer;
-use super::tracee::{Event, Failure, Result, Tracee, next_event};
-use super::watchdog::Progress;
+use super::tracee::{Result, Tracee, TraceeError, TraceeEvent, next_event};
+use super::watchdog::TracerProgress;
 use super::{exec, spawn};
-use crate::{Clocks, Error, Exit, Launch, Limits, Step};
+use crate::{ClockReadings, Error, LaunchConfig, ProcessExit, ProcessLimits, StepOutput};
 
 /// Lives on the thread that attached to the program. Between steps, all of the program's threads are stopped.
 pub(super) struct Tracer {
     /// The live threads of all processes, in order of creation.
     pub threads: Vec<Thread>,
     /// New threads whose first stop arrived before their parent reported them.
-    pub early_arrivals: Vec<Pid>,
+    pub unreported_new_threads: Vec<Pid>,
     /// Processes that have lost a thread to a fatal signal or `exit_group`, and have not been reaped yet.
     pub dying_processes: Vec<Pid>,
     /// Whether a signal may have been sent since the waiting threads were last checked for one.
     pub signals_may_be_pending: bool,
     /// The first process. The program ends when this process does.
-    pub root: Pid,
-    pub exit: Option<Exit>,
+    pub root_pid: Pid,
+    pub root_exit: Option<ProcessExit>,
     pub clock: VirtualClock,
     /// The process that holds the latest clock lease, and the time at which that lease ends.
-    pub last_lease: Option<(Pid, u64)>,
+    pub last_clock_lease: Option<(Pid, u64)>,
     pub timers: Vec<Timer>,
-    pub ids: Ids,
-    pub streams: Streams,
-    pub descriptors: Descriptors,
-    pub entropy: Random,
-    pub scheduling: Random,
-    pub futex_tickets: u64,
-    pub limits: Limits,
-    pub stops_in_step: u64,
+    pub pid_map: VirtualPidMap,
+    pub streams: StdioStreams,
+    pub descriptors: DescriptorTable,
+    pub entropy_rng: Random,
+    pub scheduler_rng: Random,
+    pub futex_wait_counter: u64,
+    pub limits: ProcessLimits,
+    pub ptrace_stops_in_step: u64,
     /// When the program got the first input since its last line of output.
-    pub unanswered_since: Option<u64>,
-    pub progress: Arc<Progress>,
+    pub input_unanswered_since: Option<u64>,
+    pub watchdog_progress: Arc<TracerProgress>,
 }
 
 impl Tracer {
-    pub fn start(launch: &Launch, progress: Arc<Progress>) -> std::result::Result<Self, Error> {
-        let mut streams = Streams::new(launch.limits).map_err(|error| Error::CannotStart {
+    pub fn start(
+        launch: &LaunchConfig,
+        watchdog_progress: Arc<TracerProgress>,
+    ) -> std::result::Result<Self, Error> {
+        let mut streams = StdioStreams::new(launch.limits).map_err(|error| Error::CannotStart {
             program: launch.program.clone(),
             reason: error.to_string(),
         })?;
         let root = spawn::spawn(launch, &mut streams)?;
         let mut tracer = Self {
             threads: vec![Thread::new(root, root.0, 0)],
-            early_arrivals: Vec::new(),
+            unreported_new_threads: Vec::new(),
             dying_processes: Vec::new(),
             signals_may_be_pending: false,
-            root: root.0,
-            exit: None,
+            root_pid: root.0,
+            root_exit: None,
             clock: VirtualClock::new(launch.seed),
-            last_lease: None,
+            last_clock_lease: None,
             timers: Vec::new(),
-            ids: Ids::new(launch.seed),
+            pid_map: VirtualPidMap::new(launch.seed),
             streams,
-            descriptors: Descriptors::default(),
-            entropy: Random::new(launch.seed, Purpose::Entropy),
-            scheduling: Random::new(launch.seed, Purpose::Scheduling),
-            futex_tickets: 0,
+            descriptors: DescriptorTable::default(),
+            entropy_rng: Random::new(launch.seed, RngPurpose::Entropy),
+            scheduler_rng: Random::new(launch.seed, RngPurpose::Scheduling),
+            futex_wait_counter: 0,
             limits: launch.limits,
-            stops_in_step: 0,
-            unanswered_since: None,
-            progress,
+            ptrace_stops_in_step: 0,
+            input_unanswered_since: None,
+            watchdog_progress,
         };
-        tracer.ids.assign(root.0);
-        tracer.threads[0].lease_address = exec::prepare_image(root, &mut tracer.entropy)?;
+        tracer.pid_map.assign(root.0);
+        tracer.threads[0].clock_lease_address = exec::patch_exec_image(root, &mut tracer.entropy_rng)?;
         Ok(tracer)
     }
 
-    pub fn step(&mut self, clocks: Clocks, input: Option<&str>) -> std::result::Result<Step, Error> {
-        self.clock.set(clocks);
-        self.last_lease = None;
-        self.stops_in_step = 0;
+    pub fn step(
+        &mut self,
+        clocks: ClockReadings,
+        input: Option<&str>,
+    ) -> std::result::Result<StepOutput, Error> {
+        self.clock.sync_to(clocks);
+        self.last_clock_lease = None;
+        self.ptrace_stops_in_step = 0;
         if let Some(line) = input {
             self.streams.queue_input(line)?;
-            self.unanswered_since.get_or_insert(self.clock.now());
+            self.input_unanswered_since.get_or_insert(self.clock.now());
         }
         let alarm = self.run_until_blocked()?;
-        let (lines, stderr) = self.streams.take_output(self.exit.is_some());
-        if !lines.is_empty() {
-            self.unanswered_since = None;
+        let (stdout_lines, stderr) = self.streams.take_output(self.root_exit.is_some());
+        if !stdout_lines.is_empty() {
+            self.input_unanswered_since = None;
         }
         let next_alarm_ns = self.streams.check_unfinished_line(self.clock.now(), alarm)?;
-        Ok(Step { lines, stderr, next_alarm_ns, exit: self.exit })
+        Ok(StepOutput { stdout_lines, stderr, next_alarm_ns, exit: self.root_exit })
     }
 
-    pub fn thread(&mut self, tracee: Tracee) -> Result<&mut Thread> {
-        self.threads.iter_mut().find(|thread| thread.tracee == tracee).ok_or(Failure::ThreadEnded)
+    pub fn thread_mut(&mut self, tracee: Tracee) -> Result<&mut Thread> {
+        self.threads.iter_mut().find(|thread| thread.tracee == tracee).ok_or(TraceeError::ThreadEnded)
     }
 }
 
 impl Drop for Tracer {
     /// Kills and reaps every process. If the supervisor dies instead, the kernel kills them (`PTRACE_O_EXITKILL`).
     fn drop(&mut self) {
-        for pid in self.threads.iter().map(|thread| thread.process).chain(self.early_arrivals.iter().copied())
+        for pid in self
+            .threads
+            .iter()
+            .map(|thread| thread.process)
+            .chain(self.unreported_new_threads.iter().copied())
         {
             let _ = kill(pid, Signal::SIGKILL);
         }
         while let Ok((tid, event)) = next_event() {
-            if !matches!(event, Event::Ended(_)) {
+            if !matches!(event, TraceeEvent::Ended(_)) {
                 let _ = kill(tid, Signal::SIGKILL);
             }
         }

@@ -1,17 +1,17 @@
 //! A replacement for the kernel's vDSO, which lets a program read the virtual clocks without stopping.
 //!
 //! Most of a runtime's system calls would otherwise be clock readings. The tracer leases a few readings at a time to the
-//! running process, by writing a [`Lease`] into its memory. When they are used up, the vDSO makes the real system call, so a
+//! running process, by writing a [`ClockLease`] into its memory. When they are used up, the vDSO makes the real system call, so a
 //! thread that polls the clock still comes back to the tracer.
 
 use nix::libc::{self, c_long};
 
 /// The number of readings left, the nanoseconds between readings, and the last monotonic and wall clock readings.
-pub(super) type Lease = [u64; 4];
+pub(super) type ClockLease = [u64; 4];
 
 /// The part of `clock_gettime(edi, rsi)` that takes a reading from the lease at `r8`. It jumps to its end if it cannot.
 #[rustfmt::skip]
-const READ_FROM_LEASE: &[u8] = &[
+const READ_LEASE_MACHINE_CODE: &[u8] = &[
     0x83, 0xff, 0x07,               // cmp edi, 0x7
     0x77, 0x44,                     // ja end
     0xb8, 0xf3, 0x00, 0x00, 0x00,   // mov eax, 0b1111_0011 (the wall and monotonic clocks)
@@ -37,24 +37,24 @@ const READ_FROM_LEASE: &[u8] = &[
 ];
 
 /// The exported functions. Some runtimes expect all of them whenever there is a vDSO.
-const FUNCTIONS: [(&str, c_long); 4] = [
+const EXPORTED_FUNCTIONS: [(&str, c_long); 4] = [
     ("__vdso_clock_gettime", libc::SYS_clock_gettime),
     ("__vdso_gettimeofday", libc::SYS_gettimeofday),
     ("__vdso_time", libc::SYS_time),
     ("__vdso_getcpu", libc::SYS_getcpu),
 ];
 /// The library's name and the functions' version, each with its ELF hash.
-const LIBRARY: (&str, u64) = ("linux-vdso.so.1", 0x0dee_bfa1);
-const VERSION: (&str, u64) = ("LINUX_2.6", 0x03ae_75f6);
+const SONAME_AND_HASH: (&str, u64) = ("linux-vdso.so.1", 0x0dee_bfa1);
+const VERSION_AND_HASH: (&str, u64) = ("LINUX_2.6", 0x03ae_75f6);
 
 // The layout of the image, which starts with the ELF header and two program headers.
-const DYNAMIC_SECTION: u64 = 0xb0;
-const SYMBOL_TABLE: u64 = 0x150;
-const HASH_TABLE: u64 = 0x1c8;
-const SYMBOL_VERSIONS: u64 = 0x1e8;
-const VERSION_DEFINITIONS: u64 = 0x1f8;
-const STRING_TABLE: u64 = 0x230;
-const CODE: u64 = 0x290;
+const DYNAMIC_SECTION_OFFSET: u64 = 0xb0;
+const SYMBOL_TABLE_OFFSET: u64 = 0x150;
+const HASH_TABLE_OFFSET: u64 = 0x1c8;
+const SYMBOL_VERSIONS_OFFSET: u64 = 0x1e8;
+const VERDEF_OFFSET: u64 = 0x1f8;
+const STRING_TABLE_OFFSET: u64 = 0x230;
+const CODE_OFFSET: u64 = 0x290;
 const IMAGE_BYTES: u64 = 0x310;
 const SYMBOL_BYTES: u64 = 24;
 
@@ -70,34 +70,41 @@ const DT_VERSYM: u64 = 0x6fff_fff0;
 const DT_VERDEF: u64 = 0x6fff_fffc;
 const DT_VERDEFNUM: u64 = 0x6fff_fffd;
 /// A symbol's binding and type.
-const GLOBAL_FUNCTION: u64 = 0x12;
+const GLOBAL_FUNC_SYMBOL_INFO: u64 = 0x12;
 
 /// Builds a minimal ELF shared library that reads its lease at `lease_address`.
-pub(super) fn image(lease_address: u64) -> Vec<u8> {
-    let mut strings = format!("\0{}\0{}\0", LIBRARY.0, VERSION.0).into_bytes();
+pub(super) fn build_elf_image(lease_address: u64) -> Vec<u8> {
+    let mut strings = format!("\0{}\0{}\0", SONAME_AND_HASH.0, VERSION_AND_HASH.0).into_bytes();
     let mut symbols = vec![0; SYMBOL_BYTES as usize];
     let mut code = Vec::new();
-    for (name, number) in FUNCTIONS {
+    for (name, number) in EXPORTED_FUNCTIONS {
         // The name, kind, visibility, section, address and size.
-        let (name_offset, address) = (strings.len() as u64, CODE + code.len() as u64);
-        symbols.extend(pack(&[(name_offset, 4), (GLOBAL_FUNCTION, 1), (0, 1), (1, 2), (address, 8), (0, 8)]));
+        let (name_offset, address) = (strings.len() as u64, CODE_OFFSET + code.len() as u64);
+        symbols.extend(pack_little_endian(&[
+            (name_offset, 4),
+            (GLOBAL_FUNC_SYMBOL_INFO, 1),
+            (0, 1),
+            (1, 2),
+            (address, 8),
+            (0, 8),
+        ]));
         strings.extend(name.bytes().chain([0]));
         if number == libc::SYS_clock_gettime {
             code.extend([0x49, 0xb8].into_iter().chain(lease_address.to_le_bytes())); // mov r8, lease_address
-            code.extend(READ_FROM_LEASE);
+            code.extend(READ_LEASE_MACHINE_CODE);
         }
         code.extend([0xb8].into_iter().chain((number as u32).to_le_bytes())); // mov eax, number
         code.extend([0x0f, 0x05, 0xc3]); // syscall; ret
     }
     let dynamic = [
-        [DT_HASH, HASH_TABLE],
-        [DT_STRTAB, STRING_TABLE],
-        [DT_SYMTAB, SYMBOL_TABLE],
+        [DT_HASH, HASH_TABLE_OFFSET],
+        [DT_STRTAB, STRING_TABLE_OFFSET],
+        [DT_SYMTAB, SYMBOL_TABLE_OFFSET],
         [DT_STRSZ, strings.len() as u64],
         [DT_SYMENT, SYMBOL_BYTES],
         [DT_SONAME, 1],
-        [DT_VERSYM, SYMBOL_VERSIONS],
-        [DT_VERDEF, VERSION_DEFINITIONS],
+        [DT_VERSYM, SYMBOL_VERSIONS_OFFSET],
+        [DT_VERDEF, VERDEF_OFFSET],
         [DT_VERDEFNUM, 2],
         [DT_NULL, 0],
     ];
@@ -107,16 +114,16 @@ pub(super) fn image(lease_address: u64) -> Vec<u8> {
 
     let mut image = elf_header();
     image.extend(program_header(libc::PT_LOAD, libc::PF_R | libc::PF_X, 0, IMAGE_BYTES));
-    image.extend(program_header(libc::PT_DYNAMIC, libc::PF_R, DYNAMIC_SECTION, dynamic.len() as u64));
+    image.extend(program_header(libc::PT_DYNAMIC, libc::PF_R, DYNAMIC_SECTION_OFFSET, dynamic.len() as u64));
     image.resize(IMAGE_BYTES as usize, 0);
     for (offset, part) in [
-        (DYNAMIC_SECTION, dynamic),
-        (SYMBOL_TABLE, symbols),
-        (HASH_TABLE, hash_table),
-        (SYMBOL_VERSIONS, [0, 2, 2, 2, 2].map(u16::to_le_bytes).concat()),
-        (VERSION_DEFINITIONS, version_definitions()),
-        (STRING_TABLE, strings),
-        (CODE, code),
+        (DYNAMIC_SECTION_OFFSET, dynamic),
+        (SYMBOL_TABLE_OFFSET, symbols),
+        (HASH_TABLE_OFFSET, hash_table),
+        (SYMBOL_VERSIONS_OFFSET, [0, 2, 2, 2, 2].map(u16::to_le_bytes).concat()),
+        (VERDEF_OFFSET, encode_verdef_section()),
+        (STRING_TABLE_OFFSET, strings),
+        (CODE_OFFSET, code),
     ] {
         image[offset as usize..][..part.len()].copy_from_slice(&part);
     }
@@ -124,19 +131,33 @@ pub(super) fn image(lease_address: u64) -> Vec<u8> {
 }
 
 /// Defines version 1, which stands for the library itself, and version 2. Their names start the string table.
-fn version_definitions() -> Vec<u8> {
+fn encode_verdef_section() -> Vec<u8> {
     // The format, flags, index, number of names, hash, offsets of the name and the next definition; then the only name.
     let definition = |flags, index, hash, next, name| {
-        pack(&[(1, 2), (flags, 2), (index, 2), (1, 2), (hash, 4), (20, 4), (next, 4), (name, 4), (0, 4)])
+        pack_little_endian(&[
+            (1, 2),
+            (flags, 2),
+            (index, 2),
+            (1, 2),
+            (hash, 4),
+            (20, 4),
+            (next, 4),
+            (name, 4),
+            (0, 4),
+        ])
     };
-    [definition(1, 1, LIBRARY.1, 28, 1), definition(0, 2, VERSION.1, 0, LIBRARY.0.len() as u64 + 2)].concat()
+    [
+        definition(1, 1, SONAME_AND_HASH.1, 28, 1),
+        definition(0, 2, VERSION_AND_HASH.1, 0, SONAME_AND_HASH.0.len() as u64 + 2),
+    ]
+    .concat()
 }
 
 fn elf_header() -> Vec<u8> {
     // 64-bit, little-endian, version 1.
     let mut header = b"\x7fELF\x02\x01\x01\0\0\0\0\0\0\0\0\0".to_vec();
     // The type, machine, version, entry point, offsets of the program and section headers, and flags.
-    header.extend(pack(&[
+    header.extend(pack_little_endian(&[
         (libc::ET_DYN.into(), 2),
         (libc::EM_X86_64.into(), 2),
         (1, 4),
@@ -146,13 +167,13 @@ fn elf_header() -> Vec<u8> {
         (0, 4),
     ]));
     // This header's size, the size and count of the program headers and of the section headers, and the section of names.
-    header.extend(pack(&[(64, 2), (56, 2), (2, 2), (64, 2), (0, 2), (0, 2)]));
+    header.extend(pack_little_endian(&[(64, 2), (56, 2), (2, 2), (64, 2), (0, 2), (0, 2)]));
     header
 }
 
 /// Describes a segment whose address is its offset in the image.
 fn program_header(kind: u32, permissions: u32, offset: u64, size: u64) -> Vec<u8> {
-    pack(&[
+    pack_little_endian(&[
         (kind.into(), 4),
         (permissions.into(), 4),
         (offset, 8),
@@ -165,6 +186,6 @@ fn program_header(kind: u32, permissions: u32, offset: u64, size: u64) -> Vec<u8
 }
 
 /// Concatenates little-endian fields, each given as a value and a width in bytes.
-fn pack(fields: &[(u64, usize)]) -> Vec<u8> {
+fn pack_little_endian(fields: &[(u64, usize)]) -> Vec<u8> {
     fields.iter().flat_map(|&(value, width)| value.to_le_bytes().into_iter().take(width)).collect()
 }

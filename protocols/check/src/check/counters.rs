@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::history::{History, Operation, Outcome};
-use crate::models::{Counter, CounterCall, model_call_as_invoked, model_call_with_outcome};
+use crate::models::{CounterCall, CounterModel, model_call_as_invoked, model_call_with_outcome};
 use crate::names::Guarantee;
 use crate::read::{ImportedHistory, OperationSourceInfo};
 
@@ -36,7 +36,10 @@ pub(super) fn check_counters_converge(
     let mut counters: BTreeMap<Option<&Arc<str>>, CounterOperations<'_>> = BTreeMap::new();
     for (op_index, operation) in (0..).zip(history.operations()) {
         let counter = counters.entry(operation.key.as_ref()).or_default();
-        match (model_call_as_invoked(&Counter, operation), model_call_with_outcome(&Counter, operation)) {
+        match (
+            model_call_as_invoked(&CounterModel, operation),
+            model_call_with_outcome(&CounterModel, operation),
+        ) {
             (Some(CounterCall::Add(delta)), Some(_)) => {
                 counter.additions_with_amounts.push((operation, delta))
             }

@@ -35,7 +35,7 @@ use crate::isolation::lattice::{
 
 /// The result of checking one model directly.
 #[derive(Clone, Debug, PartialEq)]
-pub struct DirectlyCheckedModelResult {
+pub struct DirectModelResult {
     /// The model.
     pub model: Model,
     /// Whether the model holds, is violated or is undecided.
@@ -85,10 +85,7 @@ fn models_in_display_order() -> &'static [Model] {
 impl ModelStatusMap {
     /// Builds the map from the direct results. `scope` says whether the history consists of operations or
     /// transactions.
-    pub fn new(
-        direct_results: impl IntoIterator<Item = DirectlyCheckedModelResult>,
-        scope: ModelHistoryKind,
-    ) -> Self {
+    pub fn new(direct_results: impl IntoIterator<Item = DirectModelResult>, scope: ModelHistoryKind) -> Self {
         let direct_results = ModelStatusInference::from_direct_results(direct_results, scope);
         let node = |model: &Model| {
             let model = *model;
@@ -120,12 +117,7 @@ impl ModelStatusMap {
                 Some(false) => (ModelStatus::Violated, "This run violated the guarantee."),
                 None => (ModelStatus::Undecided, "This guarantee has not been decided yet."),
             };
-            Some(DirectlyCheckedModelResult {
-                model,
-                standing: status,
-                reason: reason.to_owned(),
-                evidence: None,
-            })
+            Some(DirectModelResult { model, standing: status, reason: reason.to_owned(), evidence: None })
         });
         Self::new(known, scope)
     }
@@ -178,20 +170,20 @@ fn equivalent_model(model: Model) -> Option<Model> {
 
 /// The direct results and the statuses inferred from them.
 struct ModelStatusInference {
-    scope: ModelHistoryKind,
+    history_kind: ModelHistoryKind,
     /// The results of the models that were checked directly.
-    direct_results: LiteMap<Model, DirectlyCheckedModelResult>,
+    direct_results: LiteMap<Model, DirectModelResult>,
     statuses: ModelStatuses,
 }
 
 impl ModelStatusInference {
     fn from_direct_results(
-        known: impl IntoIterator<Item = DirectlyCheckedModelResult>,
-        scope: ModelHistoryKind,
+        known: impl IntoIterator<Item = DirectModelResult>,
+        history_kind: ModelHistoryKind,
     ) -> Self {
-        let mut direct_results: LiteMap<Model, DirectlyCheckedModelResult> = LiteMap::default();
+        let mut direct_results: LiteMap<Model, DirectModelResult> = LiteMap::default();
         for known in known {
-            let is_better = |old: &DirectlyCheckedModelResult| {
+            let is_better = |old: &DirectModelResult| {
                 old.standing == ModelStatus::Undecided && known.standing != ModelStatus::Undecided
             };
             if direct_results.get(&known.model).is_none_or(is_better) {
@@ -212,7 +204,7 @@ impl ModelStatusInference {
                 }
             }
         }
-        Self { scope, direct_results, statuses }
+        Self { history_kind, direct_results, statuses }
     }
 
     /// A model's status, the reason and the counterexample.
@@ -222,12 +214,12 @@ impl ModelStatusInference {
             return (status, known.reason.clone(), known.evidence.clone());
         }
         let settled = match status {
-            ModelStatus::Holds => {
-                self.nearest_deciding_result(model, ModelStatus::Holds, |other| other.is_at_least(model))
-            }
-            ModelStatus::Violated => {
-                self.nearest_deciding_result(model, ModelStatus::Violated, |other| model.is_at_least(other))
-            }
+            ModelStatus::Holds => self.nearest_deciding_result(model, ModelStatus::Holds, |other| {
+                other.is_at_least_as_strong_as(model)
+            }),
+            ModelStatus::Violated => self.nearest_deciding_result(model, ModelStatus::Violated, |other| {
+                model.is_at_least_as_strong_as(other)
+            }),
             ModelStatus::Undecided => None,
         };
         if let Some((reason, known)) = settled {
@@ -242,11 +234,11 @@ impl ModelStatusInference {
         model: Model,
         status: ModelStatus,
         decides_model: impl Fn(Model) -> bool,
-    ) -> Option<(String, &DirectlyCheckedModelResult)> {
+    ) -> Option<(String, &DirectModelResult)> {
         let candidates = || self.direct_results.values().filter(|known| known.standing == status);
         let distance =
             |other: Model| other.all_implied_models().count().abs_diff(model.all_implied_models().count());
-        let plain = |known: &&DirectlyCheckedModelResult| decides_model(known.model);
+        let plain = |known: &&DirectModelResult| decides_model(known.model);
         if let Some(known) = candidates().filter(plain).min_by_key(|known| distance(known.model)) {
             let name = known.model.name_in_prose();
             let reason = match status {
@@ -255,12 +247,11 @@ impl ModelStatusInference {
             };
             return Some((reason, known));
         }
-        let pair =
-            |known: &&DirectlyCheckedModelResult| equivalent_model(known.model).is_some_and(&decides_model);
+        let pair = |known: &&DirectModelResult| equivalent_model(known.model).is_some_and(&decides_model);
         let known = candidates().filter(pair).min_by_key(|known| distance(known.model))?;
         let (name, other) = (known.model.name_in_prose(), equivalent_model(known.model)?.name_in_prose());
         let verb = if status == ModelStatus::Holds { "holds" } else { "is violated" };
-        let reason = match self.scope {
+        let reason = match self.history_kind {
             ModelHistoryKind::Operations => {
                 format!(
                     "Each operation counts as its own transaction here, so {other} is equivalent to {name}, which \
@@ -281,7 +272,7 @@ impl ModelStatusInference {
         if let Some(known) = self.direct_results.get(&model) {
             return known.reason.clone();
         }
-        let reason = match (self.scope, model.history_kind()) {
+        let reason = match (self.history_kind, model.history_kind()) {
             (ModelHistoryKind::Operations, ModelHistoryKind::Transactions) => {
                 "This model applies to multi-step transactions, but each operation in this history touches a \
                  single object."
@@ -301,8 +292,8 @@ crate::deprecated::aliases!(check::model_map);
 mod tests {
     use super::*;
 
-    fn known(model: Model, standing: ModelStatus) -> DirectlyCheckedModelResult {
-        DirectlyCheckedModelResult { model, standing, reason: "found".to_owned(), evidence: None }
+    fn known(model: Model, standing: ModelStatus) -> DirectModelResult {
+        DirectModelResult { model, standing, reason: "found".to_owned(), evidence: None }
     }
 
     #[test]
@@ -321,8 +312,8 @@ mod tests {
         let map =
             ModelStatusMap::new([known(Model::Sequential, ModelStatus::Holds)], ModelHistoryKind::Operations);
         for node in &map.nodes {
-            let follows = Model::Sequential.is_at_least(node.model)
-                || Model::StrongSessionSerializable.is_at_least(node.model);
+            let follows = Model::Sequential.is_at_least_as_strong_as(node.model)
+                || Model::StrongSessionSerializable.is_at_least_as_strong_as(node.model);
             assert_eq!(node.standing == ModelStatus::Holds, follows, "{}", node.title);
         }
         assert_eq!(map.entry(Model::Pram).reason, "Implied by sequential consistency, which holds.");

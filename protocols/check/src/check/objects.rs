@@ -44,7 +44,7 @@ pub(super) fn plan_object_jobs(
             requested_guarantees: guarantees,
             request,
             consistency_check: None,
-            expanded_history_and_id_multiplier: None,
+            drain_expanded_history: None,
         })
     };
     let mut jobs: Vec<Box<dyn Job>> = Vec::new();
@@ -190,7 +190,7 @@ fn add_later_write_hint(imported: &ImportedHistory, history: &History, story: &m
 
 /// Adds to the proof, for each append, a read that shows its piece, because that read determined how the append was
 /// rewritten. Returns true if any read was added.
-pub(super) fn add_reads_that_order_appends(history: &History, proof: &mut ViolationProof) -> bool {
+pub(super) fn add_append_witness_reads(history: &History, proof: &mut ViolationProof) -> bool {
     let value = |one: &Operation| match SingleValueModel::KeyValue.call(one) {
         Ok(Some(RegisterCall::Read(Some(value)))) if one.outcome == Outcome::Ok => Some(value),
         _ => None,
@@ -224,7 +224,7 @@ struct WeakConsistencyJob {
     request: HistoryCheckOptions,
     consistency_check: Option<Box<ConsistencyCheck>>,
     /// The history with its drains expanded, if it has any, and the factor by which its IDs are scaled.
-    expanded_history_and_id_multiplier: Option<(History, u64)>,
+    drain_expanded_history: Option<(History, u64)>,
 }
 
 /// The timestamps of the history's events, if the file gives all of them.
@@ -274,11 +274,9 @@ impl Job for WeakConsistencyJob {
     fn advance(&mut self, imported: &ImportedHistory, steps: u64) -> bool {
         let HistoryContents::Objects(history) = &imported.subject else { return true };
         if self.consistency_check.is_none() && is_queue(imported.model) {
-            self.expanded_history_and_id_multiplier =
-                expand_drains_into_dequeues(history, false).ok().flatten();
+            self.drain_expanded_history = expand_drains_into_dequeues(history, false).ok().flatten();
         }
-        let history =
-            self.expanded_history_and_id_multiplier.as_ref().map_or(history, |(rewritten, _)| rewritten);
+        let history = self.drain_expanded_history.as_ref().map_or(history, |(rewritten, _)| rewritten);
         let examination = self.consistency_check.get_or_insert_with(|| {
             let setting = ConsistencyOptions {
                 times: event_timestamps(imported, history),
@@ -299,10 +297,8 @@ impl Job for WeakConsistencyJob {
         else {
             return Vec::new();
         };
-        let id_scale_factor = self
-            .expanded_history_and_id_multiplier
-            .as_ref()
-            .map_or(1, |(_, id_scale_factor)| *id_scale_factor);
+        let id_scale_factor =
+            self.drain_expanded_history.as_ref().map_or(1, |(_, id_scale_factor)| *id_scale_factor);
         let claim = |guarantee: &Guarantee| match examination.result_for(*guarantee) {
             ConsistencyResult::Holds(witness) => {
                 let op_index = |id: &u64| history.index_of(*id / id_scale_factor).map(u64::from);

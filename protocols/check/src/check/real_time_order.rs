@@ -28,13 +28,13 @@ use super::{
     GuaranteeWitness, HistoryCheckError, HistoryCheckOptions, Job, counterexample_from_explanation, objects,
 };
 
-/// Finding a counterexample may use at most 1/`COUNTEREXAMPLE_BUDGET_DIVISOR` of the step budget, so that it does not delay the
+/// Finding a counterexample may use at most 1/`PROOF_BUDGET_DIVISOR` of the step budget, so that it does not delay the
 /// verdict.
-const COUNTEREXAMPLE_BUDGET_DIVISOR: u64 = 400;
+const PROOF_BUDGET_DIVISOR: u64 = 400;
 
 /// Limits on the search.
 #[derive(Clone, Copy)]
-struct SearchLimits {
+struct RemainingSearchBudget {
     /// The steps left for reaching a verdict.
     verdict_steps_left: u64,
     /// The steps left for finding a counterexample after a violation.
@@ -56,7 +56,7 @@ pub(super) struct RealTimeOrderCheckJob {
     replayed_event_count: usize,
     checker: Box<dyn LinearizabilityChecker>,
     counterexample_search: Option<Box<dyn Explains>>,
-    limits: SearchLimits,
+    remaining_budget: RemainingSearchBudget,
     is_finished: bool,
 }
 
@@ -140,8 +140,7 @@ impl RealTimeOrderCheckJob {
         request: &HistoryCheckOptions,
         verdict_steps_left: u64,
     ) -> Self {
-        let counterexample_steps_left =
-            request.steps.unwrap_or(DEFAULT_STEP_BUDGET) / COUNTEREXAMPLE_BUDGET_DIVISOR;
+        let counterexample_steps_left = request.steps.unwrap_or(DEFAULT_STEP_BUDGET) / PROOF_BUDGET_DIVISOR;
         Self {
             rewritten_history,
             rewritten_id_multiplier: 1,
@@ -150,7 +149,7 @@ impl RealTimeOrderCheckJob {
             replayed_event_count: 0,
             checker,
             counterexample_search: None,
-            limits: SearchLimits {
+            remaining_budget: RemainingSearchBudget {
                 verdict_steps_left,
                 counterexample_steps_left,
                 memory_limit_bytes: memory_limit_bytes(request),
@@ -173,7 +172,7 @@ impl RealTimeOrderCheckJob {
         };
         let mut proof = objects::proof_with_original_ids(history, proof, self.rewritten_id_multiplier);
         let places = self.keys_with_ambiguous_appends.is_some()
-            && objects::add_reads_that_order_appends(history, &mut proof);
+            && objects::add_append_witness_reads(history, &mut proof);
         let mut evidence = objects::counterexample_from_proof(imported, history, &proof);
         let because = &mut evidence.because;
         if places {
@@ -257,7 +256,7 @@ impl RealTimeOrderCheckJob {
                 format!(
                     "the search for an order of the operations needs more than {} MB; allow more memory or use a \
                      shorter history",
-                    self.limits.memory_limit_bytes / 1_000_000
+                    self.remaining_budget.memory_limit_bytes / 1_000_000
                 ),
             ),
             _ => GuaranteeResult::undecided_because(
@@ -346,8 +345,9 @@ impl Job for RealTimeOrderCheckJob {
         match self.checker.verdict_at(u64::MAX) {
             LinearizabilityVerdict::Holds => self.is_finished = true,
             LinearizabilityVerdict::NotDecided => {
-                self.limits.verdict_steps_left = self.limits.verdict_steps_left.saturating_sub(steps);
-                return self.limits.verdict_steps_left == 0 || self.checker.is_full();
+                self.remaining_budget.verdict_steps_left =
+                    self.remaining_budget.verdict_steps_left.saturating_sub(steps);
+                return self.remaining_budget.verdict_steps_left == 0 || self.checker.is_full();
             }
             LinearizabilityVerdict::Broken { .. } => {
                 if self.counterexample_search.is_none() {
@@ -355,9 +355,9 @@ impl Job for RealTimeOrderCheckJob {
                 }
                 let found =
                     self.counterexample_search.as_mut().is_none_or(|explain| explain.advance(left.max(1)));
-                self.limits.counterexample_steps_left =
-                    self.limits.counterexample_steps_left.saturating_sub(left);
-                self.is_finished = found || self.limits.counterexample_steps_left == 0;
+                self.remaining_budget.counterexample_steps_left =
+                    self.remaining_budget.counterexample_steps_left.saturating_sub(left);
+                self.is_finished = found || self.remaining_budget.counterexample_steps_left == 0;
             }
         }
         self.is_finished

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::history::{History, Outcome};
-use crate::models::{Bank, BankCall, model_call_with_outcome};
+use crate::models::{BankCall, BankModel, model_call_with_outcome};
 use crate::names::{DataModelName, Guarantee};
 use crate::read::{HistoryContents, ImportedHistory};
 use crate::value::Value;
@@ -53,7 +53,7 @@ impl Job for SinglePassCheckJob {
 /// Checks that no read shows an overdrawn account, as Jepsen's bank test does by default.
 fn check_no_negative_balance(imported: &ImportedHistory, history: &History) -> GuaranteeResult {
     for (op_index, operation) in (0..).zip(history.operations()) {
-        let Some(BankCall::Read(Some(balances))) = model_call_with_outcome(&Bank::default(), operation)
+        let Some(BankCall::Read(Some(balances))) = model_call_with_outcome(&BankModel::default(), operation)
         else {
             continue;
         };

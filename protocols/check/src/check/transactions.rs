@@ -7,13 +7,13 @@ use std::sync::Arc;
 
 use crate::isolation::lattice::{Model, ModelHistoryKind};
 use crate::isolation::{
-    AnomalyFinding, IsolationCheck, IsolationReport, KeyDataType, LevelsRequiringSessionOrder, ModelVerdict,
-    ModelsToDecide, TransactionHistory, UndecidedReason, WitnessOrder as Found, explain_finding,
+    AnomalyFinding, IsolationCheck, IsolationReport, KeyDataType, ModelVerdict, ModelsToDecide,
+    SessionOrderScope, TransactionHistory, UndecidedReason, WitnessOrder as Found, explain_finding,
 };
 use crate::names::Guarantee;
 use crate::read::ImportedHistory;
 
-use super::model_map::{DirectlyCheckedModelResult, ModelStatus};
+use super::model_map::{DirectModelResult, ModelStatus};
 use super::real_time_order::RealTimeOrderCheckJob;
 use super::{
     Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, DEFAULT_STEP_BUDGET, GuaranteeResult, GuaranteeWitness,
@@ -99,7 +99,8 @@ fn witness_from_order(witness_order: &Found, model: Model) -> GuaranteeWitness {
 
 /// Whether the model's witness is a serial order.
 fn requires_serial_order(model: Model) -> bool {
-    model.is_at_least(Model::ViewSerializable) || model.is_at_least(Model::OneCopySerializable)
+    model.is_at_least_as_strong_as(Model::ViewSerializable)
+        || model.is_at_least_as_strong_as(Model::OneCopySerializable)
 }
 
 impl Job for IsolationJob {
@@ -138,7 +139,7 @@ impl Job for IsolationJob {
             let own = judged(report, *guarantee, *model);
             // Where session order always applies, repeatable read must also imply the session variant of read
             // committed.
-            let sessions = history.conventions().sessions == LevelsRequiringSessionOrder::AllLevels;
+            let sessions = history.conventions().sessions == SessionOrderScope::AllLevels;
             if *model == Model::RepeatableRead && sessions && own.holds == Some(true) {
                 let weaker = judged(report, *guarantee, Model::StrongSessionMonotonicAtomicView);
                 return if weaker.holds == Some(true) { own } else { weaker };
@@ -148,7 +149,7 @@ impl Job for IsolationJob {
         self.requested_models.iter().map(claim).collect()
     }
 
-    fn known(&self, imported: &ImportedHistory) -> Vec<DirectlyCheckedModelResult> {
+    fn known(&self, imported: &ImportedHistory) -> Vec<DirectModelResult> {
         let Some(report) = self.isolation_check.report() else { return Vec::new() };
         let history = self.isolation_check.history();
         // Models that are violated by the same finding share its evidence.
@@ -184,7 +185,7 @@ impl Job for IsolationJob {
                     (ModelStatus::Violated, proof.sentence.clone(), Some(proof))
                 }
             };
-            known.push(DirectlyCheckedModelResult { model, standing, reason, evidence });
+            known.push(DirectModelResult { model, standing, reason, evidence });
         }
         known
     }

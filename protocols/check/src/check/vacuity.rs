@@ -9,7 +9,7 @@ use crate::read::{HistoryContents, ImportedHistory};
 use crate::value::Value;
 
 /// Whether any response could have revealed a violation.
-pub(super) fn any_response_could_reveal_violation(imported: &ImportedHistory) -> bool {
+pub(super) fn can_reveal_violation(imported: &ImportedHistory) -> bool {
     match &imported.subject {
         HistoryContents::Objects(history) => {
             history.operations().iter().any(|operation| reveals_object_state(imported.model, operation))

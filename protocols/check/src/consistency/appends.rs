@@ -31,7 +31,7 @@ use crate::value::Value;
 /// The step budget for the searches of all sessions together.
 const MAX_PRAM_SEARCH_STEPS: u64 = 20_000_000;
 /// The most (read, piece) pairs that may be compared.
-const MAX_READ_TO_FRAGMENT_COMPARISONS: u64 = 300_000_000;
+const MAX_FRAGMENT_COMPARISONS: u64 = 300_000_000;
 
 /// Whether this is a key-value history with appends.
 pub(super) fn has_appends(history: &History, model: DataModelName) -> bool {
@@ -128,7 +128,7 @@ impl Decider for PramOrderSearch {
 }
 
 /// The result of checking the session guarantees by visibility.
-pub(super) struct AppendSessionGuaranteeResult {
+pub(super) struct AppendSessionViolations {
     /// The violated guarantees, each with its counterexample.
     pub violations: Vec<(Guarantee, CounterexampleSuspects)>,
 }
@@ -187,9 +187,9 @@ pub(super) const VISIBILITY_CHECKED_GUARANTEES: [Guarantee; 4] = [
     Guarantee::WritesFollowReads,
 ];
 
-impl AppendSessionGuaranteeResult {
+impl AppendSessionViolations {
     /// Checks the session guarantees. Returns `None` if visibility is ambiguous or the check is too expensive.
-    pub(super) fn from_history(history: &History) -> Option<Self> {
+    pub(super) fn check_history(history: &History) -> Option<Self> {
         let appended = AppendedFragmentIndex::from_history(history)?;
         let mut visible = Self { violations: Vec::new() };
         let mut sessions: BTreeMap<u64, SessionAppendState<'_>> = BTreeMap::new();
@@ -237,7 +237,7 @@ impl AppendSessionGuaranteeResult {
         for read in &piece_reads {
             let latest_observed = latest_observed.entry(read.process).or_default();
             visible.check_read(read, latest_observed, &appended, &sessions, &mut compared_pair_count);
-            if compared_pair_count > MAX_READ_TO_FRAGMENT_COMPARISONS {
+            if compared_pair_count > MAX_FRAGMENT_COMPARISONS {
                 return None;
             }
         }

@@ -26,7 +26,7 @@ pub(super) struct CausalChecker {
     /// The graph of causal and conflict edges between writes, kept in topological order to detect cycles.
     write_order: DynamicTopologicalOrder,
     /// How many of the writes that are known to have taken effect have had their causal edges added.
-    ordered_write_count: usize,
+    writes_with_edges_count: usize,
     /// For each session, the writes that it has read since its own last write.
     writes_read_since_own_write: Vec<Vec<u32>>,
     /// For each session, the constraints already derived from its last read of each key.
@@ -110,7 +110,7 @@ impl CausalChecker {
             if other != observed_write
                 && !reads_from
                     .clock_includes_write(&reads_from.write_by_id(observed_write).causal_past, other)
-                && !self.try_add_edge(other, observed_write)
+                && !self.add_edge_if_acyclic(other, observed_write)
             {
                 violations.record(
                     Guarantee::CausalConvergence,
@@ -123,19 +123,19 @@ impl CausalChecker {
     }
 
     /// Adds an edge from `from` to `to`. Returns false if it would close a cycle.
-    fn try_add_edge(&mut self, from: u32, to: u32) -> bool {
+    fn add_edge_if_acyclic(&mut self, from: u32, to: u32) -> bool {
         self.write_order.insert_conditional_edge(from, to, 0, &mut u64::MAX.clone()).is_ok()
     }
 
     /// Adds the causal edges of the writes that have become certain since the last call.
     fn add_causal_edges(&mut self, reads_from: &ReadsFromGraph) {
         self.write_order.grow_to(reads_from.writes.len() as u32);
-        for number in &reads_from.confirmed_writes[self.ordered_write_count..] {
+        for number in &reads_from.confirmed_writes[self.writes_with_edges_count..] {
             let write = reads_from.write_by_id(*number);
             if let Some(before) = write.sequence_number.checked_sub(2) {
                 let before =
                     reads_from.session_by_process[write.session as usize].confirmed_writes[before as usize];
-                self.try_add_edge(before, *number);
+                self.add_edge_if_acyclic(before, *number);
             }
             let fresh = self
                 .writes_read_since_own_write
@@ -145,10 +145,10 @@ impl CausalChecker {
             for before in
                 fresh.into_iter().chain([write.cas_replaced_write_id]).filter(|before| *before != NO_INDEX)
             {
-                self.try_add_edge(before, *number);
+                self.add_edge_if_acyclic(before, *number);
             }
         }
-        self.ordered_write_count = reads_from.confirmed_writes.len();
+        self.writes_with_edges_count = reads_from.confirmed_writes.len();
     }
 }
 

@@ -13,16 +13,16 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::{CounterexampleSuspects, EventTimes, HistoryPositionInterval, OpIndexes};
+use super::{ConditionInterval, CounterexampleSuspects, EventTimes, OpIndexes};
 use crate::history::{History, Operation, Outcome};
 use crate::models::{
-    RegisterCall, Set, SetCall, SingleValueModel, model_call_as_invoked, model_call_with_outcome,
+    RegisterCall, SetCall, SetModel, SingleValueModel, model_call_as_invoked, model_call_with_outcome,
 };
 use crate::value::Value;
 
 /// The kind of object, which determines what counts as a write or a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum ObjectKind {
+pub(super) enum ConvergentDataType {
     Registers,
     Set,
 }
@@ -32,11 +32,11 @@ struct KeyConvergenceState {
     /// The number of pending writes.
     pending_write_count: u32,
     /// The values of indeterminate writes that have not been observed yet.
-    unobserved_indeterminate_writes_by_value: BTreeMap<Value, u32>,
+    unobserved_unknown_writes: BTreeMap<Value, u32>,
     /// The operations that wrote each value.
     writers_by_value: BTreeMap<Value, SmallVec<[u32; 1]>>,
     /// Position at which the last write ended.
-    writes_ceased_at: Option<u64>,
+    last_write_end_position: Option<u64>,
     /// Each process's last read since the writes ended, as (value, operation index).
     last_read_by_process: BTreeMap<u64, (Value, u32)>,
     /// While the key's last reads disagree, the index of that period in the checker's list of divergences.
@@ -46,13 +46,13 @@ struct KeyConvergenceState {
 /// The incremental convergence checker.
 #[derive(Clone, Debug)]
 pub(super) struct ConvergenceChecker {
-    object_kind: ObjectKind,
+    data_type: ConvergentDataType,
     settle_time: u64,
     state_by_key: BTreeMap<Option<Arc<str>>, KeyConvergenceState>,
     /// The periods during which the last reads of some key disagreed.
-    pub divergence_intervals: Vec<HistoryPositionInterval>,
+    pub divergence_intervals: Vec<ConditionInterval>,
     /// The periods during which some key had last reads from at least two processes.
-    pub intervals_with_multiple_readers: Vec<HistoryPositionInterval>,
+    pub intervals_with_multiple_readers: Vec<ConditionInterval>,
     /// How many keys currently have last reads from at least two processes.
     multi_reader_key_count: u32,
     /// The longest time after writes ceased at which reads still disagreed.
@@ -60,9 +60,9 @@ pub(super) struct ConvergenceChecker {
 }
 
 impl ConvergenceChecker {
-    pub(super) fn new(object_kind: ObjectKind, settle_time: u64) -> Self {
+    pub(super) fn new(data_type: ConvergentDataType, settle_time: u64) -> Self {
         Self {
-            object_kind,
+            data_type,
             settle_time,
             state_by_key: BTreeMap::new(),
             divergence_intervals: Vec::new(),
@@ -74,13 +74,15 @@ impl ConvergenceChecker {
 
     /// The value that an operation tries to write, if any.
     fn written_value(&self, operation: &Operation) -> Option<Value> {
-        match self.object_kind {
-            ObjectKind::Registers => match model_call_as_invoked(&SingleValueModel::KeyValue, operation)? {
-                RegisterCall::Write(value) | RegisterCall::Append(value) => Some(value),
-                RegisterCall::Cas { to, .. } => Some(to),
-                _ => None,
-            },
-            ObjectKind::Set => match model_call_as_invoked(&Set, operation)? {
+        match self.data_type {
+            ConvergentDataType::Registers => {
+                match model_call_as_invoked(&SingleValueModel::KeyValue, operation)? {
+                    RegisterCall::Write(value) | RegisterCall::Append(value) => Some(value),
+                    RegisterCall::Cas { to, .. } => Some(to),
+                    _ => None,
+                }
+            }
+            ConvergentDataType::Set => match model_call_as_invoked(&SetModel, operation)? {
                 SetCall::Add(value) | SetCall::Remove(value) => Some(value),
                 _ => None,
             },
@@ -89,13 +91,15 @@ impl ConvergenceChecker {
 
     /// The value that an operation observed, if any.
     fn observed_value(&self, operation: &Operation) -> Option<Value> {
-        match self.object_kind {
-            ObjectKind::Registers => match model_call_with_outcome(&SingleValueModel::KeyValue, operation)? {
-                RegisterCall::Read(observed) => observed,
-                RegisterCall::Mismatch { seen: observed, .. } => Some(observed),
-                _ => None,
-            },
-            ObjectKind::Set => match model_call_with_outcome(&Set, operation)? {
+        match self.data_type {
+            ConvergentDataType::Registers => {
+                match model_call_with_outcome(&SingleValueModel::KeyValue, operation)? {
+                    RegisterCall::Read(observed) => observed,
+                    RegisterCall::Mismatch { seen: observed, .. } => Some(observed),
+                    _ => None,
+                }
+            }
+            ConvergentDataType::Set => match model_call_with_outcome(&SetModel, operation)? {
                 SetCall::Read(observed) => observed.map(Value::List),
                 _ => None,
             },
@@ -143,11 +147,9 @@ impl ConvergenceChecker {
         if let Some(value) = self.written_value(operation) {
             let key = self.state_by_key.entry(operation.key.clone()).or_default();
             key.pending_write_count -= 1;
-            key.writes_ceased_at = Some(position);
+            key.last_write_end_position = Some(position);
             match operation.outcome {
-                Outcome::Unknown => {
-                    *key.unobserved_indeterminate_writes_by_value.entry(value).or_default() += 1
-                }
+                Outcome::Unknown => *key.unobserved_unknown_writes.entry(value).or_default() += 1,
                 Outcome::Failed => {
                     let writers = key.writers_by_value.entry(value).or_default();
                     writers.retain(|writer| *writer != op_index);
@@ -172,11 +174,11 @@ impl ConvergenceChecker {
     ) {
         let key = self.state_by_key.entry(operation.key.clone()).or_default();
         if observes_indeterminate_write(key, &observed) {
-            key.writes_ceased_at = Some(position);
+            key.last_write_end_position = Some(position);
             self.discard_reads(&operation.key, position);
             return;
         }
-        let ceased = key.writes_ceased_at;
+        let ceased = key.last_write_end_position;
         let since = ceased.map_or(u64::MAX, |ceased| times.elapsed_between(ceased, operation.invoked));
         if key.pending_write_count > 0
             || ceased.is_some_and(|ceased| operation.invoked < ceased)
@@ -188,7 +190,7 @@ impl ConvergenceChecker {
         key.last_read_by_process.insert(operation.process, (observed.clone(), op_index));
         if before < 2 && key.last_read_by_process.len() == 2 {
             if self.multi_reader_key_count == 0 {
-                self.intervals_with_multiple_readers.push(HistoryPositionInterval {
+                self.intervals_with_multiple_readers.push(ConditionInterval {
                     start_position: position,
                     end_position: None,
                     suspect_operations: CounterexampleSuspects::ShrinkFromAllOperations,
@@ -210,11 +212,11 @@ impl ConvergenceChecker {
                 {
                     found.extend(writer.iter().copied());
                 }
-                let suspect_operations = match self.object_kind {
-                    ObjectKind::Registers => CounterexampleSuspects::ShrinkFromOperations(found),
-                    ObjectKind::Set => CounterexampleSuspects::ShrinkFromAllOperations,
+                let suspect_operations = match self.data_type {
+                    ConvergentDataType::Registers => CounterexampleSuspects::ShrinkFromOperations(found),
+                    ConvergentDataType::Set => CounterexampleSuspects::ShrinkFromAllOperations,
                 };
-                self.divergence_intervals.push(HistoryPositionInterval {
+                self.divergence_intervals.push(ConditionInterval {
                     start_position: position,
                     end_position: None,
                     suspect_operations,
@@ -235,18 +237,16 @@ impl ConvergenceChecker {
 /// another write of the same value could explain the read.
 fn observes_indeterminate_write(key: &mut KeyConvergenceState, observed: &Value) -> bool {
     let elements = match observed {
-        Value::List(items) if !key.unobserved_indeterminate_writes_by_value.contains_key(observed) => {
-            items.to_vec()
-        }
+        Value::List(items) if !key.unobserved_unknown_writes.contains_key(observed) => items.to_vec(),
         other => vec![other.clone()],
     };
     let mut shows = false;
     for element in elements {
         let alone = key.writers_by_value.get(&element).is_none_or(|writers| writers.len() == 1);
-        if key.unobserved_indeterminate_writes_by_value.contains_key(&element) {
+        if key.unobserved_unknown_writes.contains_key(&element) {
             shows = true;
             if alone {
-                key.unobserved_indeterminate_writes_by_value.remove(&element);
+                key.unobserved_unknown_writes.remove(&element);
             }
         }
     }

@@ -3,13 +3,13 @@
 use std::collections::VecDeque;
 
 use super::appends::{
-    AMBIGUOUS_VISIBILITY_REASON, APPENDS_UNCHECKED_REASON, AppendSessionGuaranteeResult,
+    AMBIGUOUS_VISIBILITY_REASON, APPENDS_UNCHECKED_REASON, AppendSessionViolations,
     MAX_PRAM_SEARCH_OPERATIONS, PramOrderSearch, VISIBILITY_CHECKED_GUARANTEES, has_appends,
 };
 use super::causal::is_causal_variant;
 use super::incremental::{
     GuaranteeStatus, HistoryReplay, IncrementalConsistencyChecker, REAL_TIME_GUARANTEES,
-    SESSION_ORDER_GUARANTEES, incrementally_checkable_guarantees,
+    SESSION_ORDER_GUARANTEES, incremental_guarantees,
 };
 use super::normalize::{NormalizedHistory, normalize_history};
 use super::proof::CounterexampleSearch;
@@ -19,7 +19,7 @@ use super::{ConsistencyOptions, CounterexampleSuspects, ViolationProof};
 use crate::explanation;
 use crate::history::History;
 use crate::names::{DataModelName, Guarantee};
-use crate::proof::ExpectedCounterAndBankTotals;
+use crate::proof::ExpectedTotals;
 
 /// The guarantees weaker than linearizability that can be checked for `model`.
 pub fn supported_guarantees(model: DataModelName) -> Vec<Guarantee> {
@@ -27,7 +27,7 @@ pub fn supported_guarantees(model: DataModelName) -> Vec<Guarantee> {
         return Vec::new();
     }
     let mut known = vec![Guarantee::Sequential];
-    known.extend(incrementally_checkable_guarantees(model));
+    known.extend(incremental_guarantees(model));
     known
 }
 
@@ -78,12 +78,12 @@ pub struct ConsistencyCheck {
     normalized_history: NormalizedHistory,
     check_in_real_time_order: Option<IncrementalReplayCheck>,
     /// The guarantees that ignore real time, checked on a reordered history if that makes a difference.
-    reordered_history_and_check: Option<(ReorderedHistory, IncrementalReplayCheck)>,
+    reordered_check: Option<(ReorderedHistory, IncrementalReplayCheck)>,
     sequential_search: Option<Box<dyn Decider>>,
     /// The checks for histories with appends or causal cycles.
     fallback_checks: FallbackConsistencyChecks,
     /// Violated guarantees that do not have a counterexample yet.
-    guarantees_awaiting_counterexample: VecDeque<Guarantee>,
+    awaiting_counterexample: VecDeque<Guarantee>,
     counterexample_search: Option<CounterexampleSearch>,
     wants_counterexamples: bool,
     results_by_guarantee: Vec<(Guarantee, Option<ConsistencyResult>)>,
@@ -93,9 +93,9 @@ pub struct ConsistencyCheck {
 #[derive(Default)]
 struct FallbackConsistencyChecks {
     /// The guarantees that cannot be checked incrementally because the history has appends.
-    guarantees_not_incrementally_checkable: Vec<Guarantee>,
+    batch_only_guarantees: Vec<Guarantee>,
     /// The result of the visibility check once it has run. The inner `None` means that it was inconclusive.
-    append_session_guarantee_result: Option<Option<AppendSessionGuaranteeResult>>,
+    append_sessions_result: Option<Option<AppendSessionViolations>>,
     pram_search: Option<PramOrderSearch>,
 }
 
@@ -127,23 +127,18 @@ impl ConsistencyCheck {
         options: &ConsistencyOptions,
     ) -> Self {
         let normalized_history = normalize_history(history, model, options);
-        let effective = normalized_history.history.as_ref().unwrap_or(history);
-        let mut live: Vec<Guarantee> = requested
-            .iter()
-            .copied()
-            .filter(|one| incrementally_checkable_guarantees(model).contains(one))
-            .collect();
-        let mut reordered_history_and_check = None;
+        let effective = normalized_history.history_if_changed.as_ref().unwrap_or(history);
+        let mut live: Vec<Guarantee> =
+            requested.iter().copied().filter(|one| incremental_guarantees(model).contains(one)).collect();
+        let mut reordered_check = None;
         let mut fallback = FallbackConsistencyChecks::default();
         if has_appends(history, model) {
             let is_grown = |one: &mut Guarantee| {
                 SESSION_ORDER_GUARANTEES.contains(one) || REAL_TIME_GUARANTEES.contains(one)
             };
-            fallback.guarantees_not_incrementally_checkable = live.extract_if(.., is_grown).collect();
+            fallback.batch_only_guarantees = live.extract_if(.., is_grown).collect();
             // A synthetic initial write would have to come first in every session's view.
-            if fallback.guarantees_not_incrementally_checkable.contains(&Guarantee::Pram)
-                && options.made_up == 0
-            {
+            if fallback.batch_only_guarantees.contains(&Guarantee::Pram) && options.made_up == 0 {
                 fallback.pram_search = Some(PramOrderSearch::new(history, options));
             }
         }
@@ -152,7 +147,7 @@ impl ConsistencyCheck {
         {
             let without_time = live.extract_if(.., |one| SESSION_ORDER_GUARANTEES.contains(one)).collect();
             let mut watched = IncrementalReplayCheck::new(
-                reordering.history.as_ref().unwrap_or(effective),
+                reordering.history_if_changed.as_ref().unwrap_or(effective),
                 model,
                 without_time,
                 options,
@@ -165,7 +160,7 @@ impl ConsistencyCheck {
                     fallback.pram_search = Some(PramOrderSearch::new(effective, options));
                 }
             }
-            reordered_history_and_check = Some((reordering, watched));
+            reordered_check = Some((reordering, watched));
         }
         let check_in_real_time_order =
             (!live.is_empty()).then(|| IncrementalReplayCheck::new(effective, model, live, options));
@@ -178,10 +173,10 @@ impl ConsistencyCheck {
             model,
             options: options.clone(),
             check_in_real_time_order,
-            reordered_history_and_check,
+            reordered_check,
             sequential_search: None,
             fallback_checks: fallback,
-            guarantees_awaiting_counterexample: VecDeque::new(),
+            awaiting_counterexample: VecDeque::new(),
             counterexample_search: None,
             wants_counterexamples: true,
             results_by_guarantee: requested.iter().map(|one| (*one, unknown(one))).collect(),
@@ -214,23 +209,23 @@ impl ConsistencyCheck {
         while steps_left > 0 {
             if self.has_unreplayed_events() {
                 self.replay_events(history, &mut steps_left);
-            } else if self.fallback_checks.append_session_guarantee_result.is_none()
+            } else if self.fallback_checks.append_sessions_result.is_none()
                 && self
                     .fallback_checks
-                    .guarantees_not_incrementally_checkable
+                    .batch_only_guarantees
                     .iter()
                     .any(|one| VISIBILITY_CHECKED_GUARANTEES.contains(one))
             {
                 steps_left = steps_left.saturating_sub(history.operations().len() as u64);
-                self.fallback_checks.append_session_guarantee_result =
-                    Some(AppendSessionGuaranteeResult::from_history(history));
+                self.fallback_checks.append_sessions_result =
+                    Some(AppendSessionViolations::check_history(history));
             } else if self
                 .results_by_guarantee
                 .iter()
                 .any(|(one, found)| self.is_awaiting_final_result(*one, found))
             {
                 self.record_replay_results(history);
-            } else if let Some(guarantee) = self.guarantees_awaiting_counterexample.front().copied() {
+            } else if let Some(guarantee) = self.awaiting_counterexample.front().copied() {
                 self.advance_counterexample_search(history, guarantee, &mut steps_left);
             } else if let Some(pram) = self
                 .fallback_checks
@@ -240,32 +235,34 @@ impl ConsistencyCheck {
             {
                 pram.work(&mut steps_left);
             } else if self.results_by_guarantee.iter().any(|(_, found)| found.is_none()) {
-                self.advance_sequential_consistency_search(history, &mut steps_left);
+                self.advance_sequential_search(history, &mut steps_left);
             } else {
                 return true;
             }
         }
-        self.guarantees_awaiting_counterexample.is_empty()
+        self.awaiting_counterexample.is_empty()
             && self.results_by_guarantee.iter().all(|(_, found)| found.is_some())
     }
 
     fn normalized_or_original<'a>(&'a self, history: &'a History) -> &'a History {
-        self.normalized_history.history.as_ref().unwrap_or(history)
+        self.normalized_history.history_if_changed.as_ref().unwrap_or(history)
     }
 
     fn has_unreplayed_events(&self) -> bool {
-        let fallback = self.reordered_history_and_check.as_ref().map(|(_, watched)| watched);
+        let fallback = self.reordered_check.as_ref().map(|(_, watched)| watched);
         self.check_in_real_time_order.iter().chain(fallback).any(|watched| !watched.replayer.is_finished())
     }
 
     fn replay_events(&mut self, history: &History, steps_left: &mut u64) {
-        let Self { normalized_history, check_in_real_time_order, reordered_history_and_check, .. } = self;
-        let effective = normalized_history.history.as_ref().unwrap_or(history);
+        let Self { normalized_history, check_in_real_time_order, reordered_check, .. } = self;
+        let effective = normalized_history.history_if_changed.as_ref().unwrap_or(history);
         if let Some(watched) = check_in_real_time_order {
             watched.replayer.replay_events(effective, steps_left);
         }
-        if let Some((reordering, watched)) = reordered_history_and_check {
-            watched.replayer.replay_events(reordering.history.as_ref().unwrap_or(effective), steps_left);
+        if let Some((reordering, watched)) = reordered_check {
+            watched
+                .replayer
+                .replay_events(reordering.history_if_changed.as_ref().unwrap_or(effective), steps_left);
         }
     }
 
@@ -273,7 +270,7 @@ impl ConsistencyCheck {
     fn status_after_replay(&self, guarantee: Guarantee) -> GuaranteeStatus {
         if let Some(pram) = self.fallback_checks.pram_search.as_ref().filter(|pram| {
             let is_known = *pram.answer() != OrderSearchStatus::Unsupported
-                || !self.fallback_checks.guarantees_not_incrementally_checkable.is_empty();
+                || !self.fallback_checks.batch_only_guarantees.is_empty();
             guarantee == Guarantee::Pram && is_known
         }) {
             return match pram.answer() {
@@ -287,19 +284,18 @@ impl ConsistencyCheck {
                 ),
             };
         }
-        if self.fallback_checks.guarantees_not_incrementally_checkable.contains(&guarantee) {
+        if self.fallback_checks.batch_only_guarantees.contains(&guarantee) {
             if !VISIBILITY_CHECKED_GUARANTEES.contains(&guarantee) {
                 return GuaranteeStatus::Undecided(APPENDS_UNCHECKED_REASON.to_string());
             }
-            let visible =
-                self.fallback_checks.append_session_guarantee_result.as_ref().and_then(Option::as_ref);
+            let visible = self.fallback_checks.append_sessions_result.as_ref().and_then(Option::as_ref);
             return match visible.map(|visible| visible.violations.iter().any(|(one, _)| *one == guarantee)) {
                 Some(true) => GuaranteeStatus::Broken { at: u64::MAX },
                 Some(false) => GuaranteeStatus::Holds,
                 None => GuaranteeStatus::Undecided(AMBIGUOUS_VISIBILITY_REASON.to_string()),
             };
         }
-        if let Some((reordering, watched)) = &self.reordered_history_and_check
+        if let Some((reordering, watched)) = &self.reordered_check
             && watched.guarantees.contains(&guarantee)
         {
             return match reordering.has_causal_cycle {
@@ -332,11 +328,11 @@ impl ConsistencyCheck {
                 }
                 GuaranteeStatus::Holds => ConsistencyResult::Holds(ConsistencyWitness {
                     order: None,
-                    figures: self.describe_witness_measurements(*guarantee),
+                    figures: self.describe_witness_stats(*guarantee),
                 }),
                 GuaranteeStatus::Undecided(why) => ConsistencyResult::Undecided(why),
                 GuaranteeStatus::Broken { .. }
-                    if !self.fallback_checks.guarantees_not_incrementally_checkable.contains(guarantee)
+                    if !self.fallback_checks.batch_only_guarantees.contains(guarantee)
                         && self.could_violation_be_spurious(*guarantee) =>
                 {
                     ConsistencyResult::Undecided(AMBIGUOUS_APPENDS_REASON.to_string())
@@ -351,7 +347,7 @@ impl ConsistencyCheck {
         }
         for (guarantee, finding) in found {
             if self.wants_counterexamples && matches!(finding, ConsistencyResult::Broken(_)) {
-                self.guarantees_awaiting_counterexample.push_back(guarantee);
+                self.awaiting_counterexample.push_back(guarantee);
             }
             self.set_result(guarantee, finding);
         }
@@ -364,7 +360,7 @@ impl ConsistencyCheck {
         is_cell
             && is_small
             && self.fallback_checks.pram_search.is_none()
-            && self.fallback_checks.guarantees_not_incrementally_checkable.is_empty()
+            && self.fallback_checks.batch_only_guarantees.is_empty()
     }
 
     /// Whether a guarantee has no finding yet and is not waiting for a search.
@@ -394,7 +390,7 @@ impl ConsistencyCheck {
     }
 
     /// A sentence with the measurements for a guarantee that holds.
-    fn describe_witness_measurements(&self, guarantee: Guarantee) -> Option<String> {
+    fn describe_witness_stats(&self, guarantee: Guarantee) -> Option<String> {
         let watch = &self.check_in_real_time_order.as_ref()?.replayer.checker;
         match guarantee {
             Guarantee::BoundedStaleness => {
@@ -428,15 +424,14 @@ impl ConsistencyCheck {
             let proof = explain.proof(history);
             self.set_result(guarantee, ConsistencyResult::Broken(Some(proof)));
             self.counterexample_search = None;
-            self.guarantees_awaiting_counterexample.pop_front();
+            self.awaiting_counterexample.pop_front();
         }
     }
 
     fn start_counterexample_search(&self, history: &History, guarantee: Guarantee) -> CounterexampleSearch {
         let effective = self.normalized_or_original(history);
         let whole = |effective: &History| {
-            let (all, figures) =
-                (CounterexampleSuspects::ShrinkFromAllOperations, ExpectedCounterAndBankTotals::default());
+            let (all, figures) = (CounterexampleSuspects::ShrinkFromAllOperations, ExpectedTotals::default());
             CounterexampleSearch::new(
                 guarantee,
                 self.model,
@@ -449,21 +444,17 @@ impl ConsistencyCheck {
         };
         if guarantee == Guarantee::Pram && self.fallback_checks.pram_search.is_some() {
             // Use the original history if it has appends, and otherwise the one without the synthetic initial writes.
-            let effective = if self.fallback_checks.guarantees_not_incrementally_checkable.is_empty() {
-                effective
-            } else {
-                history
-            };
+            let effective =
+                if self.fallback_checks.batch_only_guarantees.is_empty() { effective } else { history };
             return whole(effective).using_pram_search();
         }
-        if self.fallback_checks.guarantees_not_incrementally_checkable.contains(&guarantee) {
-            let visible =
-                self.fallback_checks.append_session_guarantee_result.as_ref().and_then(Option::as_ref);
+        if self.fallback_checks.batch_only_guarantees.contains(&guarantee) {
+            let visible = self.fallback_checks.append_sessions_result.as_ref().and_then(Option::as_ref);
             let broken =
                 visible.iter().flat_map(|visible| &visible.violations).find(|(one, _)| *one == guarantee);
             let suspects = broken
                 .map_or(CounterexampleSuspects::ShrinkFromAllOperations, |(_, suspects)| suspects.clone());
-            let figures = ExpectedCounterAndBankTotals::default();
+            let figures = ExpectedTotals::default();
             return CounterexampleSearch::new(
                 guarantee,
                 self.model,
@@ -474,11 +465,14 @@ impl ConsistencyCheck {
                 figures,
             );
         }
-        if let Some((reordering, watched)) = &self.reordered_history_and_check
+        if let Some((reordering, watched)) = &self.reordered_check
             && watched.guarantees.contains(&guarantee)
         {
-            let effective =
-                reordering.history.as_ref().filter(|_| !reordering.has_causal_cycle).unwrap_or(effective);
+            let effective = reordering
+                .history_if_changed
+                .as_ref()
+                .filter(|_| !reordering.has_causal_cycle)
+                .unwrap_or(effective);
             let watched =
                 watched.replayer.checker.start_counterexample_search(effective, guarantee, u64::MAX);
             return watched.unwrap_or_else(|| whole(effective)).ignoring_real_time();
@@ -489,9 +483,9 @@ impl ConsistencyCheck {
         watched.unwrap_or_else(|| whole(effective))
     }
 
-    fn advance_sequential_consistency_search(&mut self, history: &History, steps_left: &mut u64) {
+    fn advance_sequential_search(&mut self, history: &History, steps_left: &mut u64) {
         if self.sequential_search.is_none() {
-            let decider = sequential::choose_sequential_consistency_search(
+            let decider = sequential::choose_sequential_search(
                 self.model,
                 self.normalized_or_original(history),
                 &self.options,
@@ -510,12 +504,12 @@ impl ConsistencyCheck {
             }
             OrderSearchStatus::Violated if self.could_violation_be_spurious(Guarantee::Sequential) => {
                 // Search the original history, whose appends need no matching.
-                self.normalized_history = NormalizedHistory { history: None, has_ambiguous_appends: false };
+                self.normalized_history = NormalizedHistory { history_if_changed: None, has_ambiguous_appends: false };
                 self.sequential_search = Some(sequential::generic_model_search(self.model, history, &self.options));
                 return;
             }
             OrderSearchStatus::Violated => {
-                self.guarantees_awaiting_counterexample.extend(self.wants_counterexamples.then_some(Guarantee::Sequential));
+                self.awaiting_counterexample.extend(self.wants_counterexamples.then_some(Guarantee::Sequential));
                 ConsistencyResult::Broken(None)
             }
             OrderSearchStatus::LimitExceeded => ConsistencyResult::Undecided(

@@ -25,9 +25,9 @@ use std::sync::Arc;
 use smallvec::{SmallVec, smallvec};
 
 use super::reads_from::{OUT_OF_MEMORY_REASON, VectorClock, VectorClockEntryLimit};
-use super::{CounterexampleSuspects, FirstViolationByGuarantee, HistoryPositionInterval};
+use super::{ConditionInterval, CounterexampleSuspects, FirstViolationByGuarantee};
 use crate::history::{History, Operation, Outcome};
-use crate::models::{Set, SetCall, model_call_as_invoked, model_call_with_outcome};
+use crate::models::{SetCall, SetModel, model_call_as_invoked, model_call_with_outcome};
 use crate::names::Guarantee;
 use crate::value::Value;
 
@@ -90,7 +90,7 @@ pub(super) struct GrowOnlySetChecker {
     first_removal_at: Option<u64>,
     /// Position of the first read whose writer is ambiguous.
     first_ambiguous_read_at: Option<u64>,
-    pub lost_element_intervals: Vec<HistoryPositionInterval>,
+    pub lost_element_intervals: Vec<ConditionInterval>,
     /// Position of the first completed read.
     first_read_at: Option<u64>,
     /// Elements that are known in advance to be added more than once.
@@ -177,7 +177,7 @@ impl GrowOnlySetChecker {
                 (operation.invoked, format!("process {process} {why}"))
             });
         }
-        match model_call_as_invoked(&Set, operation) {
+        match model_call_as_invoked(&SetModel, operation) {
             Some(SetCall::Add(value)) => {
                 let element = self.intern_element(&operation.key, &value);
                 let own_session = &mut self.sessions[session as usize];
@@ -225,7 +225,7 @@ impl GrowOnlySetChecker {
             self.sessions[session as usize].pending_op_index = None;
         }
         let position = operation.completed.unwrap_or(operation.invoked);
-        match (model_call_as_invoked(&Set, operation), model_call_with_outcome(&Set, operation)) {
+        match (model_call_as_invoked(&SetModel, operation), model_call_with_outcome(&SetModel, operation)) {
             (Some(SetCall::Add(value)), known) => {
                 let element = self.intern_element(&operation.key, &value);
                 let succeeded = known.is_some();
@@ -265,7 +265,7 @@ impl GrowOnlySetChecker {
                 let suspect_operations =
                     CounterexampleSuspects::ShrinkFromOperations(smallvec![op_index, by]);
                 violations.record_for_all_guarantees(position, &suspect_operations);
-                self.lost_element_intervals.push(HistoryPositionInterval {
+                self.lost_element_intervals.push(ConditionInterval {
                     start_position: position,
                     end_position: None,
                     suspect_operations,
@@ -337,7 +337,7 @@ impl GrowOnlySetChecker {
         if element.additions.is_empty() {
             let found: SmallVec<[u32; 6]> =
                 std::iter::once(op_index).chain(element.failed_additions.iter().copied()).collect();
-            lost_element_intervals.push(HistoryPositionInterval {
+            lost_element_intervals.push(ConditionInterval {
                 start_position: position,
                 end_position: None,
                 suspect_operations: CounterexampleSuspects::ShrinkFromOperations(found.clone()),
@@ -465,7 +465,7 @@ impl GrowOnlySetChecker {
                 let found = std::iter::once(op_index)
                     .chain(element.additions.iter().map(|added| added.op_index))
                     .collect();
-                lost_element_intervals.push(HistoryPositionInterval {
+                lost_element_intervals.push(ConditionInterval {
                     start_position: position,
                     end_position: None,
                     suspect_operations: CounterexampleSuspects::ShrinkFromOperations(found),

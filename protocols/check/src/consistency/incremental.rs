@@ -7,24 +7,24 @@ use std::sync::Arc;
 use smallvec::smallvec;
 
 use super::causal::CausalChecker;
-use super::convergence::{ConvergenceChecker, ObjectKind};
+use super::convergence::{ConvergenceChecker, ConvergentDataType};
 use super::grow_only_set::GrowOnlySetChecker;
 use super::proof::CounterexampleSearch;
 use super::reads_from::{
-    OUT_OF_MEMORY_REASON, OperationCompletionEffect, ReadSource, ReadsFromGraph, VectorClockEntryLimit,
+    CompletionEffect, OUT_OF_MEMORY_REASON, ReadSource, ReadsFromGraph, VectorClockEntryLimit,
 };
 use super::recency::{StaleReadChecker, Staleness};
-use super::reorder::AmbiguousWriterInfo;
+use super::reorder::AmbiguousWriters;
 use super::session_views::SessionViewChecker;
 use super::sessions::SessionGuaranteeChecker;
 use super::sums::{BalanceConservationChecker, CounterBoundsChecker};
 use super::{
-    ConsistencyOptions, CounterexampleSuspects, EventTimes, FirstViolationByGuarantee,
-    HistoryPositionInterval, OpIndexes,
+    ConditionInterval, ConsistencyOptions, CounterexampleSuspects, EventTimes, FirstViolationByGuarantee,
+    OpIndexes,
 };
 use crate::history::{History, Operation, ordered_events};
 use crate::names::{DataModelName, Guarantee};
-use crate::proof::ExpectedCounterAndBankTotals;
+use crate::proof::ExpectedTotals;
 
 /// The status of a guarantee.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,7 +53,7 @@ struct RegisterCheckers {
 }
 
 #[derive(Clone, Debug)]
-enum ObjectCheckers {
+enum CheckersByDataType {
     Registers(Box<RegisterCheckers>),
     Set(Box<GrowOnlySetChecker>),
     Counter(BTreeMap<Option<Arc<str>>, CounterBoundsChecker>),
@@ -65,7 +65,7 @@ enum ObjectCheckers {
 /// An incremental checker for the weaker guarantees. The owner of the history reports each event to it, in order.
 #[derive(Clone, Debug)]
 pub struct IncrementalConsistencyChecker {
-    object_checkers: ObjectCheckers,
+    data_type_checkers: CheckersByDataType,
     convergence_checker: Option<ConvergenceChecker>,
     model: DataModelName,
     options: ConsistencyOptions,
@@ -87,7 +87,7 @@ pub(super) const REAL_TIME_GUARANTEES: [Guarantee; 3] =
     [Guarantee::RegularRegister, Guarantee::BoundedStaleness, Guarantee::NoLostWrite];
 
 /// The guarantees that a [`IncrementalConsistencyChecker`] can check for `model`.
-pub(super) fn incrementally_checkable_guarantees(model: DataModelName) -> Vec<Guarantee> {
+pub(super) fn incremental_guarantees(model: DataModelName) -> Vec<Guarantee> {
     let (sessions, recency) = (SESSION_ORDER_GUARANTEES.iter(), REAL_TIME_GUARANTEES.iter());
     match model {
         DataModelName::Register | DataModelName::CasRegister | DataModelName::Kv => {
@@ -109,11 +109,11 @@ impl IncrementalConsistencyChecker {
         let has = |some: &[Guarantee]| requested.iter().any(|one| some.contains(one));
         let mut subject = None;
         let limit = VectorClockEntryLimit::from_memory_bytes(options.memory);
-        let object_checkers = match model {
+        let data_type_checkers = match model {
             DataModelName::Register | DataModelName::CasRegister | DataModelName::Kv => {
-                subject = Some(ObjectKind::Registers);
+                subject = Some(ConvergentDataType::Registers);
                 let of_views = [Guarantee::Pram, Guarantee::Causal];
-                ObjectCheckers::Registers(Box::new(RegisterCheckers {
+                CheckersByDataType::Registers(Box::new(RegisterCheckers {
                     needs_reads_from: has(&SESSION_ORDER_GUARANTEES),
                     reads_from: ReadsFromGraph::new(limit),
                     session_checker: SessionGuaranteeChecker::default(),
@@ -129,20 +129,20 @@ impl IncrementalConsistencyChecker {
                 }))
             }
             DataModelName::Set => {
-                subject = Some(ObjectKind::Set);
-                ObjectCheckers::Set(Box::new(GrowOnlySetChecker::new(limit)))
+                subject = Some(ConvergentDataType::Set);
+                CheckersByDataType::Set(Box::new(GrowOnlySetChecker::new(limit)))
             }
-            DataModelName::Counter => ObjectCheckers::Counter(BTreeMap::new()),
-            DataModelName::Bank => ObjectCheckers::Bank(
+            DataModelName::Counter => CheckersByDataType::Counter(BTreeMap::new()),
+            DataModelName::Bank => CheckersByDataType::Bank(
                 BTreeMap::new(),
                 BalanceConservationChecker::new(options.accounts.as_ref()),
             ),
-            _ => ObjectCheckers::Unsupported,
+            _ => CheckersByDataType::Unsupported,
         };
         let wants_convergence = has(&[Guarantee::Convergent]);
         let convergence = subject.filter(|_| wants_convergence);
         Self {
-            object_checkers,
+            data_type_checkers,
             convergence_checker: convergence.map(|subject| ConvergenceChecker::new(subject, options.settle)),
             model,
             options: options.clone(),
@@ -151,15 +151,17 @@ impl IncrementalConsistencyChecker {
     }
 
     /// Supplies facts that are known in advance because the history is complete.
-    pub(super) fn with_known_ambiguities(mut self, ambiguities: &AmbiguousWriterInfo) -> Self {
-        match &mut self.object_checkers {
-            ObjectCheckers::Registers(cells) => {
+    pub(super) fn with_known_ambiguities(mut self, ambiguities: &AmbiguousWriters) -> Self {
+        match &mut self.data_type_checkers {
+            CheckersByDataType::Registers(cells) => {
                 cells.reads_from.set_known_ambiguous_operations(ambiguities.ambiguous_op_indexes.clone())
             }
-            ObjectCheckers::Set(elements) => {
+            CheckersByDataType::Set(elements) => {
                 elements.set_repeatedly_added_elements(ambiguities.repeatedly_added_elements.clone())
             }
-            ObjectCheckers::Counter(_) | ObjectCheckers::Bank(..) | ObjectCheckers::Unsupported => {}
+            CheckersByDataType::Counter(_)
+            | CheckersByDataType::Bank(..)
+            | CheckersByDataType::Unsupported => {}
         }
         self
     }
@@ -171,8 +173,8 @@ impl IncrementalConsistencyChecker {
 
     /// Updates the checker for the invocation of the operation at this index of the history.
     pub fn on_invoke(&mut self, history: &History, op_index: u32) {
-        match &mut self.object_checkers {
-            ObjectCheckers::Registers(cells) => {
+        match &mut self.data_type_checkers {
+            CheckersByDataType::Registers(cells) => {
                 if cells.needs_reads_from && cells.reads_from.uncheckable_position_and_reason().is_none() {
                     cells.reads_from.on_invoke(history, op_index);
                 }
@@ -180,12 +182,12 @@ impl IncrementalConsistencyChecker {
                     recency.on_invoke(history, op_index);
                 }
             }
-            ObjectCheckers::Set(elements) => elements.on_invoke(history, op_index),
-            ObjectCheckers::Counter(counters) => {
+            CheckersByDataType::Set(elements) => elements.on_invoke(history, op_index),
+            CheckersByDataType::Counter(counters) => {
                 let key = history.operations()[op_index as usize].key.clone();
                 counters.entry(key).or_default().on_invoke(history, op_index);
             }
-            ObjectCheckers::Bank(..) | ObjectCheckers::Unsupported => {}
+            CheckersByDataType::Bank(..) | CheckersByDataType::Unsupported => {}
         }
         if let Some(convergence) = &mut self.convergence_checker {
             convergence.on_invoke(history, op_index);
@@ -194,20 +196,20 @@ impl IncrementalConsistencyChecker {
 
     /// Updates the checker for the completion of the operation at this index of the history.
     pub fn on_complete(&mut self, history: &History, op_index: u32) {
-        let Self { object_checkers, convergence_checker, options, violations, .. } = self;
+        let Self { data_type_checkers, convergence_checker, options, violations, .. } = self;
         let times = &options.times;
-        match object_checkers {
-            ObjectCheckers::Registers(cells) => cells.on_complete(history, op_index, times, violations),
-            ObjectCheckers::Set(elements) => elements.on_complete(history, op_index, violations),
-            ObjectCheckers::Counter(counters) => {
+        match data_type_checkers {
+            CheckersByDataType::Registers(cells) => cells.on_complete(history, op_index, times, violations),
+            CheckersByDataType::Set(elements) => elements.on_complete(history, op_index, violations),
+            CheckersByDataType::Counter(counters) => {
                 let key = history.operations()[op_index as usize].key.clone();
                 counters.entry(key).or_default().on_complete(history, op_index, violations);
             }
-            ObjectCheckers::Bank(banks, first) => {
+            CheckersByDataType::Bank(banks, first) => {
                 let key = history.operations()[op_index as usize].key.clone();
                 banks.entry(key).or_insert_with(|| first.clone()).on_complete(history, op_index, violations);
             }
-            ObjectCheckers::Unsupported => {}
+            CheckersByDataType::Unsupported => {}
         }
         if let Some(convergence_checker) = convergence_checker {
             convergence_checker.on_complete(history, op_index, times);
@@ -216,10 +218,12 @@ impl IncrementalConsistencyChecker {
 
     /// The approximate number of extra steps needed to check a completion.
     fn estimated_steps_to_check(&self, operation: &Operation) -> u64 {
-        match &self.object_checkers {
-            ObjectCheckers::Set(elements) => elements.estimated_steps_to_check(operation),
-            ObjectCheckers::Registers(cells) => cells.reads_from.session_by_process.len() as u64 / 32,
-            ObjectCheckers::Counter(_) | ObjectCheckers::Bank(..) | ObjectCheckers::Unsupported => 0,
+        match &self.data_type_checkers {
+            CheckersByDataType::Set(elements) => elements.estimated_steps_to_check(operation),
+            CheckersByDataType::Registers(cells) => cells.reads_from.session_by_process.len() as u64 / 32,
+            CheckersByDataType::Counter(_)
+            | CheckersByDataType::Bank(..)
+            | CheckersByDataType::Unsupported => 0,
         }
     }
 
@@ -246,7 +250,7 @@ impl IncrementalConsistencyChecker {
         // Later reads can undo these violations, so the counterexample must consider the whole prefix.
         let whole = matches!(guarantee, Guarantee::Convergent | Guarantee::NoLostWrite);
         let at = if whole { position } else { since };
-        let mut figures = ExpectedCounterAndBankTotals::default();
+        let mut figures = ExpectedTotals::default();
         if let CounterexampleSuspects::ExactCounterexample(op_indexes) = suspects
             && let Some(op_index) = op_indexes.last()
         {
@@ -258,7 +262,7 @@ impl IncrementalConsistencyChecker {
 
     /// The stalest reads so far, by versions and by time.
     pub fn stalest_reads(&self) -> Option<(Staleness, Staleness)> {
-        let ObjectCheckers::Registers(cells) = &self.object_checkers else { return None };
+        let CheckersByDataType::Registers(cells) = &self.data_type_checkers else { return None };
         let recency = cells.stale_read_checker.as_ref()?;
         Some((recency.stalest_read_by_versions, recency.stalest_read_by_time))
     }
@@ -270,24 +274,26 @@ impl IncrementalConsistencyChecker {
 
     /// The bounds on the counter read at this index of the history.
     fn counter_read_bounds(&self, op_index: u32) -> Option<(i128, i128)> {
-        let ObjectCheckers::Counter(counters) = &self.object_checkers else { return None };
+        let CheckersByDataType::Counter(counters) = &self.data_type_checkers else { return None };
         counters.values().find_map(|intervals| intervals.bounds_for_read(op_index))
     }
 
     /// A bank's expected total, if known.
     fn expected_bank_total(&self, key: &Option<Arc<str>>) -> Option<i128> {
-        let ObjectCheckers::Bank(banks, _) = &self.object_checkers else { return None };
+        let CheckersByDataType::Bank(banks, _) = &self.data_type_checkers else { return None };
         banks.get(key)?.expected_total()
     }
 
     /// The periods of violation, for guarantees whose violations can be temporary.
-    fn violation_intervals(&self, guarantee: Guarantee) -> &[HistoryPositionInterval] {
-        match (guarantee, &self.object_checkers, &self.convergence_checker) {
+    fn violation_intervals(&self, guarantee: Guarantee) -> &[ConditionInterval] {
+        match (guarantee, &self.data_type_checkers, &self.convergence_checker) {
             (Guarantee::Convergent, _, Some(convergence)) => &convergence.divergence_intervals,
-            (Guarantee::NoLostWrite, ObjectCheckers::Registers(cells), _) => {
+            (Guarantee::NoLostWrite, CheckersByDataType::Registers(cells), _) => {
                 cells.stale_read_checker.as_ref().map_or(&[], |recency| &recency.lost_write_intervals)
             }
-            (Guarantee::NoLostWrite, ObjectCheckers::Set(elements), _) => &elements.lost_element_intervals,
+            (Guarantee::NoLostWrite, CheckersByDataType::Set(elements), _) => {
+                &elements.lost_element_intervals
+            }
             _ => &[],
         }
     }
@@ -319,11 +325,11 @@ impl IncrementalConsistencyChecker {
                     .to_string()
             });
         }
-        match &self.object_checkers {
-            ObjectCheckers::Registers(cells) => cells.undecided_reason(guarantee, position),
-            ObjectCheckers::Set(elements) => elements.undecided_reason(guarantee, position),
-            ObjectCheckers::Bank(..) | ObjectCheckers::Counter(_) => None,
-            ObjectCheckers::Unsupported => {
+        match &self.data_type_checkers {
+            CheckersByDataType::Registers(cells) => cells.undecided_reason(guarantee, position),
+            CheckersByDataType::Set(elements) => elements.undecided_reason(guarantee, position),
+            CheckersByDataType::Bank(..) | CheckersByDataType::Counter(_) => None,
+            CheckersByDataType::Unsupported => {
                 Some("this guarantee does not apply to this kind of object".to_string())
             }
         }
@@ -347,7 +353,7 @@ impl RegisterCheckers {
             return;
         }
         match self.reads_from.on_complete(history, op_index) {
-            Some(OperationCompletionEffect::OperationCompleted { session, operation: step }) => {
+            Some(CompletionEffect::ReadOrWrote { session, operation: step }) => {
                 if step.read_source == Some(ReadSource::NeverWritten) {
                     let mut found: OpIndexes = smallvec![step.op_index];
                     if SESSION_ORDER_GUARANTEES.iter().any(|one| violations.is_still_checked(*one)) {
@@ -368,7 +374,7 @@ impl RegisterCheckers {
                     views.check_operation(reads_from, session, step, at, violations);
                 }
             }
-            Some(OperationCompletionEffect::ObservedWriteFailed { op_index, observer_op_index }) => {
+            Some(CompletionEffect::ObservedWriteFailed { op_index, observer_op_index }) => {
                 record_session_violations(
                     violations,
                     at,
@@ -395,7 +401,7 @@ impl RegisterCheckers {
                         .to_string(),
                 )
             } else if guarantee == Guarantee::NoLostWrite
-                && recency.missing_write_intervals.iter().any(|span| span.contains(position))
+                && recency.missed_write_intervals.iter().any(|span| span.contains(position))
             {
                 Some(
                     "the last read missed an acknowledged write; another read is needed to tell whether the write \

@@ -161,13 +161,13 @@ enum CounterexampleSuspects {
 
 /// A period between two positions during which some condition held, such as a write being missing.
 #[derive(Clone, Debug)]
-struct HistoryPositionInterval {
+struct ConditionInterval {
     start_position: u64,
     end_position: Option<u64>,
     suspect_operations: CounterexampleSuspects,
 }
 
-impl HistoryPositionInterval {
+impl ConditionInterval {
     fn contains(&self, position: u64) -> bool {
         self.start_position <= position && self.end_position.is_none_or(|until| until > position)
     }

@@ -13,7 +13,7 @@ use crate::value::Value;
 #[derive(Debug)]
 pub(super) struct NormalizedHistory {
     /// The normalised history, or `None` if nothing changed. Operations keep their IDs.
-    pub history: Option<History>,
+    pub history_if_changed: Option<History>,
     /// Whether repeated pieces were matched to their appends in one of several possible ways. A guarantee that holds
     /// then really holds, but a violation may be spurious.
     pub has_ambiguous_appends: bool,
@@ -25,17 +25,18 @@ pub(super) fn normalize_history(
     model: DataModelName,
     options: &ConsistencyOptions,
 ) -> NormalizedHistory {
-    let mut normalized = NormalizedHistory { history: None, has_ambiguous_appends: false };
+    let mut normalized = NormalizedHistory { history_if_changed: None, has_ambiguous_appends: false };
     if !model.is_register_like() {
         return normalized;
     }
     if let Ok(Some(unfolded)) = rewrite_appends_as_cas(history) {
         normalized.has_ambiguous_appends = has_duplicate_appends(history);
-        normalized.history = Some(unfolded.history);
+        normalized.history_if_changed = Some(unfolded.history);
     }
     if options.made_up > 0 {
-        let current = normalized.history.as_ref().unwrap_or(history);
-        normalized.history = without_initial_writes(current, options.made_up).or(normalized.history);
+        let current = normalized.history_if_changed.as_ref().unwrap_or(history);
+        normalized.history_if_changed =
+            without_initial_writes(current, options.made_up).or(normalized.history_if_changed);
     }
     normalized
 }
@@ -96,7 +97,7 @@ mod tests {
         history.record_invocation(4, Invocation::new(2, 1, "delete", None, smallvec![])).unwrap();
         history.record_completion(5, 2, Outcome::Ok, smallvec![]).unwrap();
         let setting = ConsistencyOptions { made_up: 1, ..ConsistencyOptions::default() };
-        let normalized = normalize_history(&history, DataModelName::Kv, &setting).history.unwrap();
+        let normalized = normalize_history(&history, DataModelName::Kv, &setting).history_if_changed.unwrap();
         let [swap, delete] = normalized.operations() else { panic!("two are left") };
         assert_eq!(swap.input.as_slice(), [Value::Nil, 6.into()]);
         assert_eq!((&*delete.function, delete.input.as_slice()), ("write", [Value::Int(5)].as_slice()));

@@ -15,7 +15,7 @@ use super::{ConsistencyOptions, CounterexampleSuspects, GuaranteeStatus};
 use crate::history::{History, Operation, Outcome};
 use crate::models::{Any, SingleValueModel};
 use crate::names::{DataModelName, Guarantee};
-use crate::proof::{ExpectedCounterAndBankTotals, ProofCandidateOperations, ProofShrinker, ViolationProof};
+use crate::proof::{ExpectedTotals, ProofCandidateOperations, ProofShrinker, ViolationProof};
 use crate::value::Values;
 
 /// The steps after which a trial's search is abandoned as inconclusive.
@@ -34,7 +34,7 @@ pub struct CounterexampleSearch {
     options: ConsistencyOptions,
     violation_position: u64,
     has_several_keys: bool,
-    expected_counter_and_bank_totals: ExpectedCounterAndBankTotals,
+    expected_totals: ExpectedTotals,
     candidate_operations: ProofCandidateOperations<Any>,
     shrinker: ProofShrinker,
     running_shrink_trial: Option<ShrinkTrial>,
@@ -43,7 +43,7 @@ pub struct CounterexampleSearch {
     /// Whether PRAM is checked by a search for each session.
     uses_pram_search: bool,
     /// Whether it remains to be confirmed that the initial suspects violate the guarantee on their own.
-    needs_suspects_confirmed: bool,
+    suspects_are_unconfirmed: bool,
     is_finished: bool,
 }
 
@@ -57,7 +57,7 @@ impl CounterexampleSearch {
         history: &History,
         position: u64,
         suspects: &CounterexampleSuspects,
-        expected_counter_and_bank_totals: ExpectedCounterAndBankTotals,
+        expected_totals: ExpectedTotals,
     ) -> Self {
         let candidate_operations: Vec<Operation> =
             history.operations().iter().map_while(|one| one.as_of_position(position)).collect();
@@ -83,13 +83,13 @@ impl CounterexampleSearch {
             options: options.clone(),
             violation_position: position,
             has_several_keys,
-            expected_counter_and_bank_totals,
+            expected_totals,
             shrinker: ProofShrinker::new(keep, |position| candidate_operations.is_read_only(position)),
             candidate_operations,
             running_shrink_trial: None,
             ignores_real_time: false,
             uses_pram_search: false,
-            needs_suspects_confirmed: matches!(suspects, CounterexampleSuspects::ShrinkFromOperations(_)),
+            suspects_are_unconfirmed: matches!(suspects, CounterexampleSuspects::ShrinkFromOperations(_)),
             is_finished: matches!(suspects, CounterexampleSuspects::ExactCounterexample(_)),
         }
     }
@@ -114,7 +114,7 @@ impl CounterexampleSearch {
         while !self.is_finished && *steps_left > 0 {
             *steps_left = steps_left.saturating_sub(1);
             match self.running_shrink_trial.take() {
-                None if self.needs_suspects_confirmed => {
+                None if self.suspects_are_unconfirmed => {
                     self.start_trial(&self.shrinker.is_operation_kept.clone(), steps_left)
                 }
                 None => {
@@ -134,7 +134,7 @@ impl CounterexampleSearch {
 
     /// Records a trial's result: whether the violation remained, or `None` if the trial was inconclusive.
     fn record_trial_result(&mut self, is_violated: Option<bool>) {
-        if !std::mem::take(&mut self.needs_suspects_confirmed) {
+        if !std::mem::take(&mut self.suspects_are_unconfirmed) {
             self.shrinker.record_trial_result(is_violated);
         } else if is_violated != Some(true) {
             // The initial suspects are not enough, so start from all operations.
@@ -155,10 +155,7 @@ impl CounterexampleSearch {
         setting.times = setting.times.with_position_offset(shift);
         setting.made_up = 0;
         self.running_shrink_trial = Some(if self.guarantee == Guarantee::Sequential {
-            ShrinkTrial::OrderSearch(
-                sequential::choose_sequential_consistency_search(self.model, &history, &setting),
-                0,
-            )
+            ShrinkTrial::OrderSearch(sequential::choose_sequential_search(self.model, &history, &setting), 0)
         } else if self.uses_pram_search {
             ShrinkTrial::OrderSearch(Box::new(PramOrderSearch::new(&history, &setting)), 0)
         } else {
@@ -172,7 +169,7 @@ impl CounterexampleSearch {
                     return;
                 }
                 watch = watch.with_known_ambiguities(&timeless.known_ambiguities);
-                history = timeless.history.unwrap_or(history);
+                history = timeless.history_if_changed.unwrap_or(history);
             }
             ShrinkTrial::Replay(Box::new((HistoryReplay::new(watch, &history), history)))
         });
@@ -182,7 +179,7 @@ impl CounterexampleSearch {
     /// positions.
     fn history_of_kept_operations(&self, is_operation_kept: &[bool]) -> Option<(History, u64)> {
         let pool = &self.candidate_operations.operations;
-        let helps = self.candidate_operations.mark_possible_enabling_ops(is_operation_kept, false);
+        let helps = self.candidate_operations.enabling_ops_mask(is_operation_kept, false);
         let forgotten: Vec<usize> = (0..pool.len()).filter(|index| helps[*index]).collect();
         let shift = forgotten.len() as u64 * 2;
         let mut operations = Vec::new();
@@ -230,7 +227,7 @@ impl CounterexampleSearch {
             of: pool.len() as u64,
             minimal: self.shrinker.is_minimal && self.is_finished,
             whys: Vec::new(),
-            expected_totals: self.expected_counter_and_bank_totals,
+            expected_totals: self.expected_totals,
             model: Some(self.model),
         }
     }

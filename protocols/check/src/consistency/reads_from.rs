@@ -154,9 +154,9 @@ pub(super) struct SessionWritesToKey {
 
 /// The effect of a completion on the graph.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum OperationCompletionEffect {
+pub(super) enum CompletionEffect {
     /// An operation read, wrote, or did both in that order.
-    OperationCompleted { session: u32, operation: SessionOperation },
+    ReadOrWrote { session: u32, operation: SessionOperation },
     /// A write failed although its value had been read.
     ObservedWriteFailed { op_index: u32, observer_op_index: u32 },
 }
@@ -261,7 +261,7 @@ impl ReadsFromGraph {
     }
 
     /// Accounts for `added_count` vector clock entries, and gives up if the limit is exceeded.
-    fn count_vector_clock_entries(&mut self, added_count: u64, position: u64) {
+    fn charge_clock_entries(&mut self, added_count: u64, position: u64) {
         self.vector_clock_entry_count += added_count;
         if self.vector_clock_entry_count > self.clock_entry_limit.0 {
             self.mark_uncheckable(position, || OUT_OF_MEMORY_REASON.to_string());
@@ -421,7 +421,7 @@ impl ReadsFromGraph {
         let value_id = self.intern_value(key_id, &value_id);
         let write = self.writes.len() as u32;
         let causal_past = self.session_by_process[session as usize].causal_past.clone();
-        self.count_vector_clock_entries(causal_past.len(), operation.invoked);
+        self.charge_clock_entries(causal_past.len(), operation.invoked);
         self.writes.push(TrackedWrite {
             op_index,
             session,
@@ -438,11 +438,7 @@ impl ReadsFromGraph {
     }
 
     /// Updates the checker for the completion of the operation at this index of the history.
-    pub(super) fn on_complete(
-        &mut self,
-        history: &History,
-        op_index: u32,
-    ) -> Option<OperationCompletionEffect> {
+    pub(super) fn on_complete(&mut self, history: &History, op_index: u32) -> Option<CompletionEffect> {
         if self.vector_clock_entry_count > self.clock_entry_limit.0 {
             return None;
         }
@@ -461,7 +457,7 @@ impl ReadsFromGraph {
         }
         if operation.outcome == Outcome::Failed && write != NO_INDEX {
             if self.writes[write as usize].sequence_number > 0 {
-                return Some(OperationCompletionEffect::ObservedWriteFailed {
+                return Some(CompletionEffect::ObservedWriteFailed {
                     op_index,
                     observer_op_index: self.confirming_op_by_write[write as usize],
                 });
@@ -493,7 +489,7 @@ impl ReadsFromGraph {
             }
         }
         self.extend_causal_past(session, step, position);
-        Some(OperationCompletionEffect::OperationCompleted { session, operation: step })
+        Some(CompletionEffect::ReadOrWrote { session, operation: step })
     }
 
     /// The failed writes of the value that the given operation read.
@@ -529,7 +525,7 @@ impl ReadsFromGraph {
             self.try_confirm_write(step.own_write_id, step.op_index, position);
             past.raise_to_at_least(session, self.writes[step.own_write_id as usize].sequence_number);
         }
-        self.count_vector_clock_entries(past.len() - held, position);
+        self.charge_clock_entries(past.len() - held, position);
         let session = &mut self.session_by_process[session as usize];
         session.causal_past = past;
         session.completed_operations.push(step);

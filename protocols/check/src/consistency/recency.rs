@@ -20,7 +20,7 @@ use std::sync::Arc;
 use smallvec::{SmallVec, smallvec};
 
 use super::{
-    CounterexampleSuspects, EventTimes, FirstViolationByGuarantee, HistoryPositionInterval, OpIndexes,
+    ConditionInterval, CounterexampleSuspects, EventTimes, FirstViolationByGuarantee, OpIndexes,
     StalenessBound,
 };
 use crate::history::{History, Operation, Outcome};
@@ -31,7 +31,7 @@ use crate::value::Value;
 
 /// An operation that wrote or may have written. Times are positions plus one, so that 0 stands for the initial value.
 #[derive(Clone, Copy, Debug)]
-struct WriteWithTimes {
+struct TimedWrite {
     op_index: u32,
     invoked_at: u64,
     /// When it was acknowledged, or `u64::MAX` if it has not been.
@@ -39,8 +39,8 @@ struct WriteWithTimes {
     has_failed: bool,
 }
 
-const INITIAL_WRITE: WriteWithTimes =
-    WriteWithTimes { op_index: u32::MAX, invoked_at: 0, acknowledged_at: 0, has_failed: false };
+const INITIAL_WRITE: TimedWrite =
+    TimedWrite { op_index: u32::MAX, invoked_at: 0, acknowledged_at: 0, has_failed: false };
 
 /// The staleness of one read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -56,10 +56,10 @@ pub struct Staleness {
 
 /// A write that is currently considered missing.
 #[derive(Clone, Copy, Debug)]
-struct MissingWrite {
-    write: WriteWithTimes,
+struct MissedWrite {
+    missed_write: TimedWrite,
     /// The invocation time of the read that missed it.
-    missing_read_invoked_at: u64,
+    missed_by_read_invoked_at: u64,
     /// The index of the period during which the write is missing, in the checker's list of such periods.
     interval_index: usize,
 }
@@ -70,25 +70,25 @@ struct StaleRead {
     op_index: u32,
     invoked_at: u64,
     completed_at: u64,
-    returned_write: WriteWithTimes,
+    returned_write: TimedWrite,
 }
 
 #[derive(Clone, Debug, Default)]
 struct KeyStalenessState {
     /// Acknowledged writes in completion order, each with the running maximum of their invocation times.
-    acked_writes_with_max_invocation: Vec<(WriteWithTimes, u64)>,
+    acked_writes_with_max_invocation: Vec<(TimedWrite, u64)>,
     /// Pairs of a write's completion time and the invocation time of a read that returned it. Dominated pairs are
     /// removed.
     write_ack_and_read_times: Vec<(u64, u64)>,
     /// The acknowledged writes that at least one read has missed.
-    writes_missed_once: Vec<MissingWrite>,
+    missed_writes: Vec<MissedWrite>,
     /// The acknowledged writes that two non-overlapping reads have missed.
-    lost_writes: Vec<MissingWrite>,
+    lost_writes: Vec<MissedWrite>,
     stale_reads: Vec<StaleRead>,
     /// For each value, the operations that wrote it or may have written it.
-    writers_by_value: Vec<SmallVec<[WriteWithTimes; 1]>>,
+    writers_by_value: Vec<SmallVec<[TimedWrite; 1]>>,
     /// For each value, the reads that returned it while one of its writes could still fail.
-    provisional_readers_by_value: Vec<SmallVec<[u32; 1]>>,
+    tentative_reads_by_value: Vec<SmallVec<[u32; 1]>>,
 }
 
 /// The incremental checker for regularity, bounded staleness and lost writes.
@@ -106,9 +106,9 @@ pub(super) struct StaleReadChecker {
     pub stalest_read_by_versions: Staleness,
     pub stalest_read_by_time: Staleness,
     /// The periods during which at least one read had missed an acknowledged write.
-    pub missing_write_intervals: Vec<HistoryPositionInterval>,
+    pub missed_write_intervals: Vec<ConditionInterval>,
     /// The periods during which two non-overlapping reads had missed an acknowledged write.
-    pub lost_write_intervals: Vec<HistoryPositionInterval>,
+    pub lost_write_intervals: Vec<ConditionInterval>,
 }
 
 impl StaleReadChecker {
@@ -121,7 +121,7 @@ impl StaleReadChecker {
             lost_writes_ambiguous_since: None,
             stalest_read_by_versions: Staleness::default(),
             stalest_read_by_time: Staleness::default(),
-            missing_write_intervals: Vec::new(),
+            missed_write_intervals: Vec::new(),
             lost_write_intervals: Vec::new(),
         }
     }
@@ -130,7 +130,7 @@ impl StaleReadChecker {
         let Self { state_by_key, value_ids, .. } = self;
         *value_ids.entry((key.clone(), value.clone())).or_insert_with(|| {
             let home = state_by_key.entry(key.clone()).or_default();
-            home.provisional_readers_by_value.push(SmallVec::new());
+            home.tentative_reads_by_value.push(SmallVec::new());
             home.writers_by_value.push(if *value == Value::Nil {
                 smallvec![INITIAL_WRITE]
             } else {
@@ -154,7 +154,7 @@ impl StaleReadChecker {
         };
         let value = self.intern_value(&operation.key, &value);
         let invoked_at = operation.invoked + 1;
-        let writer = WriteWithTimes { op_index, invoked_at, acknowledged_at: u64::MAX, has_failed: false };
+        let writer = TimedWrite { op_index, invoked_at, acknowledged_at: u64::MAX, has_failed: false };
         self.key_state_mut(operation).writers_by_value[value as usize].push(writer);
     }
 
@@ -214,7 +214,7 @@ impl StaleReadChecker {
                     .filter(|writer| writer.op_index == op_index)
                     .for_each(|writer| writer.has_failed = true);
                 // The readers of this value cannot have observed this write, so check them again.
-                let affected_reads = std::mem::take(&mut key.provisional_readers_by_value[number as usize]);
+                let affected_reads = std::mem::take(&mut key.tentative_reads_by_value[number as usize]);
                 if !affected_reads.is_empty() {
                     self.lost_writes_ambiguous_since.get_or_insert(completed);
                 }
@@ -243,7 +243,7 @@ impl StaleReadChecker {
         let key = self.key_state_mut(operation);
         let writers = &key.writers_by_value[value as usize];
         if writers.iter().any(|writer| writer.acknowledged_at == u64::MAX && !writer.has_failed) {
-            key.provisional_readers_by_value[value as usize].push(op_index);
+            key.tentative_reads_by_value[value as usize].push(op_index);
         }
         // The most favourable possible writer is the one that completed last.
         let ended = operation.completed.map_or(u64::MAX, |completed| completed + 1);
@@ -261,7 +261,7 @@ impl StaleReadChecker {
                         CounterexampleSuspects::ShrinkFromOperations(found.clone()),
                     );
                 }
-                self.lost_write_intervals.push(HistoryPositionInterval {
+                self.lost_write_intervals.push(ConditionInterval {
                     start_position: position,
                     end_position: None,
                     suspect_operations: CounterexampleSuspects::ShrinkFromOperations(found),
@@ -299,26 +299,25 @@ impl StaleReadChecker {
             if stale.time > self.stalest_read_by_time.time {
                 self.stalest_read_by_time = stale;
             }
-            self.clear_missing_writes(operation, writer, position);
-            self.mark_write_missing(operation, op_index, writer, newer.last_invoked, position);
+            self.clear_missed_writes(operation, writer, position);
+            self.mark_write_missed(operation, op_index, writer, newer.last_invoked, position);
             self.mark_lost_writes(operation, op_index, writer, position);
         } else {
-            self.clear_missing_writes(operation, writer, position);
+            self.clear_missed_writes(operation, writer, position);
         }
     }
 
     /// Records that a read returned `returned_write`, so that writes that are not newer are no longer missing.
-    fn clear_missing_writes(&mut self, operation: &Operation, returned_write: WriteWithTimes, position: u64) {
-        let Self { state_by_key, missing_write_intervals, lost_write_intervals, .. } = self;
+    fn clear_missed_writes(&mut self, operation: &Operation, returned_write: TimedWrite, position: u64) {
+        let Self { state_by_key, missed_write_intervals, lost_write_intervals, .. } = self;
         let Some(key) = state_by_key.get_mut(&operation.key) else { return };
         let read_invoked_at = operation.invoked + 1;
-        for (writes, spans) in [
-            (&mut key.writes_missed_once, missing_write_intervals),
-            (&mut key.lost_writes, lost_write_intervals),
-        ] {
+        for (writes, spans) in
+            [(&mut key.missed_writes, missed_write_intervals), (&mut key.lost_writes, lost_write_intervals)]
+        {
             writes.retain(|write| {
-                let found = write.write.invoked_at <= returned_write.acknowledged_at
-                    && read_invoked_at > write.missing_read_invoked_at;
+                let found = write.missed_write.invoked_at <= returned_write.acknowledged_at
+                    && read_invoked_at > write.missed_by_read_invoked_at;
                 if found {
                     spans[write.interval_index].end_position = Some(position);
                 }
@@ -330,12 +329,12 @@ impl StaleReadChecker {
 
     /// Records that a read missed an acknowledged write. Only the last invoked of the missed writes is tracked,
     /// because a read that finds it also clears the others.
-    fn mark_write_missing(
+    fn mark_write_missed(
         &mut self,
         operation: &Operation,
         op_index: u32,
-        returned_write: WriteWithTimes,
-        missed_write: WriteWithTimes,
+        returned_write: TimedWrite,
+        missed_write: TimedWrite,
         position: u64,
     ) {
         let Some(key) = self.state_by_key.get_mut(&operation.key) else { return };
@@ -343,9 +342,9 @@ impl StaleReadChecker {
         if key.latest_observing_read_time(missed_write.invoked_at) < read_invoked_at {
             let found =
                 [op_index, missed_write.op_index].into_iter().chain(returned_write.history_index()).collect();
-            record_missing_write(
-                &mut key.writes_missed_once,
-                &mut self.missing_write_intervals,
+            record_missed_write(
+                &mut key.missed_writes,
+                &mut self.missed_write_intervals,
                 (missed_write, read_invoked_at),
                 position,
                 found,
@@ -358,7 +357,7 @@ impl StaleReadChecker {
         &mut self,
         operation: &Operation,
         op_index: u32,
-        returned_write: WriteWithTimes,
+        returned_write: TimedWrite,
         position: u64,
     ) {
         let Some(key) = self.state_by_key.get_mut(&operation.key) else { return };
@@ -384,14 +383,13 @@ impl StaleReadChecker {
                 continue;
             };
             if key.latest_observing_read_time(write.invoked_at) < first.invoked_at {
-                let writers = [returned_write, first.returned_write]
-                    .into_iter()
-                    .filter_map(WriteWithTimes::history_index);
+                let writers =
+                    [returned_write, first.returned_write].into_iter().filter_map(TimedWrite::history_index);
                 let mut found: OpIndexes =
                     [op_index, first.op_index, write.op_index].into_iter().chain(writers).collect();
                 found.sort_unstable();
                 found.dedup();
-                record_missing_write(
+                record_missed_write(
                     &mut key.lost_writes,
                     &mut self.lost_write_intervals,
                     (write, first.invoked_at),
@@ -404,32 +402,33 @@ impl StaleReadChecker {
 }
 
 /// Records that a write is missing according to a read invoked at `read_invoked_at`.
-fn record_missing_write(
-    writes: &mut Vec<MissingWrite>,
-    spans: &mut Vec<HistoryPositionInterval>,
-    (write, read_invoked_at): (WriteWithTimes, u64),
+fn record_missed_write(
+    writes: &mut Vec<MissedWrite>,
+    spans: &mut Vec<ConditionInterval>,
+    (missed_write, read_invoked_at): (TimedWrite, u64),
     position: u64,
     suspects: OpIndexes,
 ) {
-    if let Some(known) = writes.iter_mut().find(|known| known.write.op_index == write.op_index) {
-        known.missing_read_invoked_at = known.missing_read_invoked_at.max(read_invoked_at);
+    if let Some(known) = writes.iter_mut().find(|known| known.missed_write.op_index == missed_write.op_index)
+    {
+        known.missed_by_read_invoked_at = known.missed_by_read_invoked_at.max(read_invoked_at);
         return;
     }
     // Drop the entries that any read that finds this write would also clear.
     writes.retain(|known| {
-        let easier =
-            known.write.invoked_at <= write.invoked_at && known.missing_read_invoked_at <= read_invoked_at;
+        let easier = known.missed_write.invoked_at <= missed_write.invoked_at
+            && known.missed_by_read_invoked_at <= read_invoked_at;
         if easier {
             spans[known.interval_index].end_position = Some(position);
         }
         !easier
     });
-    writes.push(MissingWrite {
-        write,
-        missing_read_invoked_at: read_invoked_at,
+    writes.push(MissedWrite {
+        missed_write,
+        missed_by_read_invoked_at: read_invoked_at,
         interval_index: spans.len(),
     });
-    spans.push(HistoryPositionInterval {
+    spans.push(ConditionInterval {
         start_position: position,
         end_position: None,
         suspect_operations: CounterexampleSuspects::ShrinkFromOperations(suspects),
@@ -441,12 +440,12 @@ fn record_missing_write(
 struct NewerWritesSummary {
     count: u64,
     /// The newer write that was acknowledged first.
-    first_acknowledged: WriteWithTimes,
+    first_acknowledged: TimedWrite,
     /// The newer write that was invoked last.
-    last_invoked: WriteWithTimes,
+    last_invoked: TimedWrite,
 }
 
-impl WriteWithTimes {
+impl TimedWrite {
     /// Its index in the history, or `None` for the initial value.
     fn history_index(self) -> Option<u32> {
         (self.op_index != INITIAL_WRITE.op_index).then_some(self.op_index)
@@ -459,7 +458,7 @@ impl KeyStalenessState {
         &self,
         write_acknowledged_at: u64,
         read_invoked_at: u64,
-    ) -> impl Iterator<Item = WriteWithTimes> {
+    ) -> impl Iterator<Item = TimedWrite> {
         let end = self
             .acked_writes_with_max_invocation
             .partition_point(|(writer, _)| writer.acknowledged_at < read_invoked_at);

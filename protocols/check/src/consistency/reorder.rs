@@ -21,7 +21,7 @@ use smallvec::SmallVec;
 
 use crate::history::{History, Operation, Outcome, ordered_events};
 use crate::models::{
-    RegisterCall, Set, SetCall, SingleValueModel, model_call_as_invoked, model_call_with_outcome,
+    RegisterCall, SetCall, SetModel, SingleValueModel, model_call_as_invoked, model_call_with_outcome,
 };
 use crate::names::DataModelName;
 use crate::value::Value;
@@ -30,16 +30,16 @@ use crate::value::Value;
 #[derive(Debug)]
 pub(super) struct ReorderedHistory {
     /// The reordered history, or `None` if the order is unchanged. Operations keep their IDs.
-    pub history: Option<History>,
+    pub history_if_changed: Option<History>,
     /// The ambiguities caused by later writes.
-    pub known_ambiguities: AmbiguousWriterInfo,
+    pub known_ambiguities: AmbiguousWriters,
     /// Whether the causal order has a cycle, so that no such reordering exists.
     pub has_causal_cycle: bool,
 }
 
 /// Facts from the complete history that the incremental checkers need in advance.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct AmbiguousWriterInfo {
+pub(super) struct AmbiguousWriters {
     /// The indexes of the operations whose value has several possible writers, some of them later.
     pub ambiguous_op_indexes: BTreeSet<u32>,
     /// The elements that are added to a set more than once.
@@ -48,7 +48,7 @@ pub(super) struct AmbiguousWriterInfo {
 
 /// The interned values that an operation read and wrote.
 #[derive(Clone, Debug, Default)]
-struct OperationValueAccess {
+struct ValuesReadAndWritten {
     read_value_ids: Vec<u32>,
     written_value_id: Option<u32>,
     /// For a compare-and-set, the value that it must have found if it took effect.
@@ -57,7 +57,7 @@ struct OperationValueAccess {
 
 /// A value's possible writers, and its state during the reordering.
 #[derive(Clone, Debug, Default)]
-struct ValueAvailability {
+struct ValueWriteState {
     writers: SmallVec<[u32; 2]>,
     is_initial: bool,
     /// Whether it is the initial value, or one of its writes has been invoked.
@@ -78,31 +78,29 @@ pub(super) fn reorder_by_reads_from(history: &History, model: DataModelName) -> 
     };
     let order = facts.order_events(history);
     let is_reordered = order.is_reordered;
-    let retimed =
-        is_reordered.then(|| with_event_order(history, &order.op_indexes_and_completion_flags)).flatten();
+    let retimed = is_reordered.then(|| with_event_order(history, &order.op_and_is_completion)).flatten();
     let reordered = retimed.as_ref().unwrap_or(history);
     let known_ambiguities = facts.find_ambiguities(history, reordered);
-    let differs =
-        is_reordered || order.has_causal_cycle || known_ambiguities != AmbiguousWriterInfo::default();
+    let differs = is_reordered || order.has_causal_cycle || known_ambiguities != AmbiguousWriters::default();
     differs.then_some(ReorderedHistory {
-        history: retimed,
+        history_if_changed: retimed,
         known_ambiguities,
         has_causal_cycle: order.has_causal_cycle,
     })
 }
 
 struct EventReorderer<'a> {
-    accesses: Vec<OperationValueAccess>,
-    values: Vec<ValueAvailability>,
+    accesses: Vec<ValuesReadAndWritten>,
+    value_states: Vec<ValueWriteState>,
     value_ids: BTreeMap<(Option<&'a Arc<str>>, Value), u32>,
     is_set_model: bool,
 }
 
 /// An order of the events in which every write is invoked before it is read.
 #[derive(Default)]
-struct EventOrder {
+struct ReorderedEvents {
     /// Each event as (operation index, whether it is a completion).
-    op_indexes_and_completion_flags: Vec<(u32, bool)>,
+    op_and_is_completion: Vec<(u32, bool)>,
     is_reordered: bool,
     has_causal_cycle: bool,
 }
@@ -111,7 +109,7 @@ impl<'a> EventReorderer<'a> {
     fn from_history(history: &'a History, model: DataModelName) -> Self {
         let mut facts = Self {
             accesses: Vec::with_capacity(history.operations().len()),
-            values: Vec::new(),
+            value_states: Vec::new(),
             value_ids: BTreeMap::new(),
             is_set_model: model == DataModelName::Set,
         };
@@ -122,7 +120,7 @@ impl<'a> EventReorderer<'a> {
                 facts.access_of_register_operation(operation)
             };
             if let Some(wrote) = access.written_value_id {
-                facts.values[wrote as usize].writers.push(op_index as u32);
+                facts.value_states[wrote as usize].writers.push(op_index as u32);
             }
             facts.accesses.push(access);
         }
@@ -134,7 +132,7 @@ impl<'a> EventReorderer<'a> {
     fn drop_impossible_cas_writes(&mut self) {
         loop {
             let can = |(op_index, needs): (u32, u32)| {
-                let ValueAvailability { is_initial, writers, .. } = &self.values[needs as usize];
+                let ValueWriteState { is_initial, writers, .. } = &self.value_states[needs as usize];
                 *is_initial || writers.iter().any(|writer| *writer != op_index)
             };
             let swaps =
@@ -147,28 +145,28 @@ impl<'a> EventReorderer<'a> {
             }
             for op_index in dropped {
                 if let Some(wrote) = self.accesses[op_index as usize].written_value_id.take() {
-                    self.values[wrote as usize].writers.retain(|writer| *writer != op_index);
+                    self.value_states[wrote as usize].writers.retain(|writer| *writer != op_index);
                 }
             }
         }
     }
 
     fn intern_value(&mut self, key: Option<&'a Arc<str>>, value: &Value) -> u32 {
-        let Self { values, value_ids, is_set_model, .. } = self;
+        let Self { value_states, value_ids, is_set_model, .. } = self;
         *value_ids.entry((key, value.clone())).or_insert_with(|| {
             let is_initial = !*is_set_model && *value == Value::Nil;
-            values.push(ValueAvailability {
+            value_states.push(ValueWriteState {
                 is_initial,
                 is_written_or_initial: is_initial,
-                ..ValueAvailability::default()
+                ..ValueWriteState::default()
             });
-            values.len() as u32 - 1
+            value_states.len() as u32 - 1
         })
     }
 
-    fn access_of_register_operation(&mut self, operation: &'a Operation) -> OperationValueAccess {
+    fn access_of_register_operation(&mut self, operation: &'a Operation) -> ValuesReadAndWritten {
         let key = operation.key.as_ref();
-        let mut access = OperationValueAccess::default();
+        let mut access = ValuesReadAndWritten::default();
         if has_definite_outcome(operation)
             && let Some(seen) = model_call_with_outcome(&SingleValueModel::KeyValue, operation)
                 .as_ref()
@@ -189,10 +187,10 @@ impl<'a> EventReorderer<'a> {
         access
     }
 
-    fn access_of_set_operation(&mut self, operation: &'a Operation) -> OperationValueAccess {
+    fn access_of_set_operation(&mut self, operation: &'a Operation) -> ValuesReadAndWritten {
         let key = operation.key.as_ref();
-        let mut access = OperationValueAccess::default();
-        match model_call_with_outcome(&Set, operation).filter(|_| has_definite_outcome(operation)) {
+        let mut access = ValuesReadAndWritten::default();
+        match model_call_with_outcome(&SetModel, operation).filter(|_| has_definite_outcome(operation)) {
             Some(SetCall::Read(Some(all))) => {
                 access.read_value_ids = all.iter().map(|value| self.intern_value(key, value)).collect();
             }
@@ -202,7 +200,7 @@ impl<'a> EventReorderer<'a> {
             _ => {}
         }
         if operation.outcome != Outcome::Failed
-            && let Some(SetCall::Add(value)) = model_call_as_invoked(&Set, operation)
+            && let Some(SetCall::Add(value)) = model_call_as_invoked(&SetModel, operation)
         {
             access.written_value_id = Some(self.intern_value(key, &value));
         }
@@ -212,7 +210,7 @@ impl<'a> EventReorderer<'a> {
     /// A value that the operation read and that another operation has yet to write.
     fn read_value_awaiting_writer(&self, op_index: u32) -> Option<u32> {
         let waits = |value: &&u32| {
-            let known = &self.values[**value as usize];
+            let known = &self.value_states[**value as usize];
             !known.is_written_or_initial && known.writers.iter().any(|writer| *writer != op_index)
         };
         self.accesses[op_index as usize].read_value_ids.iter().find(waits).copied()
@@ -223,16 +221,16 @@ impl<'a> EventReorderer<'a> {
     fn make_write_available(&mut self, op_index: u32) -> Vec<u64> {
         let (mut woken, mut asked) = (Vec::new(), vec![op_index]);
         while let Some(op_index) = asked.pop() {
-            let OperationValueAccess { written_value_id, cas_expected_value_id, .. } =
+            let ValuesReadAndWritten { written_value_id, cas_expected_value_id, .. } =
                 self.accesses[op_index as usize];
             let Some(written_value_id) = written_value_id else { continue };
             if let Some(cas_expected_value_id) = cas_expected_value_id.filter(|cas_expected_value_id| {
-                !self.values[*cas_expected_value_id as usize].is_written_or_initial
+                !self.value_states[*cas_expected_value_id as usize].is_written_or_initial
             }) {
-                self.values[cas_expected_value_id as usize].blocked_cas_operations.push(op_index);
+                self.value_states[cas_expected_value_id as usize].blocked_cas_operations.push(op_index);
                 continue;
             }
-            let known = &mut self.values[written_value_id as usize];
+            let known = &mut self.value_states[written_value_id as usize];
             if !std::mem::replace(&mut known.is_written_or_initial, true) {
                 woken.append(&mut known.blocked_processes);
                 asked.append(&mut known.blocked_cas_operations);
@@ -241,7 +239,7 @@ impl<'a> EventReorderer<'a> {
         woken
     }
 
-    fn order_events(&mut self, history: &History) -> EventOrder {
+    fn order_events(&mut self, history: &History) -> ReorderedEvents {
         let operations = history.operations();
         let mut sessions: BTreeMap<u64, std::vec::IntoIter<(u64, u32, bool)>> = BTreeMap::new();
         let mut by_process: BTreeMap<u64, Vec<(u64, u32, bool)>> = BTreeMap::new();
@@ -257,18 +255,18 @@ impl<'a> EventReorderer<'a> {
             ready.extend(events.next().map(|event| Reverse((event, process))));
             sessions.insert(process, events);
         }
-        let mut order = EventOrder::default();
+        let mut order = ReorderedEvents::default();
         // The next event of each blocked process.
         let mut blocked_events: BTreeMap<u64, (u64, u32, bool)> = BTreeMap::new();
         while let Some(Reverse((event, process))) = ready.pop() {
             let (_, op_index, completes) = event;
             if let Some(value) = self.read_value_awaiting_writer(op_index).filter(|_| completes) {
-                self.values[value as usize].blocked_processes.push(process);
+                self.value_states[value as usize].blocked_processes.push(process);
                 blocked_events.insert(process, event);
                 order.is_reordered = true;
                 continue;
             }
-            order.op_indexes_and_completion_flags.push((op_index, completes));
+            order.op_and_is_completion.push((op_index, completes));
             let next = sessions.get_mut(&process).and_then(Iterator::next);
             ready.extend(next.map(|event| Reverse((event, process))));
             if !completes {
@@ -281,11 +279,13 @@ impl<'a> EventReorderer<'a> {
         order
     }
 
-    fn find_ambiguities(&self, history: &History, reordered: &History) -> AmbiguousWriterInfo {
-        let mut foreseen = AmbiguousWriterInfo::default();
+    fn find_ambiguities(&self, history: &History, reordered: &History) -> AmbiguousWriters {
+        let mut foreseen = AmbiguousWriters::default();
         if self.is_set_model {
-            let again =
-                self.value_ids.iter().filter(|(_, value)| self.values[**value as usize].writers.len() > 1);
+            let again = self
+                .value_ids
+                .iter()
+                .filter(|(_, value)| self.value_states[**value as usize].writers.len() > 1);
             foreseen.repeatedly_added_elements =
                 again.map(|((key, value), _)| (key.cloned(), value.clone())).collect();
             return foreseen;
@@ -298,8 +298,8 @@ impl<'a> EventReorderer<'a> {
             } else {
                 access.cas_expected_value_id.as_ref()
             };
-            let Some(ValueAvailability { writers, is_initial, .. }) =
-                sees.map(|value| &self.values[*value as usize])
+            let Some(ValueWriteState { writers, is_initial, .. }) =
+                sees.map(|value| &self.value_states[*value as usize])
             else {
                 continue;
             };

@@ -37,7 +37,7 @@ struct ExtraWritePredecessors {
 
 impl ExtraWritePredecessors {
     /// The extra predecessors of the session's first `write_count` writes.
-    fn extra_predecessors_up_to(&self, write_count: u32) -> Option<&VectorClock> {
+    fn predecessors_up_to(&self, write_count: u32) -> Option<&VectorClock> {
         let within = self.predecessors_by_sequence_number.partition_point(|(index, _)| *index <= write_count);
         within.checked_sub(1).map(|last| &self.predecessors_by_sequence_number[last].1)
     }
@@ -64,15 +64,15 @@ struct SessionOrderConstraints {
     extra_predecessors_by_session: BTreeMap<u32, ExtraWritePredecessors>,
     last_reads: LastReadByKey,
     /// Its reads, in session order.
-    reads: Vec<SessionRead>,
+    reads: Vec<ReadWithPredecessors>,
     /// How many times its reads have been rechecked.
     read_recheck_count: u64,
 }
 
 /// One read of a session.
 #[derive(Clone, Debug)]
-struct SessionRead {
-    key: u32,
+struct ReadWithPredecessors {
+    key_id: u32,
     observed_write: Option<u32>,
     /// The write of the same operation if it is a compare-and-set, otherwise `NO_INDEX`.
     own_write_id: u32,
@@ -112,7 +112,7 @@ impl SessionViewChecker {
     }
 
     /// How many of `session`'s writes precede or equal `write` in the base order.
-    fn base_order_predecessor_count(&self, reads_from: &ReadsFromGraph, write: u32, session: u32) -> u32 {
+    fn count_writes_up_to(&self, reads_from: &ReadsFromGraph, write: u32, session: u32) -> u32 {
         let write = reads_from.write_by_id(write);
         match (write.session == session, self.guarantee) {
             (true, _) => write.sequence_number,
@@ -136,8 +136,7 @@ impl SessionViewChecker {
             reads_from.add_write_and_predecessors(&mut predecessors, write);
         }
         for (session, later) in &view.extra_predecessors_by_session {
-            if let Some(more) =
-                later.extra_predecessors_up_to(self.base_order_predecessor_count(reads_from, write, *session))
+            if let Some(more) = later.predecessors_up_to(self.count_writes_up_to(reads_from, write, *session))
             {
                 predecessors.join(more);
             }
@@ -157,11 +156,10 @@ impl SessionViewChecker {
         if write == other {
             return false;
         }
-        self.base_order_predecessor_count(reads_from, other, session)
-            >= reads_from.write_by_id(write).sequence_number
+        self.count_writes_up_to(reads_from, other, session) >= reads_from.write_by_id(write).sequence_number
             || view.extra_predecessors_by_session.iter().any(|(session, later)| {
-                let predecessors = later
-                    .extra_predecessors_up_to(self.base_order_predecessor_count(reads_from, other, *session));
+                let predecessors =
+                    later.predecessors_up_to(self.count_writes_up_to(reads_from, other, *session));
                 predecessors.is_some_and(|predecessors| reads_from.clock_includes_write(predecessors, write))
             })
     }
@@ -202,8 +200,8 @@ impl SessionViewChecker {
         };
         if let Some(observed_write) = observed_write {
             self.vector_clock_entry_count += view.preceding_writes.len();
-            view.reads.push(SessionRead {
-                key: step.key_id,
+            view.reads.push(ReadWithPredecessors {
+                key_id: step.key_id,
                 observed_write,
                 own_write_id: step.own_write_id,
                 preceding_writes: view.preceding_writes.clone(),
@@ -288,7 +286,7 @@ impl SessionViewChecker {
     ) -> bool {
         let mut worklist = vec![(write, new_predecessors)];
         while let Some((write, new_predecessors)) = worklist.pop() {
-            let is_earlier = |read: &SessionRead| {
+            let is_earlier = |read: &ReadWithPredecessors| {
                 read.own_write_id != write && !reads_from.clock_includes_write(&read.preceding_writes, write)
             };
             let start = view.reads.partition_point(is_earlier);
@@ -298,9 +296,9 @@ impl SessionViewChecker {
                     break;
                 }
                 view.read_recheck_count += 1;
-                let SessionRead { key, observed_write, own_write_id, .. } = view.reads[at];
+                let ReadWithPredecessors { key_id, observed_write, own_write_id, .. } = view.reads[at];
                 let others: Vec<u32> = reads_from
-                    .latest_write_per_session(key, &view.reads[at].preceding_writes, own_write_id)
+                    .latest_write_per_session(key_id, &view.reads[at].preceding_writes, own_write_id)
                     .collect();
                 let Some(observed_write) = observed_write else {
                     if others.is_empty() { continue } else { return false }

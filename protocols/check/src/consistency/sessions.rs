@@ -38,12 +38,12 @@ struct WriteObservation {
     /// The observed write's sequence number within its session.
     write_sequence_number: u32,
     /// The history index of the observing operation.
-    op_index: u32,
+    observer_op_index: u32,
 }
 
 /// What a session has observed of one key.
 #[derive(Clone, Debug, Default)]
-struct KeyObservations {
+struct ObservedWritesOfKey {
     /// The last observed write, and the operation that observed it.
     last_observed_write_and_op: Option<(u32, u32)>,
     /// For each writing session, the observations of successively newer writes.
@@ -52,7 +52,7 @@ struct KeyObservations {
     observed_writes: BTreeSet<u32>,
 }
 
-impl KeyObservations {
+impl ObservedWritesOfKey {
     /// The newest write of `session` that the observer had seen before making its own write number `before_own_write`.
     fn newest_observation(&self, session: u32, before_own_write: u32) -> Option<WriteObservation> {
         let observations = self.observations_by_writer.get(&session)?;
@@ -66,13 +66,13 @@ impl KeyObservations {
 #[derive(Clone, Copy, Debug)]
 struct NewestObservedWrites {
     newest_on_any_key: (u32, u32, u32),
-    newest_on_other_key: Option<(u32, u32, u32)>,
+    newest_on_any_other_key: Option<(u32, u32, u32)>,
 }
 
 /// Everything that one session has observed.
 #[derive(Clone, Debug, Default)]
-struct SessionObservations {
-    observations_by_key: BTreeMap<u32, KeyObservations>,
+struct WritesSeenBySession {
+    observations_by_key: BTreeMap<u32, ObservedWritesOfKey>,
     /// For each writing session, its newest observed writes as (sequence number, key, observing operation).
     newest_by_writer: BTreeMap<u32, NewestObservedWrites>,
 }
@@ -80,7 +80,7 @@ struct SessionObservations {
 /// The incremental checker for the session guarantees.
 #[derive(Clone, Debug, Default)]
 pub(super) struct SessionGuaranteeChecker {
-    observations_by_session: Vec<SessionObservations>,
+    observations_by_session: Vec<WritesSeenBySession>,
 }
 
 impl SessionGuaranteeChecker {
@@ -94,7 +94,7 @@ impl SessionGuaranteeChecker {
         violations: &mut FirstViolationByGuarantee,
     ) {
         if self.observations_by_session.len() <= session as usize {
-            self.observations_by_session.resize_with(session as usize + 1, SessionObservations::default);
+            self.observations_by_session.resize_with(session as usize + 1, WritesSeenBySession::default);
         }
         let observed_write = match operation.read_source {
             Some(ReadSource::Initial) => None,
@@ -118,7 +118,7 @@ impl SessionGuaranteeChecker {
         }
     }
 
-    fn key_observations(&self, session: u32, key: u32) -> Option<&KeyObservations> {
+    fn key_observations(&self, session: u32, key: u32) -> Option<&ObservedWritesOfKey> {
         self.observations_by_session.get(session as usize)?.observations_by_key.get(&key)
     }
 
@@ -138,23 +138,23 @@ impl SessionGuaranteeChecker {
             observations.push(WriteObservation {
                 observer_write_count,
                 write_sequence_number: sequence_number,
-                op_index: operation.op_index,
+                observer_op_index: operation.op_index,
             });
         }
         let one = (sequence_number, key_id, operation.op_index);
         let met = view
             .newest_by_writer
             .entry(writer)
-            .or_insert(NewestObservedWrites { newest_on_any_key: one, newest_on_other_key: None });
+            .or_insert(NewestObservedWrites { newest_on_any_key: one, newest_on_any_other_key: None });
         if met.newest_on_any_key.0 < sequence_number {
             if met.newest_on_any_key.1 != key_id {
-                met.newest_on_other_key = Some(met.newest_on_any_key);
+                met.newest_on_any_other_key = Some(met.newest_on_any_key);
             }
             met.newest_on_any_key = one;
         } else if met.newest_on_any_key.1 != key_id
-            && met.newest_on_other_key.is_none_or(|(other, ..)| other < sequence_number)
+            && met.newest_on_any_other_key.is_none_or(|(other, ..)| other < sequence_number)
         {
-            met.newest_on_other_key = Some(one);
+            met.newest_on_any_other_key = Some(one);
         }
     }
 
@@ -178,7 +178,7 @@ impl SessionGuaranteeChecker {
                     reads_from.session_by_process[writer as usize].confirmed_writes
                         [newest.write_sequence_number as usize - 1]
                 };
-                newest.filter(went_back).map(|newest| (write(newest), newest.op_index))
+                newest.filter(went_back).map(|newest| (write(newest), newest.observer_op_index))
             }
         };
         newer.map(|(newer, by)| read.counterexample_suspects(&[last, newer], &[by, last_op_index]))
@@ -221,7 +221,7 @@ impl SessionGuaranteeChecker {
         let met = reads_from.session_by_process[writer as usize].confirmed_writes
             [later.write_sequence_number as usize - 1];
         (!seen.observed_writes.contains(&observed_write))
-            .then(|| read.counterexample_suspects(&[met], &[later.op_index]))
+            .then(|| read.counterexample_suspects(&[met], &[later.observer_op_index]))
     }
 
     /// Checks writes follow reads: the read must not miss a write that the author of an observed write had read.
@@ -239,11 +239,11 @@ impl SessionGuaranteeChecker {
             };
             let writes = [write(writer, met), write(head, observation.write_sequence_number)];
             // Include the read that shows what the writer had seen.
-            read.counterexample_suspects(&writes, &[by, observation.op_index])
+            read.counterexample_suspects(&writes, &[by, observation.observer_op_index])
         };
         // The read misses a write that was read before an observed write to another key was made.
         for (writer, met) in &view.newest_by_writer {
-            let Some((sequence_number, _, by)) = [Some(met.newest_on_any_key), met.newest_on_other_key]
+            let Some((sequence_number, _, by)) = [Some(met.newest_on_any_key), met.newest_on_any_other_key]
                 .into_iter()
                 .flatten()
                 .find(|(_, key, _)| *key != operation.key_id)
@@ -292,14 +292,20 @@ impl SessionGuaranteeChecker {
                 .map(|parent| WriteObservation {
                     observer_write_count: 0,
                     write_sequence_number: parent.sequence_number,
-                    op_index: write.op_index,
+                    observer_op_index: write.op_index,
                 });
             if let Some(observation) = [theirs, swapped]
                 .into_iter()
                 .flatten()
                 .find(|observation| observation.write_sequence_number >= sequence_number)
             {
-                return Some(suspects(*writer, met.write_sequence_number, met.op_index, head, observation));
+                return Some(suspects(
+                    *writer,
+                    met.write_sequence_number,
+                    met.observer_op_index,
+                    head,
+                    observation,
+                ));
             }
         }
         None

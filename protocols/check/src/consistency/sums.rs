@@ -4,7 +4,9 @@ use smallvec::smallvec;
 
 use super::{CounterexampleSuspects, FirstViolationByGuarantee};
 use crate::history::{History, Outcome};
-use crate::models::{Bank, BankCall, Counter, CounterCall, model_call_as_invoked, model_call_with_outcome};
+use crate::models::{
+    BankCall, BankModel, CounterCall, CounterModel, model_call_as_invoked, model_call_with_outcome,
+};
 use crate::names::Guarantee;
 use crate::value::Value;
 
@@ -49,7 +51,7 @@ struct CounterRead {
 pub(super) struct CounterBoundsChecker {
     /// For each acknowledged addition, its completion position and two prefix sums: with all additions certain, and
     /// with all optional.
-    completion_positions_and_prefix_sums: Vec<(u64, SumBounds, SumBounds)>,
+    addition_prefix_sums: Vec<(u64, SumBounds, SumBounds)>,
     /// The bounds on the pending and indeterminate additions.
     pending_addition_bounds: SumBounds,
     reads: Vec<CounterRead>,
@@ -59,7 +61,7 @@ impl CounterBoundsChecker {
     /// Updates the checker for the invocation of the operation at this index of the history.
     pub(super) fn on_invoke(&mut self, history: &History, op_index: u32) {
         if let Some(CounterCall::Add(delta)) =
-            model_call_as_invoked(&Counter, &history.operations()[op_index as usize])
+            model_call_as_invoked(&CounterModel, &history.operations()[op_index as usize])
         {
             self.pending_addition_bounds =
                 self.pending_addition_bounds.plus(SumBounds::of_optional_addition(delta.into()));
@@ -77,18 +79,20 @@ impl CounterBoundsChecker {
         let Some(position) = operation.completed.filter(|_| operation.outcome != Outcome::Unknown) else {
             return;
         };
-        match (model_call_as_invoked(&Counter, operation), model_call_with_outcome(&Counter, operation)) {
+        match (
+            model_call_as_invoked(&CounterModel, operation),
+            model_call_with_outcome(&CounterModel, operation),
+        ) {
             (Some(CounterCall::Add(delta)), Some(_)) => {
                 let delta = i128::from(delta);
                 self.pending_addition_bounds =
                     self.pending_addition_bounds.minus(SumBounds::of_optional_addition(delta));
-                let (_, certain, possible) =
-                    self.completion_positions_and_prefix_sums.last().copied().unwrap_or_default();
+                let (_, certain, possible) = self.addition_prefix_sums.last().copied().unwrap_or_default();
                 let (certain, possible) = (
                     certain.plus(SumBounds::of_certain_addition(delta)),
                     possible.plus(SumBounds::of_optional_addition(delta)),
                 );
-                self.completion_positions_and_prefix_sums.push((position, certain, possible));
+                self.addition_prefix_sums.push((position, certain, possible));
             }
             (Some(CounterCall::Add(delta)), None) => {
                 // The addition failed, so tighten the bounds of the reads that overlapped it.
@@ -102,13 +106,12 @@ impl CounterBoundsChecker {
                 }
             }
             (_, Some(CounterCall::Read(Some(seen)))) => {
-                let before = self
-                    .completion_positions_and_prefix_sums
-                    .partition_point(|(answered, ..)| *answered < operation.invoked);
-                let at_most = self.completion_positions_and_prefix_sums.last().copied().unwrap_or_default().2;
+                let before =
+                    self.addition_prefix_sums.partition_point(|(answered, ..)| *answered < operation.invoked);
+                let at_most = self.addition_prefix_sums.last().copied().unwrap_or_default().2;
                 let (_, certain, possible) = before
                     .checked_sub(1)
-                    .map_or_else(Default::default, |last| self.completion_positions_and_prefix_sums[last]);
+                    .map_or_else(Default::default, |last| self.addition_prefix_sums[last]);
                 let allowed_range = certain.plus(at_most.minus(possible)).plus(self.pending_addition_bounds);
                 let read = CounterRead {
                     op_index,
@@ -177,7 +180,8 @@ impl BalanceConservationChecker {
         if operation.outcome != Outcome::Ok {
             return;
         }
-        let Some(BankCall::Read(Some(seen))) = model_call_with_outcome(&Bank::default(), operation) else {
+        let Some(BankCall::Read(Some(seen))) = model_call_with_outcome(&BankModel::default(), operation)
+        else {
             return;
         };
         let total: i128 = seen.iter().map(|(_, balance)| i128::from(*balance)).sum();

@@ -2,7 +2,7 @@
 
 use super::{FALLBACK_HEADLINE, HeadlineAndReasons, NO_VALID_ORDER_SENTENCE, ViolationExplainer};
 use crate::history::{Operation, Outcome};
-use crate::models::{Lock, LockCall, model_call_with_outcome};
+use crate::models::{LockCall, LockModel, model_call_with_outcome};
 use crate::names::DataModelName;
 use crate::proof::OrderingConstraintReason;
 use crate::value::{Value, Values};
@@ -90,7 +90,8 @@ impl ViolationExplainer<'_> {
         if self.proof.model != Some(DataModelName::Lock) {
             return None;
         }
-        let granted = |operation: &Operation| match model_call_with_outcome(&Lock::default(), operation)? {
+        let granted = |operation: &Operation| match model_call_with_outcome(&LockModel::default(), operation)?
+        {
             LockCall::Acquire { token, .. } => token,
             LockCall::Release { .. } => None,
         };
@@ -102,7 +103,7 @@ impl ViolationExplainer<'_> {
         let (before, previous) =
             earlier.rev().find_map(|operation| Some((operation, granted(operation)?)))?;
         let (client, other) = (self.client_name(last_operation), self.client_name(before));
-        match model_call_with_outcome(&Lock::default(), last_operation)? {
+        match model_call_with_outcome(&LockModel::default(), last_operation)? {
             LockCall::Acquire { token: Some(token), .. } if token <= previous => Some(format!(
                 "{client} acquired the lock with fencing token {token}, although {other} had already been given token \
                  {previous}. Each token must be larger than the one before."

@@ -130,9 +130,9 @@ impl ViolationProof {
         };
         narrator.is_register_history()
             && if narrator.is_linearizability_proof() {
-                narrator.sole_op_read_unwritten_value()
+                narrator.is_lone_thin_air_read()
             } else {
-                narrator.sole_op_read_unattempted_value()
+                narrator.is_unattempted_value_read()
             }
     }
 

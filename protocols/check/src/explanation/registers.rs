@@ -97,7 +97,7 @@ impl ViolationExplainer<'_> {
     }
 
     /// Whether the only needed operation saw a value that no client had written.
-    pub(super) fn sole_op_read_unwritten_value(&self) -> bool {
+    pub(super) fn is_lone_thin_air_read(&self) -> bool {
         let [operation] = self.necessary_operations.as_slice() else { return false };
         let saw = match model_call_with_outcome(&KEY_VALUE_MODEL, operation) {
             Some(RegisterCall::Mismatch { expected, seen }) => expected != seen,
@@ -136,7 +136,7 @@ impl ViolationExplainer<'_> {
             self.describe_call_past_tense(operation, call, None),
             self.describe_value(operation, call.observed_value()?),
         );
-        let (headline, because) = if self.sole_op_read_unwritten_value() {
+        let (headline, because) = if self.is_lone_thin_air_read() {
             (
                 format!("{observation}, but no client had written {value}."),
                 format!("No write of {value} had begun when {client_name} received its response."),
@@ -237,7 +237,7 @@ impl ViolationExplainer<'_> {
         let because = if *old == Value::Nil {
             format!("No client deleted {new_value}, so either the write was lost or the read was stale.")
         } else {
-            match self.explain_value_order(needed, old, earlier)? {
+            match self.explain_if_older_value(needed, old, earlier)? {
                 Some(order_of_values) => format!("{order_of_values}, and no client wrote {old_value} again."),
                 None if new == Value::Nil => {
                     format!("The value {old_value} had been deleted and was not written again.")
@@ -289,7 +289,7 @@ impl ViolationExplainer<'_> {
 
     /// Returns `Some` if `value` is known to precede the value that `newer` wrote or read. It contains a sentence
     /// saying why, unless that is obvious because both are writes or `newer` replaced the value.
-    fn explain_value_order(
+    fn explain_if_older_value(
         &self,
         needed: ProofOpsWithCalls<'_>,
         value: &Value,

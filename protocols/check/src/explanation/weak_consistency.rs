@@ -4,7 +4,7 @@ use super::{KEY_VALUE_MODEL, MAX_LISTED_REASONS, ViolationExplainer, has_definit
 use crate::english::{capitalized, count_with_noun};
 use crate::history::{Operation, Outcome};
 use crate::isolation::lattice::{Model, guarantee_name_in_prose};
-use crate::models::{Bank, Set, SetCall, model_call_as_invoked, model_call_with_outcome};
+use crate::models::{BankModel, SetCall, SetModel, model_call_as_invoked, model_call_with_outcome};
 use crate::names::{DataModelName, Guarantee};
 use crate::value::Value;
 
@@ -45,7 +45,7 @@ impl<'a> ViolationExplainer<'a> {
     /// The value that an operation writes, if any.
     fn written_value(&self, operation: &Operation) -> Option<Value> {
         match self.proof.model {
-            Some(DataModelName::Set) => match model_call_as_invoked(&Set, operation)? {
+            Some(DataModelName::Set) => match model_call_as_invoked(&SetModel, operation)? {
                 SetCall::Add(value) => Some(value),
                 _ => None,
             },
@@ -64,7 +64,7 @@ impl<'a> ViolationExplainer<'a> {
     fn observation_phrase(&self, operation: &Operation) -> Option<String> {
         Some(match self.observed_value(operation)? {
             _ if operation.function == "contains" => {
-                let found = match model_call_with_outcome(&Set, operation) {
+                let found = match model_call_with_outcome(&SetModel, operation) {
                     Some(SetCall::Contains(_, Some(false))) => "did not find",
                     _ => "found",
                 };
@@ -91,7 +91,7 @@ impl<'a> ViolationExplainer<'a> {
     }
 
     /// Whether the only needed operation saw a value that no client had tried to write.
-    pub(super) fn sole_op_read_unattempted_value(&self) -> bool {
+    pub(super) fn is_unattempted_value_read(&self) -> bool {
         let [only] = self.necessary_operations.as_slice() else { return false };
         let is_failed_write = only.outcome == Outcome::Failed && self.written_value(only).is_some();
         !is_failed_write && self.observed_value(only).is_some_and(|seen| seen != Value::Nil)
@@ -124,7 +124,7 @@ impl<'a> ViolationExplainer<'a> {
         if let Some(headline) = self.read_before_add_headline() {
             return Some(headline);
         }
-        self.sole_op_read_unattempted_value().then(|| match self.is_register_history() {
+        self.is_unattempted_value_read().then(|| match self.is_register_history() {
             true => {
                 format!("{}, but no client had tried to write that value.", self.observation_clause(last))
             }
@@ -148,7 +148,7 @@ impl<'a> ViolationExplainer<'a> {
         self.necessary_operations.iter().find_map(|read| {
             let is_early =
                 |element: &&Value| first_add(element).is_some_and(|add| read.precedes_in_real_time(add));
-            let element = match model_call_with_outcome(&Set, read)? {
+            let element = match model_call_with_outcome(&SetModel, read)? {
                 SetCall::Read(Some(elements)) => elements.iter().find(is_early)?.clone(),
                 SetCall::Contains(element, Some(true)) if is_early(&&element) => element,
                 _ => return None,
@@ -349,7 +349,7 @@ impl<'a> ViolationExplainer<'a> {
     fn balance_conservation_headline(&self, last: &Operation) -> String {
         let sum = |operation: &Operation| match operation.output.first() {
             Some(value) => {
-                let balances = Bank::parse_balances(operation, value).unwrap_or_default();
+                let balances = BankModel::parse_balances(operation, value).unwrap_or_default();
                 balances.iter().map(|(_, balance)| i128::from(*balance)).sum()
             }
             None => 0_i128,

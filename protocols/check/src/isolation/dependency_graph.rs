@@ -24,7 +24,7 @@ use super::read_write_index::{NO_INDEX, ReadWriteIndex, VersionSource};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum GraphBuildPass {
-    VersionOrders,
+    VersionOrderEdges,
     TransactionEdges,
     AntiDependencies,
     RealTimeEdges,
@@ -46,10 +46,10 @@ pub(crate) struct DependencyGraphBuilder {
     last_and_acked_writer_by_key: Vec<(u32, u32)>,
     /// The sources of the anti-dependencies still to be added. For lists, (key, reader of the whole agreed list). For
     /// registers, (version, reader).
-    anti_dependency_readers: Vec<(u32, u32)>,
+    anti_dependency_sources: Vec<(u32, u32)>,
     /// The targets of the anti-dependencies still to be added. For lists, (key, writer of an element beyond the
     /// agreed list). For registers, (version, overwriter).
-    anti_dependency_writers: Vec<(u32, u32)>,
+    anti_dependency_targets: Vec<(u32, u32)>,
     /// The last committed transaction of each process.
     last_committed_by_process: Vec<u32>,
     /// Invocations (`true`) and completions (`false`), each with its position and transaction.
@@ -65,15 +65,15 @@ impl DependencyGraphBuilder {
     pub(crate) fn new(history: &TransactionHistory) -> Self {
         let is_list = history.data_type() == KeyDataType::Lists;
         Self {
-            pass: if is_list { GraphBuildPass::VersionOrders } else { GraphBuildPass::TransactionEdges },
+            pass: if is_list { GraphBuildPass::VersionOrderEdges } else { GraphBuildPass::TransactionEdges },
             next_item_in_pass: 0,
             edges: EdgeList::default(),
             node_count: history.len(),
             next_writer_offsets_by_key: Vec::new(),
             next_writer_after_prefix: Vec::new(),
             last_and_acked_writer_by_key: Vec::new(),
-            anti_dependency_readers: Vec::new(),
-            anti_dependency_writers: Vec::new(),
+            anti_dependency_sources: Vec::new(),
+            anti_dependency_targets: Vec::new(),
             last_committed_by_process: vec![NO_INDEX; history.process_count() as usize],
             begin_and_end_events: Vec::new(),
             first_real_time_helper_node: history.len(),
@@ -97,7 +97,7 @@ impl DependencyGraphBuilder {
     ) -> bool {
         while *steps_left > 0 && self.pass != GraphBuildPass::Done {
             let end = match self.pass {
-                GraphBuildPass::VersionOrders => history.key_count(),
+                GraphBuildPass::VersionOrderEdges => history.key_count(),
                 GraphBuildPass::TransactionEdges => history.len(),
                 GraphBuildPass::AntiDependencies => 1,
                 GraphBuildPass::RealTimeEdges | GraphBuildPass::Done => {
@@ -107,7 +107,7 @@ impl DependencyGraphBuilder {
             if self.next_item_in_pass == end {
                 self.next_item_in_pass = 0;
                 self.pass = match self.pass {
-                    GraphBuildPass::VersionOrders => GraphBuildPass::TransactionEdges,
+                    GraphBuildPass::VersionOrderEdges => GraphBuildPass::TransactionEdges,
                     GraphBuildPass::TransactionEdges => GraphBuildPass::AntiDependencies,
                     GraphBuildPass::AntiDependencies => {
                         self.first_real_time_helper_node = self.node_count;
@@ -122,7 +122,7 @@ impl DependencyGraphBuilder {
                 continue;
             }
             let cost = match self.pass {
-                GraphBuildPass::VersionOrders => {
+                GraphBuildPass::VersionOrderEdges => {
                     self.add_version_order_edges(history, facts);
                     facts.agreed_prefix_len(self.next_item_in_pass)
                 }
@@ -199,18 +199,18 @@ impl DependencyGraphBuilder {
             return;
         }
         for read in facts.external_reads(txn) {
-            if let VersionSource::WrittenBy(writer) = facts.version_source(read.key, read.version)
+            if let VersionSource::WrittenBy(writer) = facts.version_source(read.key_id, read.version_id)
                 && writer != txn
             {
                 self.edges.push(writer, EdgeKind::WriteRead, txn);
             }
-            if read.list_length == NO_INDEX {
+            if read.observed_list_len == NO_INDEX {
                 continue;
             }
             let follower = self.next_writer_after_prefix
-                [(self.next_writer_offsets_by_key[read.key as usize] + read.list_length) as usize];
+                [(self.next_writer_offsets_by_key[read.key_id as usize] + read.observed_list_len) as usize];
             if follower == NO_INDEX {
-                self.anti_dependency_readers.push((read.key, txn));
+                self.anti_dependency_sources.push((read.key_id, txn));
             } else if follower != txn {
                 self.edges.push(txn, EdgeKind::ReadWrite, follower);
             }
@@ -218,9 +218,9 @@ impl DependencyGraphBuilder {
         for mop in history.micro_ops(txn) {
             if let MicroOp::Append { key, version } = mop
                 && facts.version_index_in_list(key, version).is_none()
-                && self.anti_dependency_writers.last() != Some(&(key, txn))
+                && self.anti_dependency_targets.last() != Some(&(key, txn))
             {
-                self.anti_dependency_writers.push((key, txn));
+                self.anti_dependency_targets.push((key, txn));
             }
         }
     }
@@ -228,21 +228,21 @@ impl DependencyGraphBuilder {
     fn add_register_edges(&mut self, history: &TransactionHistory, facts: &ReadWriteIndex) {
         let txn = self.next_item_in_pass;
         for read in facts.external_reads(txn) {
-            match facts.version_source(read.key, read.version) {
+            match facts.version_source(read.key_id, read.version_id) {
                 VersionSource::Ambiguous => continue,
                 VersionSource::WrittenBy(writer) => {
                     self.edges.push(writer, EdgeKind::WriteRead, txn);
-                    if facts.version_written_to(txn, read.key).is_some() {
-                        self.anti_dependency_writers.push((read.version, txn));
+                    if facts.version_written_to(txn, read.key_id).is_some() {
+                        self.anti_dependency_targets.push((read.version_id, txn));
                     }
                 }
                 VersionSource::Initial => {}
             }
-            self.anti_dependency_readers.push((read.version, txn));
+            self.anti_dependency_sources.push((read.version_id, txn));
         }
         for write in facts.final_writes(txn) {
             // Every write overwrites the initial version, whatever its value.
-            self.anti_dependency_writers.push((facts.initial_version(history, write.key), txn));
+            self.anti_dependency_targets.push((facts.initial_version(history, write.key_id), txn));
         }
     }
 
@@ -269,12 +269,12 @@ impl DependencyGraphBuilder {
 
     /// Adds anti-dependencies from the readers of each agreed list or version to the writers that come after it.
     fn add_anti_dependencies(&mut self, history: &TransactionHistory, facts: &ReadWriteIndex) -> u32 {
-        self.anti_dependency_readers.sort_unstable();
-        self.anti_dependency_readers.dedup();
-        self.anti_dependency_writers.sort_unstable();
-        self.anti_dependency_writers.dedup();
-        let readers = std::mem::take(&mut self.anti_dependency_readers);
-        let writers = std::mem::take(&mut self.anti_dependency_writers);
+        self.anti_dependency_sources.sort_unstable();
+        self.anti_dependency_sources.dedup();
+        self.anti_dependency_targets.sort_unstable();
+        self.anti_dependency_targets.dedup();
+        let readers = std::mem::take(&mut self.anti_dependency_sources);
+        let writers = std::mem::take(&mut self.anti_dependency_targets);
         let mut from = 0;
         for group in writers.chunk_by(|a, b| a.0 == b.0) {
             let of = group[0].0;

@@ -125,19 +125,20 @@ impl EdgeExplainer<'_> {
     fn explain_write_read(&self, from: u32, to: u32) -> DependencyReason {
         let mut reads = self.read_write_index.external_reads(to).iter();
         let read = reads.find(|read| {
-            self.read_write_index.version_source(read.key, read.version) == VersionSource::WrittenBy(from)
+            self.read_write_index.version_source(read.key_id, read.version_id)
+                == VersionSource::WrittenBy(from)
         });
         debug_assert!(read.is_some(), "{to} saw nothing of {from}");
-        DependencyReason::Saw { version: read.map_or(0, |read| read.version) }
+        DependencyReason::Saw { version: read.map_or(0, |read| read.version_id) }
     }
 
     fn explain_write_write(&self, from: u32, to: u32) -> DependencyReason {
         // Prefer the pair that is closest in the version order, if that is known.
         let mut best: Option<(u32, u32, u32)> = None;
         for (later, key) in self.versions_written(to) {
-            let late = self.read_write_index.list_index_or_prefix_len(self.history, key, later);
+            let late = self.read_write_index.clamped_list_index(self.history, key, later);
             for (earlier, _) in self.versions_written(from).filter(|(_, other)| *other == key) {
-                let early = self.read_write_index.list_index_or_prefix_len(self.history, key, earlier);
+                let early = self.read_write_index.clamped_list_index(self.history, key, earlier);
                 if early < late && best.is_none_or(|(distance, ..)| late - early < distance) {
                     best = Some((late - early, earlier, later));
                 }
@@ -154,18 +155,18 @@ impl EdgeExplainer<'_> {
         let is_list = self.history.data_type() == KeyDataType::Lists;
         let mut best: Option<(u32, u32, u32)> = None;
         for read in self.read_write_index.external_reads(from) {
-            for (written, _) in self.versions_written(to).filter(|(_, key)| *key == read.key) {
+            for (written, _) in self.versions_written(to).filter(|(_, key)| *key == read.key_id) {
                 if !is_list {
-                    if self.definitely_overwrote(to, read.key, read.version, written) {
-                        return DependencyReason::Missed { seen: read.version, written };
+                    if self.definitely_overwrote(to, read.key_id, read.version_id, written) {
+                        return DependencyReason::Missed { seen: read.version_id, written };
                     }
                     continue;
                 }
-                let place = self.read_write_index.list_index_or_prefix_len(self.history, read.key, written);
-                if read.list_length <= place
-                    && best.is_none_or(|(distance, ..)| place - read.list_length < distance)
+                let place = self.read_write_index.clamped_list_index(self.history, read.key_id, written);
+                if read.observed_list_len <= place
+                    && best.is_none_or(|(distance, ..)| place - read.observed_list_len < distance)
                 {
-                    best = Some((place - read.list_length, read.version, written));
+                    best = Some((place - read.observed_list_len, read.version_id, written));
                 }
             }
         }
@@ -185,7 +186,7 @@ impl EdgeExplainer<'_> {
             self.read_write_index
                 .external_reads(writer)
                 .iter()
-                .any(|read| (read.key, read.version) == (key, old_version))
+                .any(|read| (read.key_id, read.version_id) == (key, old_version))
         };
         match self.read_write_index.version_source(key, old_version) {
             VersionSource::Initial => true,
@@ -205,12 +206,7 @@ impl EdgeExplainer<'_> {
 
 impl ReadWriteIndex {
     /// A version's index in its list, or the length of the agreed prefix if it is not in that prefix.
-    pub(crate) fn list_index_or_prefix_len(
-        &self,
-        history: &TransactionHistory,
-        key: u32,
-        version: u32,
-    ) -> u32 {
+    pub(crate) fn clamped_list_index(&self, history: &TransactionHistory, key: u32, version: u32) -> u32 {
         match history.data_type() {
             KeyDataType::Registers => 0,
             KeyDataType::Lists => {

@@ -1,7 +1,7 @@
 //! Checks a transaction history against one model or all of them, in bounded steps.
 //!
 //! The examination first gathers facts and finds the non-cycle anomalies, then builds the dependency graph and
-//! searches it for cycles. Each model that is still undecided then gets its own [`IsolationLevelTask`]: [`super::weak`] for the
+//! searches it for cycles. Each model that is still undecided then gets its own [`ModelCheckTask`]: [`super::weak`] for the
 //! weak levels, and [`super::search`] for the strong ones. The strongest go first, because a model that holds decides
 //! all weaker ones. A task that uses up its share of the budget leaves its model undecided.
 
@@ -113,7 +113,7 @@ impl IsolationReport {
         if let Some(own) = self.witnesses.get(&model) {
             return Some((model, own));
         }
-        let above = self.witnesses.iter().filter(|(shown, _)| shown.is_at_least(model));
+        let above = self.witnesses.iter().filter(|(shown, _)| shown.is_at_least_as_strong_as(model));
         above
             .max_by_key(|(shown, _)| shown.all_implied_models().count())
             .map(|(shown, witness)| (*shown, witness))
@@ -141,7 +141,7 @@ impl IsolationReport {
             },
             ModelStatus::Undecided => {
                 let ran_out = self.undecided_reasons.iter().any(|(open, reason)| {
-                    *reason == UndecidedReason::BudgetExhausted && open.is_at_least(model)
+                    *reason == UndecidedReason::BudgetExhausted && open.is_at_least_as_strong_as(model)
                 });
                 let other =
                     if ran_out { UndecidedReason::BudgetExhausted } else { self.default_undecided_reason };
@@ -153,116 +153,109 @@ impl IsolationReport {
 
 /// A dedicated check for one model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum IsolationLevelTask {
+enum ModelCheckTask {
     WeakLevelCheck(WeakIsolationLevel, ExtraOrderingEdges),
     VersionOrderSearch(TargetIsolationLevel, ExtraOrderingEdges),
 }
 
-impl IsolationLevelTask {
+impl ModelCheckTask {
     /// All tasks, strongest model first.
-    const ALL: [IsolationLevelTask; 16] = [
-        IsolationLevelTask::VersionOrderSearch(
-            TargetIsolationLevel::Serializable,
-            ExtraOrderingEdges::RealTime,
-        ),
-        IsolationLevelTask::VersionOrderSearch(
+    const ALL: [ModelCheckTask; 16] = [
+        ModelCheckTask::VersionOrderSearch(TargetIsolationLevel::Serializable, ExtraOrderingEdges::RealTime),
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::Serializable,
             ExtraOrderingEdges::SessionOrder,
         ),
-        IsolationLevelTask::VersionOrderSearch(
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::Serializable,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
-        IsolationLevelTask::VersionOrderSearch(
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::SnapshotIsolation,
             ExtraOrderingEdges::RealTime,
         ),
-        IsolationLevelTask::VersionOrderSearch(
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::SnapshotIsolation,
             ExtraOrderingEdges::SessionOrder,
         ),
-        IsolationLevelTask::VersionOrderSearch(
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::SnapshotIsolation,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
-        IsolationLevelTask::VersionOrderSearch(
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::ParallelSnapshotIsolation,
             ExtraOrderingEdges::SessionOrder,
         ),
-        IsolationLevelTask::VersionOrderSearch(
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::ParallelSnapshotIsolation,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
-        IsolationLevelTask::VersionOrderSearch(
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::PrefixConsistency,
             ExtraOrderingEdges::SessionOrder,
         ),
-        IsolationLevelTask::VersionOrderSearch(
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::PrefixConsistency,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
-        IsolationLevelTask::WeakLevelCheck(WeakIsolationLevel::Causal, ExtraOrderingEdges::SessionOrder),
-        IsolationLevelTask::WeakLevelCheck(
-            WeakIsolationLevel::Causal,
-            ExtraOrderingEdges::DataDependenciesOnly,
-        ),
-        IsolationLevelTask::WeakLevelCheck(WeakIsolationLevel::ReadAtomic, ExtraOrderingEdges::SessionOrder),
-        IsolationLevelTask::WeakLevelCheck(
+        ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::Causal, ExtraOrderingEdges::SessionOrder),
+        ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::Causal, ExtraOrderingEdges::DataDependenciesOnly),
+        ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::ReadAtomic, ExtraOrderingEdges::SessionOrder),
+        ModelCheckTask::WeakLevelCheck(
             WeakIsolationLevel::ReadAtomic,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
-        IsolationLevelTask::WeakLevelCheck(
+        ModelCheckTask::WeakLevelCheck(
             WeakIsolationLevel::MonotonicAtomicView,
             ExtraOrderingEdges::SessionOrder,
         ),
-        IsolationLevelTask::WeakLevelCheck(
+        ModelCheckTask::WeakLevelCheck(
             WeakIsolationLevel::MonotonicAtomicView,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
     ];
 
-    fn model(self) -> Model {
+    fn checked_model(self) -> Model {
         match self {
-            IsolationLevelTask::WeakLevelCheck(level, order) => level.model(order),
-            IsolationLevelTask::VersionOrderSearch(target, order) => target.model(order),
+            ModelCheckTask::WeakLevelCheck(level, order) => level.to_lattice_model(order),
+            ModelCheckTask::VersionOrderSearch(target, order) => target.to_lattice_model(order),
         }
     }
 
     fn additional_order_edges(self) -> ExtraOrderingEdges {
         match self {
-            IsolationLevelTask::WeakLevelCheck(_, order)
-            | IsolationLevelTask::VersionOrderSearch(_, order) => order,
+            ModelCheckTask::WeakLevelCheck(_, order) | ModelCheckTask::VersionOrderSearch(_, order) => order,
         }
     }
 
     /// The models that hold if the task succeeds, beyond those that its own model implies. Those that allow internal
     /// anomalies may hold even if its own model does not.
-    fn extra_models_proved_on_success(self) -> &'static [Model] {
+    fn extra_provable_models(self) -> &'static [Model] {
         use Model::*;
         match self {
-            IsolationLevelTask::VersionOrderSearch(
+            ModelCheckTask::VersionOrderSearch(
                 TargetIsolationLevel::Serializable,
                 ExtraOrderingEdges::DataDependenciesOnly,
             ) => &[OneCopySerializable, RepeatableRead, UpdateSerializable],
-            IsolationLevelTask::VersionOrderSearch(TargetIsolationLevel::Serializable, _) => {
+            ModelCheckTask::VersionOrderSearch(TargetIsolationLevel::Serializable, _) => {
                 &[SessionSerializable, RepeatableRead, UpdateSerializable]
             }
-            IsolationLevelTask::VersionOrderSearch(TargetIsolationLevel::SnapshotIsolation, _) => {
+            ModelCheckTask::VersionOrderSearch(TargetIsolationLevel::SnapshotIsolation, _) => {
                 &[ForwardConsistentView, MonotonicSnapshotRead]
             }
             // Adya's PL-2+ only forbids cycles with at most one anti-dependency.
-            IsolationLevelTask::VersionOrderSearch(TargetIsolationLevel::ParallelSnapshotIsolation, _) => {
+            ModelCheckTask::VersionOrderSearch(TargetIsolationLevel::ParallelSnapshotIsolation, _) => {
                 &[ConsistentView]
             }
-            IsolationLevelTask::VersionOrderSearch(TargetIsolationLevel::PrefixConsistency, _)
-            | IsolationLevelTask::WeakLevelCheck(..) => &[],
+            ModelCheckTask::VersionOrderSearch(TargetIsolationLevel::PrefixConsistency, _)
+            | ModelCheckTask::WeakLevelCheck(..) => &[],
         }
     }
 
     /// Whether this task can show that `model` holds.
     fn can_prove_model_holds(self, model: Model) -> bool {
-        let shown = [self.model()].into_iter().chain(self.extra_models_proved_on_success().iter().copied());
-        shown.into_iter().any(|shown| shown.is_at_least(model))
+        let shown = [self.checked_model()].into_iter().chain(self.extra_provable_models().iter().copied());
+        shown.into_iter().any(|shown| shown.is_at_least_as_strong_as(model))
     }
 }
 
@@ -272,8 +265,8 @@ enum IsolationCheckStage {
     BuildingGraph(Box<DependencyGraphBuilder>),
     SearchingCycles(Box<CycleSearch>),
     ChoosingNextTask,
-    CheckingWeakLevel(Box<WeakIsolationCheck>, IsolationLevelTask),
-    SearchingVersionOrder(Box<VersionOrderSearch>, IsolationLevelTask),
+    CheckingWeakLevel(Box<WeakIsolationCheck>, ModelCheckTask),
+    SearchingVersionOrder(Box<VersionOrderSearch>, ModelCheckTask),
     Done,
 }
 
@@ -296,7 +289,7 @@ pub struct IsolationCheck {
     first_real_time_helper_node: u32,
     findings: AnomalyFindings,
     inconclusive_anomalies: InconclusiveAnomalies,
-    pending_tasks: std::collections::VecDeque<IsolationLevelTask>,
+    pending_tasks: std::collections::VecDeque<ModelCheckTask>,
     satisfied_models: Vec<Model>,
     undecided_reasons: LiteMap<Model, UndecidedReason>,
     witnesses: LiteMap<Model, WitnessOrder>,
@@ -470,12 +463,12 @@ impl IsolationCheck {
                 let before = slice;
                 search.advance(&history, read_write_index, &mut slice);
                 *steps_left -= before - slice;
-                match search.decided_witness_order() {
+                match search.result_if_finished() {
                     Some(Some(found)) => {
                         let events =
                             found.iter().copied().filter(|place| read_write_index.is_committed(*place));
                         let witness = match task {
-                            IsolationLevelTask::VersionOrderSearch(
+                            ModelCheckTask::VersionOrderSearch(
                                 TargetIsolationLevel::SnapshotIsolation
                                 | TargetIsolationLevel::PrefixConsistency,
                                 _,
@@ -506,8 +499,7 @@ impl IsolationCheck {
     fn decide_read_committed_levels(&mut self) {
         let Some(facts) = &self.read_write_index else { return };
         let is_list = self.history.data_type() == KeyDataType::Lists;
-        let ambiguous =
-            facts.read_version_with_several_writers.map(|version| UndecidedReason::Unclear { version });
+        let ambiguous = facts.ambiguous_read_version.map(|version| UndecidedReason::Unclear { version });
         for order in ExtraOrderingEdges::ALL {
             let timeless = (order == ExtraOrderingEdges::RealTime && !self.history.has_real_time())
                 .then_some(UndecidedReason::NoTimingInformation);
@@ -516,7 +508,7 @@ impl IsolationCheck {
             for (model, shape) in asked {
                 let open = self
                     .inconclusive_anomalies
-                    .contains(&Anomaly::Graph(shape, order))
+                    .contains(&Anomaly::DependencyCycle(shape, order))
                     .then_some(UndecidedReason::BudgetExhausted);
                 // For registers, reads do not reveal the version order, so ambiguous reads do not affect read
                 // uncommitted.
@@ -535,14 +527,14 @@ impl IsolationCheck {
     fn plan_tasks(&mut self) {
         let model = match self.models_to_decide {
             ModelsToDecide::All => {
-                self.pending_tasks = IsolationLevelTask::ALL.into();
+                self.pending_tasks = ModelCheckTask::ALL.into();
                 return;
             }
             ModelsToDecide::One(model) => model,
         };
-        let mut tasks: Vec<IsolationLevelTask> =
-            IsolationLevelTask::ALL.into_iter().filter(|task| task.can_prove_model_holds(model)).collect();
-        tasks.sort_by_key(|task| task.model().all_implied_models().count());
+        let mut tasks: Vec<ModelCheckTask> =
+            ModelCheckTask::ALL.into_iter().filter(|task| task.can_prove_model_holds(model)).collect();
+        tasks.sort_by_key(|task| task.checked_model().all_implied_models().count());
         self.pending_tasks = tasks.into();
     }
 
@@ -561,9 +553,9 @@ impl IsolationCheck {
                 return IsolationCheckStage::Done;
             }
             let Some(task) = self.pending_tasks.pop_front() else { return IsolationCheckStage::Done };
-            let model = task.model();
+            let model = task.checked_model();
             let is_open = |model: &Model| statuses.get(*model) == ModelStatus::Undecided;
-            let is_settled = !is_open(&model) && !task.extra_models_proved_on_success().iter().any(is_open);
+            let is_settled = !is_open(&model) && !task.extra_provable_models().iter().any(is_open);
             if is_settled || self.is_task_certain_to_fail(task) {
                 continue;
             }
@@ -574,20 +566,20 @@ impl IsolationCheck {
             }
             self.task_steps_left = self.total_steps_left / 4;
             // The tasks assume that there is no G0 or G1c cycle.
-            let inconclusive = |one: &Anomaly| matches!(one, Anomaly::Graph(CycleShape::G0 | CycleShape::G1c, by) if *by <= task.additional_order_edges());
+            let inconclusive = |one: &Anomaly| matches!(one, Anomaly::DependencyCycle(CycleShape::G0 | CycleShape::G1c, by) if *by <= task.additional_order_edges());
             if self.inconclusive_anomalies.iter().any(inconclusive) {
                 self.undecided_reasons.insert(model, UndecidedReason::BudgetExhausted);
                 continue;
             }
             // If a list element has several possible writers, its anti-dependencies are unknown.
-            if let (IsolationLevelTask::VersionOrderSearch(..), KeyDataType::Lists, Some(version)) =
-                (task, self.history.data_type(), read_write_index.read_version_with_several_writers)
+            if let (ModelCheckTask::VersionOrderSearch(..), KeyDataType::Lists, Some(version)) =
+                (task, self.history.data_type(), read_write_index.ambiguous_read_version)
             {
                 self.undecided_reasons.insert(model, UndecidedReason::Unclear { version });
                 continue;
             }
             match task {
-                IsolationLevelTask::WeakLevelCheck(level, order) => {
+                ModelCheckTask::WeakLevelCheck(level, order) => {
                     let weak = WeakIsolationCheck::new(
                         &self.history,
                         read_write_index,
@@ -603,7 +595,7 @@ impl IsolationCheck {
                     self.task_steps_left = self.total_steps_left;
                     return IsolationCheckStage::CheckingWeakLevel(Box::new(weak), task);
                 }
-                IsolationLevelTask::VersionOrderSearch(target, order) => {
+                ModelCheckTask::VersionOrderSearch(target, order) => {
                     match VersionOrderSearch::new(
                         &self.history,
                         read_write_index,
@@ -618,7 +610,8 @@ impl IsolationCheck {
                         Err(cycle) => {
                             let explainer = EdgeExplainer { history: &self.history, read_write_index };
                             let links = search::explain_event_cycle(explainer, target, &cycle);
-                            self.findings.record(Anomaly::NoOrder(model), || AnomalyProof::Cycle(links));
+                            self.findings
+                                .record(Anomaly::NoValidVersionOrder(model), || AnomalyProof::Cycle(links));
                         }
                     }
                 }
@@ -627,56 +620,58 @@ impl IsolationCheck {
     }
 
     /// Whether an anomaly that was already found means that the task must fail.
-    fn is_task_certain_to_fail(&self, task: IsolationLevelTask) -> bool {
+    fn is_task_certain_to_fail(&self, task: ModelCheckTask) -> bool {
         let order = task.additional_order_edges();
-        let shows = |shape| self.findings.implies_anomaly(Anomaly::Graph(shape, order));
+        let shows = |shape| self.findings.implies_anomaly(Anomaly::DependencyCycle(shape, order));
         let level = match task {
-            IsolationLevelTask::WeakLevelCheck(WeakIsolationLevel::MonotonicAtomicView, _) => {
-                return shows(CycleShape::G1) || self.findings.implies_anomaly(Anomaly::Vanished(order));
+            ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::MonotonicAtomicView, _) => {
+                return shows(CycleShape::G1)
+                    || self.findings.implies_anomaly(Anomaly::ObservedTxnVanishes(order));
             }
-            IsolationLevelTask::WeakLevelCheck(WeakIsolationLevel::ReadAtomic, _) => {
-                return shows(CycleShape::G1) || self.findings.implies_anomaly(Anomaly::Fractured(order));
+            ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::ReadAtomic, _) => {
+                return shows(CycleShape::G1) || self.findings.implies_anomaly(Anomaly::FracturedRead(order));
             }
-            IsolationLevelTask::WeakLevelCheck(WeakIsolationLevel::Causal, _) => {
-                return shows(CycleShape::G1) || self.findings.implies_anomaly(Anomaly::NotCausal(order));
+            ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::Causal, _) => {
+                return shows(CycleShape::G1)
+                    || self.findings.implies_anomaly(Anomaly::CausalityViolation(order));
             }
-            IsolationLevelTask::VersionOrderSearch(target, _) => target,
+            ModelCheckTask::VersionOrderSearch(target, _) => target,
         };
         let forbidden = match level {
             TargetIsolationLevel::Serializable => CycleShape::G2,
             TargetIsolationLevel::SnapshotIsolation => CycleShape::GNonadjacent,
             TargetIsolationLevel::ParallelSnapshotIsolation => CycleShape::GSingle,
             TargetIsolationLevel::PrefixConsistency => {
-                return shows(CycleShape::G1) || self.findings.implies_anomaly(Anomaly::NotCausal(order));
+                return shows(CycleShape::G1)
+                    || self.findings.implies_anomaly(Anomaly::CausalityViolation(order));
             }
         };
         shows(CycleShape::G1)
             || shows(forbidden)
-            || self.findings.implies_anomaly(Anomaly::NoOrder(task.model()))
+            || self.findings.implies_anomaly(Anomaly::NoValidVersionOrder(task.checked_model()))
     }
 
-    fn record_task_success(&mut self, task: IsolationLevelTask, witness: WitnessOrder) {
+    fn record_task_success(&mut self, task: ModelCheckTask, witness: WitnessOrder) {
         self.stage = IsolationCheckStage::ChoosingNextTask;
-        let ambiguous =
-            self.read_write_index.as_ref().and_then(|facts| facts.read_version_with_several_writers);
+        let ambiguous = self.read_write_index.as_ref().and_then(|facts| facts.ambiguous_read_version);
         if let Some(version) = ambiguous {
-            self.undecided_reasons.insert(task.model(), UndecidedReason::Unclear { version });
+            self.undecided_reasons.insert(task.checked_model(), UndecidedReason::Unclear { version });
             return;
         }
-        for model in [task.model()].iter().chain(task.extra_models_proved_on_success()) {
+        for model in [task.checked_model()].iter().chain(task.extra_provable_models()) {
             self.satisfied_models.push(*model);
             self.witnesses.insert(*model, witness.clone());
         }
     }
 
-    fn record_task_failure(&mut self, task: IsolationLevelTask, proof: AnomalyProof) {
+    fn record_task_failure(&mut self, task: ModelCheckTask, proof: AnomalyProof) {
         self.stage = IsolationCheckStage::ChoosingNextTask;
-        self.findings.record(Anomaly::NoOrder(task.model()), || proof);
+        self.findings.record(Anomaly::NoValidVersionOrder(task.checked_model()), || proof);
     }
 
-    fn record_budget_exhausted(&mut self, task: IsolationLevelTask) {
+    fn record_budget_exhausted(&mut self, task: ModelCheckTask) {
         self.stage = IsolationCheckStage::ChoosingNextTask;
-        self.undecided_reasons.insert(task.model(), UndecidedReason::BudgetExhausted);
+        self.undecided_reasons.insert(task.checked_model(), UndecidedReason::BudgetExhausted);
     }
 
     fn build_report(&mut self) -> IsolationReport {
@@ -684,9 +679,9 @@ impl IsolationCheck {
         for order in ExtraOrderingEdges::ALL {
             let (uncommitted, committed) = read_uncommitted_and_committed_models(order);
             for model in [uncommitted, committed] {
-                let has_witness = self.witnesses.keys().any(|shown| shown.is_at_least(model));
+                let has_witness = self.witnesses.keys().any(|shown| shown.is_at_least_as_strong_as(model));
                 if statuses.get(model) == ModelStatus::Holds && !has_witness {
-                    let order = self.read_committed_or_uncommitted_witness(model == committed, order);
+                    let order = self.weak_level_witness(model == committed, order);
                     self.witnesses.insert(model, WitnessOrder::Order(order));
                 }
             }
@@ -704,7 +699,7 @@ impl IsolationCheck {
             default_undecided_reason: match self
                 .read_write_index
                 .as_ref()
-                .and_then(|facts| facts.read_version_with_several_writers)
+                .and_then(|facts| facts.ambiguous_read_version)
             {
                 Some(version) => UndecidedReason::Unclear { version },
                 None => UndecidedReason::NotDecidableFromReadsAndWrites,
@@ -714,11 +709,7 @@ impl IsolationCheck {
 
     /// A witness order for read committed or, if `for_read_committed` is false, for read uncommitted over the acknowledged
     /// transactions.
-    fn read_committed_or_uncommitted_witness(
-        &self,
-        for_read_committed: bool,
-        order: ExtraOrderingEdges,
-    ) -> Vec<u32> {
+    fn weak_level_witness(&self, for_read_committed: bool, order: ExtraOrderingEdges) -> Vec<u32> {
         let Some(facts) = &self.read_write_index else { return Vec::new() };
         let counts = |node: u32| {
             node >= self.history.len()

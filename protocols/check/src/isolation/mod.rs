@@ -23,8 +23,8 @@ pub use full_check::{
     IsolationCheck, IsolationReport, ModelVerdict, ModelsToDecide, UndecidedReason, WitnessOrder,
 };
 pub use history::{
-    EventPosition, FormatConventions, InitialValue, KeyDataType, LevelsRequiringSessionOrder, MicroOp,
-    MicroOpInput, ReadListHandle, ReadResult, Transaction, TransactionDraft, TransactionHistory,
+    EventPosition, FormatConventions, InitialValue, KeyDataType, MicroOp, MicroOpInput, ReadListHandle,
+    ReadResult, SessionOrderScope, Transaction, TransactionDraft, TransactionHistory,
     TransactionHistoryBuilder, TransactionHistoryError,
 };
 pub use lattice::{Anomaly, CycleShape, ExtraOrderingEdges, Model, ModelSet, ModelStatus, ModelStatuses};

@@ -18,7 +18,7 @@ const MAX_ELEMENTS_SHOWN: usize = 8;
 pub fn explain_finding(history: &TransactionHistory, finding: &AnomalyFinding) -> ViolationExplanation {
     let mut narrator = AnomalyNarrator {
         history,
-        named_transactions: finding.proof.transactions(),
+        mentioned_txns: finding.proof.transactions(),
         sentences: Vec::new(),
         case_nesting_depth: 0,
     };
@@ -40,14 +40,10 @@ pub fn explain_finding(history: &TransactionHistory, finding: &AnomalyFinding) -
             source: false,
         }
     };
-    let proof = narrator.named_transactions.iter().map(part).collect();
+    let proof = narrator.mentioned_txns.iter().map(part).collect();
     let counted = format!(
         "The proof uses {}",
-        describe_part_of_total(
-            narrator.named_transactions.len() as u64,
-            u64::from(history.len()),
-            "transaction"
-        )
+        describe_part_of_total(narrator.mentioned_txns.len() as u64, u64::from(history.len()), "transaction")
     );
     ViolationExplanation { headline, counted, proof, between: None, because: narrator.sentences }
 }
@@ -57,7 +53,7 @@ const WRITE_SKEW_HEADLINE: &str = "Write skew: two transactions each missed the 
 
 struct AnomalyNarrator<'a> {
     history: &'a TransactionHistory,
-    named_transactions: Vec<u32>,
+    mentioned_txns: Vec<u32>,
     sentences: Vec<String>,
     /// The nesting depth within a case analysis.
     case_nesting_depth: usize,
@@ -65,11 +61,8 @@ struct AnomalyNarrator<'a> {
 
 impl AnomalyNarrator<'_> {
     fn transaction_name(&self, txn: u32) -> String {
-        let number = self
-            .named_transactions
-            .iter()
-            .position(|other| *other == txn)
-            .unwrap_or(self.named_transactions.len());
+        let number =
+            self.mentioned_txns.iter().position(|other| *other == txn).unwrap_or(self.mentioned_txns.len());
         format!("T{}", number + 1)
     }
 

@@ -38,7 +38,7 @@ pub(crate) enum WeakIsolationLevel {
 
 impl WeakIsolationLevel {
     /// The corresponding model, with or without session order.
-    pub(crate) fn model(self, order: ExtraOrderingEdges) -> Model {
+    pub(crate) fn to_lattice_model(self, order: ExtraOrderingEdges) -> Model {
         match (self, order) {
             (WeakIsolationLevel::MonotonicAtomicView, ExtraOrderingEdges::DataDependenciesOnly) => {
                 Model::MonotonicAtomicView
@@ -53,9 +53,9 @@ impl WeakIsolationLevel {
 
     fn violation_anomaly(self, order: ExtraOrderingEdges) -> Anomaly {
         match self {
-            WeakIsolationLevel::MonotonicAtomicView => Anomaly::Vanished(order),
-            WeakIsolationLevel::ReadAtomic => Anomaly::Fractured(order),
-            WeakIsolationLevel::Causal => Anomaly::NotCausal(order),
+            WeakIsolationLevel::MonotonicAtomicView => Anomaly::ObservedTxnVanishes(order),
+            WeakIsolationLevel::ReadAtomic => Anomaly::FracturedRead(order),
+            WeakIsolationLevel::Causal => Anomaly::CausalityViolation(order),
         }
     }
 }
@@ -151,9 +151,9 @@ pub(crate) struct WeakIsolationCheck {
     /// The direct causal predecessors of each transaction.
     causal_predecessors: Graph,
     /// The first chain of the block for which vector clocks are being computed.
-    vector_clock_block_start: u32,
+    clock_block_first_chain: u32,
     /// How many chains one block covers.
-    vector_clock_block_width: u32,
+    chains_per_clock_block: u32,
     /// Each transaction's vector clock over the chains of the current block.
     vector_clocks: Vec<u32>,
     /// For read atomic: the last reader of each key and the version that it read.
@@ -176,21 +176,21 @@ impl WeakIsolationCheck {
         let causes =
             with_session_edge_kind(EdgeKindSet::NONE.with(EdgeKind::WriteRead), additional_order_edges);
         let required_order_graph = graph.filtered_subgraph(history.len(), causes.with(EdgeKind::WriteWrite));
-        let (txns_in_causal_order, causal_predecessors, vector_clock_block_width) =
+        let (txns_in_causal_order, causal_predecessors, chains_per_clock_block) =
             if level == WeakIsolationLevel::Causal {
                 let causes = graph.filtered_subgraph(history.len(), causes);
                 let words = (max_bytes / size_of::<u32>() as u64).min(MAX_VECTOR_CLOCK_WORDS as u64) as usize;
-                let vector_clock_block_width = (words / history.len().max(1) as usize).max(1) as u32;
+                let chains_per_clock_block = (words / history.len().max(1) as usize).max(1) as u32;
                 (
                     causes.topological_order().unwrap_or_default(),
                     causes.reversed(),
-                    vector_clock_block_width.min(chains.chain_count.max(1)),
+                    chains_per_clock_block.min(chains.chain_count.max(1)),
                 )
             } else {
                 ((0..history.len()).collect(), Graph::default(), 1)
             };
         let clocks = if level == WeakIsolationLevel::Causal {
-            vector_clock_block_width as usize * history.len() as usize
+            chains_per_clock_block as usize * history.len() as usize
         } else {
             0
         };
@@ -205,8 +205,8 @@ impl WeakIsolationCheck {
             next_txn_index: 0,
             txns_in_causal_order,
             causal_predecessors,
-            vector_clock_block_start: 0,
-            vector_clock_block_width,
+            clock_block_first_chain: 0,
+            chains_per_clock_block,
             vector_clocks: vec![0; clocks],
             last_reader_and_version_by_key: vec![
                 (NO_INDEX, NO_INDEX);
@@ -238,9 +238,9 @@ impl WeakIsolationCheck {
             }
             if self.next_txn_index as usize == self.txns_in_causal_order.len() {
                 self.next_txn_index = 0;
-                self.vector_clock_block_start += self.vector_clock_block_width;
+                self.clock_block_first_chain += self.chains_per_clock_block;
                 if self.level == WeakIsolationLevel::Causal
-                    && self.vector_clock_block_start < self.chains.chain_count
+                    && self.clock_block_first_chain < self.chains.chain_count
                 {
                     continue;
                 }
@@ -296,12 +296,12 @@ impl WeakIsolationCheck {
     /// Infers the edges of monotonic atomic view: a writer is visible to all reads after the first read from it.
     fn infer_monotonic_view_edges(&mut self, facts: &ReadWriteIndex, reader: u32) -> u64 {
         let reads = facts.external_reads(reader);
-        let mut by_key: Vec<(u32, u32)> = reads.iter().zip(0..).map(|(read, at)| (read.key, at)).collect();
+        let mut by_key: Vec<(u32, u32)> = reads.iter().zip(0..).map(|(read, at)| (read.key_id, at)).collect();
         by_key.sort_unstable();
         let mut sources: Vec<u32> = Vec::new();
         let mut cost = 0;
         for (read, at) in reads.iter().zip(0_u32..) {
-            let VersionSource::WrittenBy(seen) = facts.version_source(read.key, read.version) else {
+            let VersionSource::WrittenBy(seen) = facts.version_source(read.key_id, read.version_id) else {
                 continue;
             };
             // A writer that was seen before adds no new edges.
@@ -315,20 +315,22 @@ impl WeakIsolationCheck {
                 cost += writes.len() as u64;
                 for write in writes {
                     // Only the first later read of another writer's version needs an edge. The rest follow from it.
-                    let slot = by_key.partition_point(|spot| *spot <= (write.key, at));
-                    let later = by_key[slot..].iter().take_while(|(key, _)| *key == write.key);
-                    let version = |(_, later): &(u32, u32)| reads[*later as usize].version;
+                    let slot = by_key.partition_point(|spot| *spot <= (write.key_id, at));
+                    let later = by_key[slot..].iter().take_while(|(key, _)| *key == write.key_id);
+                    let version = |(_, later): &(u32, u32)| reads[*later as usize].version_id;
                     let is_other = |version: &u32| {
-                        facts.version_source(write.key, *version) != VersionSource::WrittenBy(seen)
+                        facts.version_source(write.key_id, *version) != VersionSource::WrittenBy(seen)
                     };
                     if let Some(version) = later.map(version).find(is_other) {
-                        self.apply_commit_order_axiom(facts, reader, write.key, version, seen);
+                        self.apply_commit_order_axiom(facts, reader, write.key_id, version, seen);
                     }
                 }
             } else {
                 cost += rest.len() as u64;
-                for later in rest.iter().filter(|later| facts.version_written_to(seen, later.key).is_some()) {
-                    self.apply_commit_order_axiom(facts, reader, later.key, later.version, seen);
+                for later in
+                    rest.iter().filter(|later| facts.version_written_to(seen, later.key_id).is_some())
+                {
+                    self.apply_commit_order_axiom(facts, reader, later.key_id, later.version_id, seen);
                 }
             }
         }
@@ -343,13 +345,13 @@ impl WeakIsolationCheck {
         let mut sources: Vec<u32> = Vec::new();
         let (chain, index) = self.chains.chain_position(reader);
         for read in reads {
-            self.last_reader_and_version_by_key[read.key as usize] = (reader, read.version);
-            if let VersionSource::WrittenBy(seen) = facts.version_source(read.key, read.version) {
+            self.last_reader_and_version_by_key[read.key_id as usize] = (reader, read.version_id);
+            if let VersionSource::WrittenBy(seen) = facts.version_source(read.key_id, read.version_id) {
                 sources.push(seen);
             }
-            let writers = self.chains.writers_by_key.row(read.key);
+            let writers = self.chains.writers_by_key.row(read.key_id);
             if let Some(last) = self.chains.last_writer_before(writers, chain, index) {
-                self.apply_commit_order_axiom(facts, reader, read.key, read.version, last);
+                self.apply_commit_order_axiom(facts, reader, read.key_id, read.version_id, last);
             }
         }
         sources.sort_unstable();
@@ -359,14 +361,15 @@ impl WeakIsolationCheck {
             cost += writes.len().min(reads.len()) as u64;
             if writes.len() <= reads.len() {
                 for write in writes {
-                    let (by, version) = self.last_reader_and_version_by_key[write.key as usize];
+                    let (by, version) = self.last_reader_and_version_by_key[write.key_id as usize];
                     if by == reader {
-                        self.apply_commit_order_axiom(facts, reader, write.key, version, seen);
+                        self.apply_commit_order_axiom(facts, reader, write.key_id, version, seen);
                     }
                 }
             } else {
-                for read in reads.iter().filter(|read| facts.version_written_to(seen, read.key).is_some()) {
-                    self.apply_commit_order_axiom(facts, reader, read.key, read.version, seen);
+                for read in reads.iter().filter(|read| facts.version_written_to(seen, read.key_id).is_some())
+                {
+                    self.apply_commit_order_axiom(facts, reader, read.key_id, read.version_id, seen);
                 }
             }
         }
@@ -375,9 +378,9 @@ impl WeakIsolationCheck {
 
     /// Infers the edges of causal consistency, for the last visible writer in each session of the current block.
     fn infer_causal_edges(&mut self, facts: &ReadWriteIndex, reader: u32) -> u64 {
-        let width = self.vector_clock_block_width as usize;
-        let block = self.vector_clock_block_start
-            ..(self.vector_clock_block_start + self.vector_clock_block_width).min(self.chains.chain_count);
+        let width = self.chains_per_clock_block as usize;
+        let block = self.clock_block_first_chain
+            ..(self.clock_block_first_chain + self.chains_per_clock_block).min(self.chains.chain_count);
         let row = reader as usize * width;
         self.vector_clocks[row..row + width].fill(0);
         let mut cost = width as u64;
@@ -395,8 +398,8 @@ impl WeakIsolationCheck {
             }
         }
         for read in facts.external_reads(reader) {
-            let source = facts.version_source(read.key, read.version);
-            let writers = self.chains.writers_by_key.row(read.key);
+            let source = facts.version_source(read.key_id, read.version_id);
+            let writers = self.chains.writers_by_key.row(read.key_id);
             let mut from =
                 writers.partition_point(|writer| self.chains.chain_position(*writer).0 < block.start);
             let mut found: Vec<u32> = Vec::new();
@@ -420,7 +423,7 @@ impl WeakIsolationCheck {
                 from += rest.partition_point(|writer| self.chains.chain_position(*writer).0 == chain);
             }
             for last in found {
-                self.apply_commit_order_axiom(facts, reader, read.key, read.version, last);
+                self.apply_commit_order_axiom(facts, reader, read.key_id, read.version_id, last);
             }
         }
         cost
@@ -490,12 +493,12 @@ impl WeakIsolationCheck {
         let mut found = None;
         'search: for reader in 0..explainer.history.len() {
             for (read, at) in facts.external_reads(reader).iter().zip(0_usize..) {
-                if facts.version_source(read.key, read.version) != VersionSource::WrittenBy(to) {
+                if facts.version_source(read.key_id, read.version_id) != VersionSource::WrittenBy(to) {
                     continue;
                 }
-                let Some(other) = facts.version_written_to(from, read.key) else { continue };
+                let Some(other) = facts.version_written_to(from, read.key_id) else { continue };
                 if self.is_visible(explainer, from, reader, at) {
-                    found = Some((reader, read.version, other));
+                    found = Some((reader, read.version_id, other));
                     break 'search;
                 }
             }
@@ -518,7 +521,7 @@ impl WeakIsolationCheck {
         let limit =
             if self.level == WeakIsolationLevel::MonotonicAtomicView { read_index } else { reads.len() };
         let saw = reads[..limit].iter().any(|read| {
-            explainer.read_write_index.version_source(read.key, read.version)
+            explainer.read_write_index.version_source(read.key_id, read.version_id)
                 == VersionSource::WrittenBy(writer)
         });
         if saw || self.level == WeakIsolationLevel::MonotonicAtomicView {
@@ -542,7 +545,7 @@ impl WeakIsolationCheck {
     ) -> Vec<Dependency> {
         let facts = explainer.read_write_index;
         let saw = |read: &super::read_write_index::ExternalRead| {
-            facts.version_source(read.key, read.version) == VersionSource::WrittenBy(earlier)
+            facts.version_source(read.key_id, read.version_id) == VersionSource::WrittenBy(earlier)
         };
         if facts.external_reads(reader).iter().any(saw) {
             return vec![explainer.explain_edge(earlier, EdgeKind::WriteRead, reader)];

@@ -34,7 +34,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 pub(crate) use parse::{KAFKA_FUNCTION_NAMES, is_kafka_history, is_kafka_micro_op, validate_operation};
-use parse::{LogEffect, LogEntry, logs_named_in_poll, parse_log_effect};
+use parse::{KafkaOperation, LogEntry, logs_named_in_poll, parse_kafka_operation};
 
 use crate::english::join_with_and;
 use crate::history::{History, Operation, Outcome};
@@ -129,7 +129,7 @@ struct KafkaChecker<'a> {
     /// For each log, the poll of it that began last, as an index into the history.
     last_poll_op_by_log: BTreeMap<Arc<str>, u32>,
     /// The last poll that is marked as final. It counts for every log.
-    final_poll_op: Option<u32>,
+    final_poll_op_index: Option<u32>,
     report: KafkaReport,
 }
 
@@ -149,14 +149,19 @@ pub(crate) fn check_kafka_history(
         messages_by_log_and_offset: Vec::new(),
         known_offsets_by_log: Vec::new(),
         last_poll_op_by_log: BTreeMap::new(),
-        final_poll_op: None,
+        final_poll_op_index: None,
         report: KafkaReport::default(),
     };
     let mut steps = Vec::new();
     let mut clients: BTreeMap<u64, Vec<KafkaSessionAction>> = BTreeMap::new();
     for (op_index, operation) in (0..).zip(history.operations()) {
-        let turn = match parse_log_effect(operation) {
-            Some(LogEffect::SendsAndPolls { sends, polls, requested_start_offsets, rebalanced_logs }) => {
+        let turn = match parse_kafka_operation(operation) {
+            Some(KafkaOperation::SendsAndPolls {
+                sends,
+                polls,
+                requested_start_offsets,
+                rebalanced_logs,
+            }) => {
                 let sends: Vec<MessageOccurrence> =
                     sends.into_iter().map(|entry| checker.intern_entry(entry)).collect();
                 let polls: Vec<MessageOccurrence> =
@@ -176,7 +181,7 @@ pub(crate) fn check_kafka_history(
                             .get(op_index as usize)
                             .is_some_and(OperationSourceInfo::ran_after_faults_healed)
                     {
-                        checker.final_poll_op = Some(op_index);
+                        checker.final_poll_op_index = Some(op_index);
                     }
                 }
                 let rebalanced_logs =
@@ -194,7 +199,9 @@ pub(crate) fn check_kafka_history(
                 });
                 KafkaSessionAction::SendOrPoll(steps.len() - 1)
             }
-            Some(LogEffect::AssignLogs { logs, from_beginning }) if operation.outcome != Outcome::Failed => {
+            Some(KafkaOperation::AssignLogs { logs, from_beginning })
+                if operation.outcome != Outcome::Failed =>
+            {
                 let kept = logs.into_iter().filter(|_| !from_beginning).map(|log| checker.intern_log(log));
                 KafkaSessionAction::AssignLogs(kept.collect())
             }
@@ -322,7 +329,7 @@ impl KafkaChecker<'_> {
     }
 
     /// How far `to` is after `from` in their log, counting only offsets that are known to hold a message.
-    fn message_distance_in_log(&self, from: MessageOccurrence, to: MessageOccurrence) -> Option<i64> {
+    fn message_distance(&self, from: MessageOccurrence, to: MessageOccurrence) -> Option<i64> {
         let order = &self.known_offsets_by_log[self.messages[from.message_index].log_index];
         let rank = |occurrence: MessageOccurrence| {
             self.known_offset(occurrence).map(|offset| order.partition_point(|other| *other < offset) as i64)
@@ -436,7 +443,8 @@ impl KafkaChecker<'_> {
 
     /// A poll of the log that began after the send at index `sender` was acknowledged.
     fn find_poll_after_send(&self, log: usize, sender: u32) -> Option<u32> {
-        let poll = self.last_poll_op_by_log.get(&self.log_names[log]).copied().max(self.final_poll_op)?;
+        let poll =
+            self.last_poll_op_by_log.get(&self.log_names[log]).copied().max(self.final_poll_op_index)?;
         let operations = self.history.operations();
         operations[sender as usize].precedes_in_real_time(&operations[poll as usize]).then_some(poll)
     }

@@ -30,7 +30,7 @@ pub(super) struct LogEntry {
 
 /// The effect of an operation on the logs.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum LogEffect {
+pub(super) enum KafkaOperation {
     /// It sends or polls messages.
     SendsAndPolls {
         /// The messages sent, in order.
@@ -68,7 +68,7 @@ pub(crate) const KAFKA_FUNCTION_NAMES: [&str; 9] = [
 
 /// Whether the operations form a Kafka history: all use Kafka functions, and at least one sends or polls a message.
 pub(crate) fn is_kafka_history(operations: &[Operation]) -> bool {
-    let sends = |op: &Operation| matches!(parse_log_effect(op), Some(LogEffect::SendsAndPolls { sends, polls, .. }) if !(sends.is_empty() && polls.is_empty()));
+    let sends = |op: &Operation| matches!(parse_kafka_operation(op), Some(KafkaOperation::SendsAndPolls { sends, polls, .. }) if !(sends.is_empty() && polls.is_empty()));
     operations.iter().all(|one| KAFKA_FUNCTION_NAMES.contains(&&*one.function))
         && operations.iter().any(sends)
 }
@@ -95,8 +95,8 @@ pub(crate) fn validate_operation(
             ReadErrorCause::NotOfModel { model: "kafka", found, known },
         ));
     }
-    let Some(LogEffect::SendsAndPolls { sends: response, .. }) = parse_log_effect(operation) else {
-        if parse_log_effect(operation).is_some() {
+    let Some(KafkaOperation::SendsAndPolls { sends: response, .. }) = parse_kafka_operation(operation) else {
+        if parse_kafka_operation(operation).is_some() {
             return Ok(());
         }
         let found = operation
@@ -112,7 +112,7 @@ pub(crate) fn validate_operation(
         ));
     };
     let open = Operation { output: Default::default(), outcome: Outcome::Pending, ..operation.clone() };
-    let Some(LogEffect::SendsAndPolls { sends: request, .. }) = parse_log_effect(&open) else {
+    let Some(KafkaOperation::SendsAndPolls { sends: request, .. }) = parse_kafka_operation(&open) else {
         return Ok(());
     };
     let same =
@@ -139,7 +139,7 @@ pub(crate) fn validate_operation(
 }
 
 /// Parses an operation's effect, using its response if there is one. Returns `None` if it is malformed.
-pub(super) fn parse_log_effect(operation: &Operation) -> Option<LogEffect> {
+pub(super) fn parse_kafka_operation(operation: &Operation) -> Option<KafkaOperation> {
     if let Some(log) = &operation.key {
         return parse_single_log_operation(operation, log);
     }
@@ -180,17 +180,17 @@ pub(super) fn parse_log_effect(operation: &Operation) -> Option<LogEffect> {
                 }
                 _ => Vec::new(),
             };
-            Some(LogEffect::SendsAndPolls { sends, polls, requested_start_offsets, rebalanced_logs })
+            Some(KafkaOperation::SendsAndPolls { sends, polls, requested_start_offsets, rebalanced_logs })
         }
         "assign" | "subscribe" => {
             let logs = response.and_then(parse_log_names).or_else(|| request.and_then(parse_log_names))?;
-            Some(LogEffect::AssignLogs {
+            Some(KafkaOperation::AssignLogs {
                 logs,
                 from_beginning: beside
                     .is_some_and(|from_beginning| normalized_log_name(from_beginning).as_ref() == "true"),
             })
         }
-        _ => Some(LogEffect::NoEffect),
+        _ => Some(KafkaOperation::NoEffect),
     }
 }
 
@@ -220,7 +220,7 @@ pub(super) fn logs_named_in_poll(operation: &Operation) -> Vec<Arc<str>> {
 }
 
 /// Parses an operation that has a single log as its key.
-fn parse_single_log_operation(operation: &Operation, log: &Arc<str>) -> Option<LogEffect> {
+fn parse_single_log_operation(operation: &Operation, log: &Arc<str>) -> Option<KafkaOperation> {
     let (mut sends, mut polls) = (Vec::new(), Vec::new());
     let (request, response) = (operation.input.first(), &operation.output[..]);
     let entry = |offset: Option<&Value>, message: &Value| LogEntry {
@@ -241,7 +241,7 @@ fn parse_single_log_operation(operation: &Operation, log: &Arc<str>) -> Option<L
     };
     let requested_start_offsets =
         requested_start_offsets.map(|offset| (Arc::clone(log), offset)).into_iter().collect();
-    Some(LogEffect::SendsAndPolls { sends, polls, requested_start_offsets, rebalanced_logs: Vec::new() })
+    Some(KafkaOperation::SendsAndPolls { sends, polls, requested_start_offsets, rebalanced_logs: Vec::new() })
 }
 
 /// Parses `value` and appends the messages that it reports as sent and polled.

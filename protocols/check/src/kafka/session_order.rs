@@ -48,7 +48,7 @@ impl KafkaChecker<'_> {
         (earlier, from): (u32, MessageOccurrence),
         (later, to): (u32, MessageOccurrence),
     ) {
-        let Some(distance) = self.message_distance_in_log(from, to) else { return };
+        let Some(distance) = self.message_distance(from, to) else { return };
         let sent_or_polled =
             if matches!(monotonic_guarantee, G::NoNonmonotonicSend | G::NoInternalNonmonotonicSend) {
                 "sent"
@@ -147,8 +147,7 @@ impl KafkaChecker<'_> {
         expected: MessageOccurrence,
         first: MessageOccurrence,
     ) {
-        let Some(distance) = self.message_distance_in_log(expected, first).filter(|distance| *distance != 0)
-        else {
+        let Some(distance) = self.message_distance(expected, first).filter(|distance| *distance != 0) else {
             return;
         };
         let broken = if distance < 0 { G::NoNonmonotonicPoll } else { G::NoPollSkip };

@@ -86,7 +86,7 @@ struct CasChainZone {
     clusters: SmallVec<[u32; 1]>,
     /// The clusters at which the suffix minima of the earliest completions lie, in chain order. The earliest
     /// completion after a cluster is in the first entry beyond that cluster.
-    earliest_completion_suffix_minima: SmallVec<[u32; 1]>,
+    suffix_min_clusters: SmallVec<[u32; 1]>,
 }
 
 /// The incremental zone checker for one register. Operations are numbered from 0 in invocation order.
@@ -100,7 +100,7 @@ pub struct RegisterZoneChecker {
     latest_invocation_by_zone_rank: MaxSegmentTree,
     violation: Option<LinearizabilityViolation>,
     /// Whether an operation has returned a result that the zone algorithm cannot check.
-    has_result_zones_cannot_check: bool,
+    has_uncheckable_result: bool,
 }
 
 impl Default for RegisterZoneChecker {
@@ -119,7 +119,7 @@ impl RegisterZoneChecker {
             zones_by_earliest_completion: Vec::new(),
             latest_invocation_by_zone_rank: MaxSegmentTree::default(),
             violation: None,
-            has_result_zones_cannot_check: false,
+            has_uncheckable_result: false,
         };
         // Treat the initial value as a write that completed before everything else.
         let initial = zones.ensure_cluster(&Value::Nil);
@@ -188,7 +188,7 @@ impl RegisterZoneChecker {
         call: Option<&RegisterCall>,
     ) -> Result<(), ZoneCheckUnsupported> {
         if self.violation.is_some() || matches!(outcome, Outcome::Pending | Outcome::Unknown) {
-            return if self.has_result_zones_cannot_check { Err(ZoneCheckUnsupported) } else { Ok(()) };
+            return if self.has_uncheckable_result { Err(ZoneCheckUnsupported) } else { Ok(()) };
         }
         let now = position + 1;
         self.ops[op_number as usize].completed_at = now;
@@ -201,7 +201,7 @@ impl RegisterZoneChecker {
         let broken = broken.or_else(|| match call {
             None | Some(RegisterCall::Read(None) | RegisterCall::Append(_)) => None,
             Some(RegisterCall::Refused { .. }) => {
-                self.has_result_zones_cannot_check = true;
+                self.has_uncheckable_result = true;
                 None
             }
             Some(RegisterCall::Read(Some(value))) => self.record_read(value, op_number, now).err(),
@@ -226,7 +226,7 @@ impl RegisterZoneChecker {
             all.dedup();
             LinearizabilityViolation { at: position, suspects: all }
         });
-        if self.has_result_zones_cannot_check { Err(ZoneCheckUnsupported) } else { Ok(()) }
+        if self.has_uncheckable_result { Err(ZoneCheckUnsupported) } else { Ok(()) }
     }
 
     /// A linearization of the certain operations, as operation numbers. Valid only if there is no violation.
@@ -343,8 +343,7 @@ impl RegisterZoneChecker {
             at.earliest_completed_op = op_number;
             // This is the latest completion so far, so it is a suffix minimum only if no later cluster has a
             // completion.
-            let minima =
-                &mut self.cas_chain_zones[cas_chain_zone_index as usize].earliest_completion_suffix_minima;
+            let minima = &mut self.cas_chain_zones[cas_chain_zone_index as usize].suffix_min_clusters;
             if minima.last().is_none_or(|latest_invocation| {
                 self.clusters_by_value[*latest_invocation as usize].index_in_cas_chain < index_in_cas_chain
             }) {
@@ -410,7 +409,7 @@ impl RegisterZoneChecker {
             latest_invoked_op: writer,
             rank_by_earliest_completion: NO_INDEX,
             clusters: SmallVec::from_elem(cluster, 1),
-            earliest_completion_suffix_minima: SmallVec::new(),
+            suffix_min_clusters: SmallVec::new(),
         });
     }
 
@@ -495,12 +494,12 @@ impl RegisterZoneChecker {
             latest_invoked_op,
             ..
         } = self.clusters_by_value[cluster as usize];
-        let CasChainZone { ref clusters, ref earliest_completion_suffix_minima, .. } =
+        let CasChainZone { ref clusters, ref suffix_min_clusters, .. } =
             self.cas_chain_zones[cas_chain_zone_index as usize];
-        let beyond = earliest_completion_suffix_minima.partition_point(|later| {
+        let beyond = suffix_min_clusters.partition_point(|later| {
             self.clusters_by_value[*later as usize].index_in_cas_chain <= index_in_cas_chain
         });
-        let smallest = earliest_completion_suffix_minima
+        let smallest = suffix_min_clusters
             .get(beyond)
             .map(|later| self.clusters_by_value[*later as usize].earliest_completion);
         if smallest.is_none_or(|smallest| smallest > latest_invocation) {

@@ -19,7 +19,7 @@ const MAX_EAGER_CHECK_EVENTS: usize = 100;
 const ISOLATION_STEP_BUDGET: u64 = 200_000_000;
 
 /// A running examination of a prefix of the history.
-enum HistoryPrefixCheck {
+enum RunningPrefixCheck {
     /// Checks sequential consistency.
     Sequential(Box<consistency::ConsistencyCheck>, History),
     Isolation(Box<isolation::IsolationCheck>, Level, History),
@@ -41,8 +41,8 @@ pub(super) struct DeferredGuaranteeCheck {
     /// The length of the shortest prefix known to violate it, and the explanation.
     violating_prefix_len_and_explanation: Option<(usize, Option<ViolationExplanation>)>,
     /// The length of a prefix that could not be decided, and the reason.
-    undecided_prefix_len_and_reason: Option<(usize, String)>,
-    running_prefix_len_and_check: Option<(usize, HistoryPrefixCheck)>,
+    undecided_prefix: Option<(usize, String)>,
+    running_prefix_check: Option<(usize, RunningPrefixCheck)>,
 }
 
 impl DeferredGuaranteeCheck {
@@ -61,16 +61,16 @@ impl DeferredGuaranteeCheck {
         let (
             satisfied_prefix_len,
             violating_prefix_len_and_explanation,
-            undecided_prefix_len_and_reason,
-            running_prefix_len_and_check,
+            undecided_prefix,
+            running_prefix_check,
         ) = (0, None, None, None);
         is_known.then_some(Self {
             guarantee,
             model,
             satisfied_prefix_len,
             violating_prefix_len_and_explanation,
-            undecided_prefix_len_and_reason,
-            running_prefix_len_and_check,
+            undecided_prefix,
+            running_prefix_check,
         })
     }
 
@@ -85,9 +85,9 @@ impl DeferredGuaranteeCheck {
     ) -> u64 {
         let mut left = steps;
         while left > 0 {
-            let Some((events, mut running)) = self.running_prefix_len_and_check.take() else {
+            let Some((events, mut running)) = self.running_prefix_check.take() else {
                 let tried = self
-                    .undecided_prefix_len_and_reason
+                    .undecided_prefix
                     .as_ref()
                     .map_or(self.satisfied_prefix_len, |(events, _)| self.satisfied_prefix_len.max(*events));
                 let next = match &self.violating_prefix_len_and_explanation {
@@ -109,31 +109,29 @@ impl DeferredGuaranteeCheck {
                     None => event_positions.len(),
                 };
                 match self.start_prefix_check(history, event_positions[next - 1]) {
-                    Ok(running) => self.running_prefix_len_and_check = Some((next, running)),
-                    Err(why) => self.undecided_prefix_len_and_reason = Some((next, why)),
+                    Ok(running) => self.running_prefix_check = Some((next, running)),
+                    Err(why) => self.undecided_prefix = Some((next, why)),
                 }
                 left -= 1;
                 continue;
             };
             match running.advance(left) {
                 None => {
-                    self.running_prefix_len_and_check = Some((events, running));
+                    self.running_prefix_check = Some((events, running));
                     return 0;
                 }
                 Some(PrefixCheckResult::Holds) => self.satisfied_prefix_len = events,
                 Some(PrefixCheckResult::Violated(story)) => {
                     self.violating_prefix_len_and_explanation = Some((events, story))
                 }
-                Some(PrefixCheckResult::Undecided(why)) => {
-                    self.undecided_prefix_len_and_reason = Some((events, why))
-                }
+                Some(PrefixCheckResult::Undecided(why)) => self.undecided_prefix = Some((events, why)),
             }
             left -= 1;
         }
         0
     }
 
-    fn start_prefix_check(&self, history: &History, position: u64) -> Result<HistoryPrefixCheck, String> {
+    fn start_prefix_check(&self, history: &History, position: u64) -> Result<RunningPrefixCheck, String> {
         let mut then = history.as_of_position(position).with_rejected_txns_as_reads();
         if !self.guarantee.depends_on_session_order() {
             // If session order is irrelevant, give each operation its own process.
@@ -148,12 +146,12 @@ impl DeferredGuaranteeCheck {
             let transactions =
                 Arc::new(txn::to_transaction_history(&then, self.model).map_err(|wrong| wrong.to_string())?);
             let examination = isolation::IsolationCheck::new(transactions, goal, ISOLATION_STEP_BUDGET);
-            return Ok(HistoryPrefixCheck::Isolation(Box::new(examination), level, then));
+            return Ok(RunningPrefixCheck::Isolation(Box::new(examination), level, then));
         }
         let asked = [Guarantee::Sequential];
         let examination =
             consistency::ConsistencyCheck::new(&then, self.model, &asked, &ConsistencyOptions::default());
-        Ok(HistoryPrefixCheck::Sequential(Box::new(examination), then))
+        Ok(RunningPrefixCheck::Sequential(Box::new(examination), then))
     }
 
     /// The verdict just after the event at `position`.
@@ -170,7 +168,7 @@ impl DeferredGuaranteeCheck {
 
     /// The reason why the guarantee is undecided, if an examination gave up.
     pub(super) fn undecided_reason(&self) -> Option<&str> {
-        self.undecided_prefix_len_and_reason
+        self.undecided_prefix
             .as_ref()
             .filter(|(events, _)| *events > self.satisfied_prefix_len)
             .map(|(_, why)| &**why)
@@ -182,11 +180,11 @@ impl DeferredGuaranteeCheck {
     }
 }
 
-impl HistoryPrefixCheck {
+impl RunningPrefixCheck {
     /// Runs for about `steps` steps, and returns the result once there is one.
     fn advance(&mut self, steps: u64) -> Option<PrefixCheckResult> {
         match self {
-            HistoryPrefixCheck::Sequential(examination, history) => {
+            RunningPrefixCheck::Sequential(examination, history) => {
                 let done = examination.advance(history, steps);
                 done.then(|| match examination.result_for(Guarantee::Sequential) {
                     ConsistencyResult::Holds(_) => PrefixCheckResult::Holds,
@@ -196,7 +194,7 @@ impl HistoryPrefixCheck {
                     ConsistencyResult::Undecided(why) => PrefixCheckResult::Undecided(why),
                 })
             }
-            HistoryPrefixCheck::Isolation(examination, level, history) => {
+            RunningPrefixCheck::Isolation(examination, level, history) => {
                 examination.advance(steps);
                 Some(match examination.report()?.verdict_for(*level) {
                     ModelVerdict::Holds(_) => PrefixCheckResult::Holds,

@@ -8,8 +8,8 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use super::{
-    Bank, Counter, Lock, Log, Model, ModelError, MultiRegisterModel, MultiValueRegisterModel,
-    ProvidedDependencyToken, Queue, Set, SingleValueModel, UniqueIdsModel,
+    BankModel, CounterModel, LockModel, LogModel, Model, ModelError, MultiRegisterModel,
+    MultiValueRegisterModel, ProvidedDependencyToken, QueueModel, SetModel, SingleValueModel, UniqueIdsModel,
 };
 use crate::history::Operation;
 use crate::names::DataModelName;
@@ -134,12 +134,12 @@ macro_rules! any {
 
 any!(
     Cell(SingleValueModel),
-    Counter(Counter),
-    Set(Set),
-    Queue(Queue),
-    Log(Log),
-    Lock(Lock),
-    Bank(Bank),
+    Counter(CounterModel),
+    Set(SetModel),
+    Queue(QueueModel),
+    Log(LogModel),
+    Lock(LockModel),
+    Bank(BankModel),
     Registers(MultiRegisterModel),
     Siblings(MultiValueRegisterModel),
     UniqueIds(UniqueIdsModel)
@@ -150,14 +150,14 @@ impl Any {
     /// bank's initial balances, if known.
     pub fn from_name(name: DataModelName, initial_balances: Option<Value>) -> Option<Self> {
         Some(match name {
-            DataModelName::Counter => Any::Counter(Counter),
-            DataModelName::Set => Any::Set(Set),
-            DataModelName::Queue => Any::Queue(Queue { unordered: false }),
-            DataModelName::UnorderedQueue => Any::Queue(Queue { unordered: true }),
-            DataModelName::Log => Any::Log(Log),
-            DataModelName::Mutex => Any::Lock(Lock { anybody: true }),
-            DataModelName::Lock => Any::Lock(Lock { anybody: false }),
-            DataModelName::Bank => Any::Bank(Bank { initial: initial_balances }),
+            DataModelName::Counter => Any::Counter(CounterModel),
+            DataModelName::Set => Any::Set(SetModel),
+            DataModelName::Queue => Any::Queue(QueueModel { unordered: false }),
+            DataModelName::UnorderedQueue => Any::Queue(QueueModel { unordered: true }),
+            DataModelName::Log => Any::Log(LogModel),
+            DataModelName::Mutex => Any::Lock(LockModel { anybody: true }),
+            DataModelName::Lock => Any::Lock(LockModel { anybody: false }),
+            DataModelName::Bank => Any::Bank(BankModel { initial: initial_balances }),
             DataModelName::MultiRegister => Any::Registers(MultiRegisterModel::default()),
             DataModelName::MvRegister => Any::Siblings(MultiValueRegisterModel),
             DataModelName::UniqueIds => Any::UniqueIds(UniqueIdsModel),
@@ -176,10 +176,10 @@ impl Any {
             Any::Cell(cell) => cell.known_as().unwrap_or(DataModelName::Kv),
             Any::Counter(_) => DataModelName::Counter,
             Any::Set(_) => DataModelName::Set,
-            Any::Queue(Queue { unordered: true }) => DataModelName::UnorderedQueue,
+            Any::Queue(QueueModel { unordered: true }) => DataModelName::UnorderedQueue,
             Any::Queue(_) => DataModelName::Queue,
             Any::Log(_) => DataModelName::Log,
-            Any::Lock(Lock { anybody: true }) => DataModelName::Mutex,
+            Any::Lock(LockModel { anybody: true }) => DataModelName::Mutex,
             Any::Lock(_) => DataModelName::Lock,
             Any::Bank(_) => DataModelName::Bank,
             Any::Registers(_) => DataModelName::MultiRegister,
@@ -305,21 +305,21 @@ mod tests {
             let Some(any) = Any::from_name(*name, None) else { continue };
             assert_eq!(any.name(), *name);
             let own = match *name {
-                DataModelName::Counter => transcript(&Counter),
-                DataModelName::Set => transcript(&Set),
-                DataModelName::Queue => transcript(&Queue::default()),
-                DataModelName::UnorderedQueue => transcript(&Queue { unordered: true }),
-                DataModelName::Log => transcript(&Log),
-                DataModelName::Mutex => transcript(&Lock { anybody: true }),
-                DataModelName::Lock => transcript(&Lock::default()),
-                DataModelName::Bank => transcript(&Bank::default()),
+                DataModelName::Counter => transcript(&CounterModel),
+                DataModelName::Set => transcript(&SetModel),
+                DataModelName::Queue => transcript(&QueueModel::default()),
+                DataModelName::UnorderedQueue => transcript(&QueueModel { unordered: true }),
+                DataModelName::Log => transcript(&LogModel),
+                DataModelName::Mutex => transcript(&LockModel { anybody: true }),
+                DataModelName::Lock => transcript(&LockModel::default()),
+                DataModelName::Bank => transcript(&BankModel::default()),
                 DataModelName::MvRegister => transcript(&MultiValueRegisterModel),
                 DataModelName::UniqueIds => transcript(&UniqueIdsModel),
                 _ => transcript(&MultiRegisterModel::default()),
             };
             assert_eq!(transcript(&any), own, "{name}");
         }
-        let (queue, lock) = (Any::Queue(Queue::default()), Any::Lock(Lock::default()));
+        let (queue, lock) = (Any::Queue(QueueModel::default()), Any::Lock(LockModel::default()));
         let calls = operations()
             .iter()
             .filter_map(|operation| queue.call(operation).ok().flatten())

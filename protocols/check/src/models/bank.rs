@@ -1,4 +1,4 @@
-//! [`Bank`]: accounts with transfers between them.
+//! [`BankModel`]: accounts with transfers between them.
 
 use std::sync::Arc;
 
@@ -9,14 +9,14 @@ use crate::history::{Operation, Outcome};
 use crate::value::Value;
 
 /// A bank in which `transfer` moves an amount between two accounts and `read` returns all balances. If
-/// [`Bank::initial`] is not given, the initial balances are inferred from the first read.
+/// [`BankModel::initial`] is not given, the initial balances are inferred from the first read.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Bank {
+pub struct BankModel {
     /// A map of the balances before the first operation, if they are known.
     pub initial: Option<Value>,
 }
 
-/// A call on a [`Bank`].
+/// A call on a [`BankModel`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum BankCall {
@@ -29,7 +29,7 @@ pub enum BankCall {
 /// An amount for each account, sorted by account.
 type Balances = Arc<[(Value, i128)]>;
 
-/// The state of a [`Bank`].
+/// The state of a [`BankModel`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct BankState {
     /// The net amount transferred to each account.
@@ -38,7 +38,7 @@ pub struct BankState {
     initial_balances: Balances,
 }
 
-impl Bank {
+impl BankModel {
     /// Parses a value as balances sorted by account. A nil balance counts as zero.
     ///
     /// # Errors
@@ -85,7 +85,7 @@ fn with_balance_change(balances: &Balances, account: &Value, change: i128) -> Ba
     all.into()
 }
 
-impl Model for Bank {
+impl Model for BankModel {
     type State = BankState;
     type Call = BankCall;
 

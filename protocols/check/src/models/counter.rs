@@ -1,4 +1,4 @@
-//! [`Counter`]: an integer that starts at zero.
+//! [`CounterModel`]: an integer that starts at zero.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,9 +8,9 @@ use crate::value::Value;
 
 /// A counter with `add` (of any integer), `inc` and `dec` (by one or by a given amount), and `read`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Counter;
+pub struct CounterModel;
 
-/// A call on a [`Counter`].
+/// A call on a [`CounterModel`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum CounterCall {
     /// Adds this amount.
@@ -19,7 +19,7 @@ pub enum CounterCall {
     Read(Option<i64>),
 }
 
-impl Counter {
+impl CounterModel {
     /// Parses a counter value. Nil counts as zero.
     ///
     /// # Errors
@@ -33,7 +33,7 @@ impl Counter {
     }
 }
 
-impl Model for Counter {
+impl Model for CounterModel {
     // Large enough for the sum of 2^32 64-bit numbers.
     type State = i128;
     type Call = CounterCall;

@@ -1,4 +1,4 @@
-//! [`Lock`]: mutual exclusion, optionally with fencing tokens.
+//! [`LockModel`]: mutual exclusion, optionally with fencing tokens.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,12 +11,12 @@ use crate::value::Value;
 /// the caller to hold it. Each `acquire` may return a fencing token larger than all earlier ones, which lets the
 /// protected resource reject a stale holder. A `release` may specify the token that it gives up.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Lock {
+pub struct LockModel {
     /// If true, the lock is a plain mutex: any process may release it, and tokens are ignored.
     pub anybody: bool,
 }
 
-/// A call on a [`Lock`].
+/// A call on a [`LockModel`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum LockCall {
@@ -26,7 +26,7 @@ pub enum LockCall {
     Release { process: u64, token: Option<i64> },
 }
 
-/// The state of a [`Lock`]: its holder and the largest token so far.
+/// The state of a [`LockModel`]: its holder and the largest token so far.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LockState {
     /// Holder and, if known, its token.
@@ -34,7 +34,7 @@ pub struct LockState {
     largest_fencing_token: Option<i64>,
 }
 
-impl Model for Lock {
+impl Model for LockModel {
     type State = LockState;
     type Call = LockCall;
 

@@ -1,4 +1,4 @@
-//! [`Log`]: an append-only log in which each entry has its own offset.
+//! [`LogModel`]: an append-only log in which each entry has its own offset.
 
 use std::sync::Arc;
 
@@ -13,13 +13,13 @@ use crate::value::Value;
 /// all earlier ones. Offsets may have gaps, as in a log that also holds internal entries. `read` with an offset
 /// returns the value there, or nil if there is none yet. `read` without an offset returns all values in order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Log;
+pub struct LogModel;
 
 /// The longest read that [`Model::feeds`] searches for a value. That hint is called very often and may give false
 /// positives.
-const MAX_DEPENDENCY_HINT_SCAN_LEN: usize = 256;
+const MAX_HINT_SCAN_ENTRIES: usize = 256;
 
-/// A call on a [`Log`].
+/// A call on a [`LogModel`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum LogCall {
@@ -32,7 +32,7 @@ pub enum LogCall {
     ReadAll(Option<Arc<[Value]>>),
 }
 
-/// The state of a [`Log`].
+/// The state of a [`LogModel`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LogState {
     /// Each entry with its offset, if that is known.
@@ -120,7 +120,7 @@ impl LogState {
     }
 }
 
-impl Log {
+impl LogModel {
     fn parse_offset(operation: &Operation, value: &Value) -> Result<Option<i64>, ModelError> {
         match value {
             Value::Int(offset) => Ok(Some(*offset)),
@@ -130,7 +130,7 @@ impl Log {
     }
 }
 
-impl Model for Log {
+impl Model for LogModel {
     type State = LogState;
     type Call = LogCall;
 
@@ -219,7 +219,7 @@ impl Model for Log {
                 observed == value && offset.is_none_or(|offset| offset == *at)
             }
             LogCall::ReadAll(Some(observed)) => {
-                observed.len() > MAX_DEPENDENCY_HINT_SCAN_LEN || observed.contains(value)
+                observed.len() > MAX_HINT_SCAN_ENTRIES || observed.contains(value)
             }
             _ => false,
         }

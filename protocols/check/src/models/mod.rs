@@ -47,12 +47,12 @@
 //! | [`SingleValueModel::Register`], [`SingleValueModel::CasRegister`] | `read` → value; `write` value; `cas` expected, new (failed → value found) |
 //! | [`SingleValueModel::KeyValue`] | the same and `get`, `put`, `append` value, `delete`; the key in [`Operation::key`] |
 //! | [`MultiValueRegisterModel`] | `get` → nil, a value or a list; `put` value [read] [written]; `delete` [read] [written] |
-//! | [`Counter`] | `add` number; `inc`, `increment`, `dec`, `decrement` [number]; `read` → number |
-//! | [`Set`] | `add` element; `remove` element; `contains` element → 0 or 1; `read` → list |
-//! | [`Queue`] | `enqueue` value; `dequeue` → value, or nil if it was empty |
-//! | [`Log`] | `append` or `send` value → offset; `read` offset → value; `read` → list |
-//! | [`Lock`] | `acquire` or `lock` → increasing fencing token; `release` or `unlock`, by the holder (any process for a mutex) |
-//! | [`Bank`] | `transfer` from, to, amount; `read` → map of balances |
+//! | [`CounterModel`] | `add` number; `inc`, `increment`, `dec`, `decrement` [number]; `read` → number |
+//! | [`SetModel`] | `add` element; `remove` element; `contains` element → 0 or 1; `read` → list |
+//! | [`QueueModel`] | `enqueue` value; `dequeue` → value, or nil if it was empty |
+//! | [`LogModel`] | `append` or `send` value → offset; `read` offset → value; `read` → list |
+//! | [`LockModel`] | `acquire` or `lock` → increasing fencing token; `release` or `unlock`, by the holder (any process for a mutex) |
+//! | [`BankModel`] | `transfer` from, to, amount; `read` → map of balances |
 //! | [`UniqueIdsModel`] | `generate` → id |
 //! | [`MultiRegisterModel`] | `txn` steps of [`read`, `write` or `append`, key, value] → the same with results; and all of `kv` |
 //!
@@ -80,16 +80,16 @@ use std::sync::Arc;
 use thiserror::Error;
 
 pub use any::{Any, AnyCall, AnyState};
-pub use bank::{Bank, BankCall};
-pub use counter::{Counter, CounterCall};
+pub use bank::{BankCall, BankModel};
+pub use counter::{CounterCall, CounterModel};
 pub use ids::{GenerateIdCall, UniqueIdsModel};
-pub use lock::{Lock, LockCall, LockState};
-pub use log::{Log, LogCall};
+pub use lock::{LockCall, LockModel, LockState};
+pub use log::{LogCall, LogModel};
 pub use multi_register::{MultiRegisterCall, MultiRegisterModel};
 pub use multi_value_register::{MultiValueCall, MultiValueRegisterModel, WriteCausalContext};
 pub use persistent_seq::PersistentSeq;
-pub use queue::{Queue, QueueCall, QueueState};
-pub use set::{Set, SetCall};
+pub use queue::{QueueCall, QueueModel, QueueState};
+pub use set::{SetCall, SetModel};
 pub use single_value::{RegisterCall, SingleValueModel};
 
 use crate::english::count_with_noun;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, ProvidedDependencyToken, Set};
+use super::{Model, ModelError, ProvidedDependencyToken, SetModel};
 use crate::history::{Operation, Outcome};
 use crate::intern;
 use crate::value::Value;
@@ -61,7 +61,7 @@ impl MultiValueRegisterModel {
         value: Option<Value>,
         context_lists: &[Value],
     ) -> Result<MultiValueCall, ModelError> {
-        let list = |value: &Value| Set::parse_elements(operation, value);
+        let list = |value: &Value| SetModel::parse_elements(operation, value);
         let context_lists = match context_lists {
             [] => None,
             [read, written] => Some(WriteCausalContext { read: list(read)?, written: list(written)? }),
@@ -90,7 +90,7 @@ impl Model for MultiValueRegisterModel {
             ("read" | "get", _) => MultiValueCall::Read(match operation.output.first() {
                 None => None,
                 Some(several @ (Value::Nil | Value::List(_))) => {
-                    Some(Set::parse_elements(operation, several)?)
+                    Some(SetModel::parse_elements(operation, several)?)
                 }
                 Some(one) => Some(Arc::from([one.clone()])),
             }),

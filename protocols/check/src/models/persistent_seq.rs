@@ -23,7 +23,7 @@ struct TreeNode<T> {
     /// The polynomial hash of the subtree's values.
     subtree_hash: u64,
     /// The factor by which the subtree multiplies the hash of the values after it.
-    hash_base_power: u64,
+    subtree_hash_multiplier: u64,
 }
 
 /// The base of the polynomial hash. Any large odd number works.
@@ -62,16 +62,25 @@ impl<T: Clone + Ord + Hash> PersistentSeq<T> {
     }
 
     fn from_parts(left: Self, value: T, right: Self) -> Self {
-        let sum =
-            |row: &Self| row.0.as_ref().map_or((0, 1), |node| (node.subtree_hash, node.hash_base_power));
-        let ((first, hash_base_power), (last, end)) = (sum(&left), sum(&right));
-        let own = intern::hash_of(&value).wrapping_mul(hash_base_power);
+        let sum = |row: &Self| {
+            row.0.as_ref().map_or((0, 1), |node| (node.subtree_hash, node.subtree_hash_multiplier))
+        };
+        let ((first, subtree_hash_multiplier), (last, end)) = (sum(&left), sum(&right));
+        let own = intern::hash_of(&value).wrapping_mul(subtree_hash_multiplier);
         let subtree_hash = first
             .wrapping_add(own)
-            .wrapping_add(last.wrapping_mul(hash_base_power).wrapping_mul(POLYNOMIAL_HASH_BASE));
+            .wrapping_add(last.wrapping_mul(subtree_hash_multiplier).wrapping_mul(POLYNOMIAL_HASH_BASE));
         let length = left.len() + right.len() + 1;
-        let hash_base_power = hash_base_power.wrapping_mul(end).wrapping_mul(POLYNOMIAL_HASH_BASE);
-        PersistentSeq(Some(Arc::new(TreeNode { value, left, right, length, subtree_hash, hash_base_power })))
+        let subtree_hash_multiplier =
+            subtree_hash_multiplier.wrapping_mul(end).wrapping_mul(POLYNOMIAL_HASH_BASE);
+        PersistentSeq(Some(Arc::new(TreeNode {
+            value,
+            left,
+            right,
+            length,
+            subtree_hash,
+            subtree_hash_multiplier,
+        })))
     }
 
     /// Builds a node, rotating if one side is slightly too heavy.

@@ -1,4 +1,4 @@
-//! [`Queue`]: a FIFO or unordered queue.
+//! [`QueueModel`]: a FIFO or unordered queue.
 
 use std::sync::Arc;
 
@@ -16,12 +16,12 @@ use crate::value::Value;
 ///
 /// A failed `dequeue`, which is how Jepsen's clients report an empty queue, does not constrain the state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Queue {
+pub struct QueueModel {
     /// If true, a dequeue may return any value, not only the oldest.
     pub unordered: bool,
 }
 
-/// A call on a [`Queue`].
+/// A call on a [`QueueModel`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum QueueCall {
@@ -36,7 +36,7 @@ pub enum QueueCall {
     Drain { drain: i64, taken: i64, seen: Option<Value> },
 }
 
-/// The state of a [`Queue`].
+/// The state of a [`QueueModel`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct QueueState {
     /// The values, oldest first, or sorted if the queue is unordered.
@@ -47,7 +47,7 @@ pub struct QueueState {
     drains_in_progress: Arc<[(i64, i64)]>,
 }
 
-impl Queue {
+impl QueueModel {
     fn state_after_dequeue(self, state: &QueueState, returned_value: Option<&Value>) -> Option<QueueState> {
         let QueueState { values, unknown_element_dequeue_count, .. } = state;
         if values.len() == *unknown_element_dequeue_count as usize {
@@ -76,7 +76,7 @@ impl Queue {
     }
 }
 
-impl Model for Queue {
+impl Model for QueueModel {
     type State = QueueState;
     type Call = QueueCall;
 

@@ -1,4 +1,4 @@
-//! [`Set`]: a set with additions, removals and whole-set reads.
+//! [`SetModel`]: a set with additions, removals and whole-set reads.
 
 use std::sync::Arc;
 
@@ -11,9 +11,9 @@ use crate::value::Value;
 
 /// An initially empty set with `add`, `remove`, `contains` and `read` (of all elements).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Set;
+pub struct SetModel;
 
-/// A call on a [`Set`].
+/// A call on a [`SetModel`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum SetCall {
     /// Adds the element, whether or not it is present.
@@ -26,7 +26,7 @@ pub enum SetCall {
     Read(Option<Arc<[Value]>>),
 }
 
-impl Set {
+impl SetModel {
     /// Parses a list as sorted, deduplicated elements. Nil counts as the empty list.
     ///
     /// # Errors
@@ -46,7 +46,7 @@ impl Set {
     }
 }
 
-impl Model for Set {
+impl Model for SetModel {
     type State = PersistentSeq;
     type Call = SetCall;
 

@@ -11,8 +11,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::{
-    ExpectedCounterAndBankTotals, Explains, OrderingConstraintReason, ProofCandidateOperations,
-    ProofOrderingConstraint, ProofShrinker, ViolationProof,
+    ExpectedTotals, Explains, OrderingConstraintReason, ProofCandidateOperations, ProofOrderingConstraint,
+    ProofShrinker, ViolationProof,
 };
 use crate::history::{Operation, Outcome, ordered_events};
 use crate::linearizable::search::{LinearizabilitySearch, LinearizabilitySearchStatus};
@@ -20,10 +20,10 @@ use crate::models::{Model, ProvidedDependencyToken};
 use crate::names::Guarantee;
 
 /// A proof with at most this many operations is simple enough.
-const PROOF_OPS_TO_STOP_SHRINKING: usize = 3;
+const SMALL_ENOUGH_PROOF_OPS: usize = 3;
 
 /// A history with at most this many operations is shrunk without first looking for a suffix.
-const MAX_OPS_WITHOUT_SUFFIX_SEARCH: usize = 32;
+const SUFFIX_SEARCH_THRESHOLD: usize = 32;
 
 /// The candidate budget for all trials together; candidates cost more in larger histories. A trial that uses an
 /// eighth of the remainder is abandoned, so that hard trials neither keep the user waiting nor starve the easy ones.
@@ -45,7 +45,7 @@ pub(crate) struct LinearizabilityProofSearch<M: Model> {
     /// While the shortest violating suffix is being sought: a start index that gives a violation, a start index that
     /// does not, and how far the next trial steps back.
     suffix_search_bounds_and_step: Option<(usize, usize, usize)>,
-    running_trial_and_step_count: Option<(Box<LinearizabilitySearch<M>>, u64)>,
+    running_trial: Option<(Box<LinearizabilitySearch<M>>, u64)>,
     /// The remaining candidate budget.
     steps_left: u64,
     /// The memory limit of one trial, in bytes.
@@ -65,7 +65,7 @@ impl<M: Model> Explains for LinearizabilityProofSearch<M> {
         let mut left = steps;
         while self.final_proof.is_none() && left > 0 {
             left -= 1;
-            let Some((mut search, spent)) = self.running_trial_and_step_count.take() else {
+            let Some((mut search, spent)) = self.running_trial.take() else {
                 if let Some(since) = self.suffix_search_bounds_and_step {
                     self.start_suffix_trial(since);
                     continue;
@@ -74,8 +74,7 @@ impl<M: Model> Explains for LinearizabilityProofSearch<M> {
                     None => self.finish_shrinking(),
                     Some(keep) => {
                         left = left.saturating_sub(self.candidate_operations.operations.len() as u64);
-                        self.running_trial_and_step_count =
-                            Some((Box::new(self.build_trial_search(&keep)), 0));
+                        self.running_trial = Some((Box::new(self.build_trial_search(&keep)), 0));
                     }
                 }
                 continue;
@@ -84,14 +83,14 @@ impl<M: Model> Explains for LinearizabilityProofSearch<M> {
             search.advance_with_budget(&mut left);
             let spent = spent
                 + (before - left)
-                    * (1 + self.candidate_operations.operations.len().min(MAX_OPS_WITHOUT_SUFFIX_SEARCH * 4)
+                    * (1 + self.candidate_operations.operations.len().min(SUFFIX_SEARCH_THRESHOLD * 4)
                         as u64
                         / 8);
             let broken = match search.status() {
                 LinearizabilitySearchStatus::NotDecided
                     if spent < self.steps_left / 8 && !search.is_over_memory_limit() =>
                 {
-                    self.running_trial_and_step_count = Some((search, spent));
+                    self.running_trial = Some((search, spent));
                     continue;
                 }
                 LinearizabilitySearchStatus::NotDecided => None,
@@ -124,7 +123,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         // Also keep the possible writers of the values that the suspects observed. A failed write of such a value
         // becomes a suspect too, because it could take effect if it were forgotten.
         let helps = loop {
-            let helps = candidate_operations.mark_possible_enabling_ops(&keep, true);
+            let helps = candidate_operations.enabling_ops_mask(&keep, true);
             let failed = |position: &usize| {
                 helps[*position] && candidate_operations.operations[*position].outcome == Outcome::Failed
             };
@@ -147,14 +146,14 @@ impl<M: Model> LinearizabilityProofSearch<M> {
             candidate_operations,
             shrinker,
             suffix_search_bounds_and_step: None,
-            running_trial_and_step_count: None,
+            running_trial: None,
             steps_left: SHRINK_STEP_BUDGET,
             max_trial_memory_bytes: MAX_SHRINK_TRIAL_BYTES,
             first_proof: None,
             has_tried_longer_suffix: false,
             final_proof: None,
         };
-        if length > MAX_OPS_WITHOUT_SUFFIX_SEARCH
+        if length > SUFFIX_SEARCH_THRESHOLD
             && explain.shrinker.is_operation_kept.iter().all(|keep| *keep)
             && explain.possible_states_before(length).is_some()
         {
@@ -211,7 +210,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         let since = linearizable_start.saturating_sub(step).max((violating_start + linearizable_start) / 2);
         self.restrict_to_suffix(since);
         let keep = self.shrinker.is_operation_kept.clone();
-        self.running_trial_and_step_count = Some((Box::new(self.build_trial_search(&keep)), 0));
+        self.running_trial = Some((Box::new(self.build_trial_search(&keep)), 0));
     }
 
     /// Records the result of a suffix trial.
@@ -237,7 +236,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         if let Some(since) = self.candidate_operations.suffix_start_index() {
             search = search.with_initial_states(self.possible_states_before(since).unwrap_or_default());
         }
-        let helps = self.candidate_operations.mark_possible_enabling_ops(is_kept, false);
+        let helps = self.candidate_operations.enabling_ops_mask(is_kept, false);
         for at in (0..is_kept.len()).filter(|at| helps[*at]) {
             let forgotten = search.record_invocation(calls_as_invoked[at].clone());
             search.record_completion(forgotten, 0, Outcome::Unknown, None);
@@ -270,12 +269,12 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         match self.candidate_operations.suffix_start_index() {
             Some(begun)
                 if shorter.is_none()
-                    && proof.operations.len() > PROOF_OPS_TO_STOP_SHRINKING
+                    && proof.operations.len() > SMALL_ENOUGH_PROOF_OPS
                     && !self.has_tried_longer_suffix =>
             {
                 self.has_tried_longer_suffix = true;
                 self.first_proof = Some(proof);
-                self.restrict_to_suffix(begun.saturating_sub(MAX_OPS_WITHOUT_SUFFIX_SEARCH / 2));
+                self.restrict_to_suffix(begun.saturating_sub(SUFFIX_SEARCH_THRESHOLD / 2));
             }
             _ => self.final_proof = Some(shorter.unwrap_or(proof)),
         }
@@ -298,7 +297,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
             of: self.total_operation_count,
             minimal: shrinker.is_minimal,
             whys: self.ordering_constraints(&op_indexes),
-            expected_totals: ExpectedCounterAndBankTotals::default(),
+            expected_totals: ExpectedTotals::default(),
             model: candidate_operations.model.known_as(),
         }
     }
@@ -336,7 +335,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         };
         model.needs(call)?;
         if let Some(writer) =
-            op_indexes.iter().find(|writer| self.candidate_operations.is_read_from(**writer, reader))
+            op_indexes.iter().find(|writer| self.candidate_operations.wrote_value_read_by(**writer, reader))
         {
             let replaced = if model.uses_up(call) {
                 OrderingConstraintReason::CasReplacedValue

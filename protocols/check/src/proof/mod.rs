@@ -82,14 +82,14 @@ pub struct ViolationProof {
     /// The ordering constraints between the operations, for guarantees that require a total order.
     pub whys: Vec<ProofOrderingConstraint>,
     /// The expected totals that the explanation of a counter or bank violation quotes.
-    pub(crate) expected_totals: ExpectedCounterAndBankTotals,
+    pub(crate) expected_totals: ExpectedTotals,
     /// The model, if it is a built-in one.
     pub model: Option<DataModelName>,
 }
 
 /// Numbers for an explanation: the range that a counter read was allowed to return, or a bank's total balance.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct ExpectedCounterAndBankTotals {
+pub(crate) struct ExpectedTotals {
     pub counter_read_bounds: Option<(i128, i128)>,
     pub bank_total: Option<i128>,
 }
@@ -110,11 +110,11 @@ pub trait Explains: Send {
     fn evidence(&self) -> Option<&ViolationProof>;
 }
 
-/// How many pairs of operations [`ProofCandidateOperations::mark_possible_enabling_ops`] compares at most, so that one step stays short on a long history.
+/// How many pairs of operations [`ProofCandidateOperations::enabling_ops_mask`] compares at most, so that one step stays short on a long history.
 const MAX_DEPENDENCY_COMPARISONS: usize = 10_000_000;
 
 /// The largest number of suspects for which a second pass is made.
-const MAX_RESHRINK_SUSPECT_OPS: usize = 200;
+const MAX_OPS_TO_RESHRINK: usize = 200;
 
 /// Shrinks a counterexample by trying to forget its operations in chunks, whose size adapts to success (as in delta
 /// debugging).
@@ -142,7 +142,7 @@ impl ProofShrinker {
             (0..is_kept.len() as u32).filter(|op_index| is_kept[*op_index as usize]).collect();
         removal_order.sort_by_cached_key(|op_index| (!is_read_only(*op_index as usize), *op_index));
         let original_suspect_mask =
-            (3..=MAX_RESHRINK_SUSPECT_OPS).contains(&removal_order.len()).then(|| is_kept.clone());
+            (3..=MAX_OPS_TO_RESHRINK).contains(&removal_order.len()).then(|| is_kept.clone());
         let chunk_len = removal_order.len().div_ceil(2);
         Self {
             is_operation_kept: is_kept,
@@ -219,7 +219,7 @@ pub(crate) struct ProofCandidateOperations<M: Model> {
     /// effect.
     is_definitely_failed: Vec<bool>,
     /// How many operations were invoked before the proof's starting position.
-    invoked_before_proof_start: usize,
+    ops_before_proof_count: usize,
     /// For each operation, whether it had completed before the proof's starting position.
     completed_before_proof_start: Vec<bool>,
 }
@@ -247,14 +247,14 @@ impl<M: Model> ProofCandidateOperations<M> {
             calls_with_outcome,
             calls_as_invoked,
             is_definitely_failed,
-            invoked_before_proof_start: 0,
+            ops_before_proof_count: 0,
             completed_before_proof_start,
         }
     }
 
     /// Starts the proof at position `start_position`, discarding the details of the operations that had completed by then.
     fn set_proof_start(&mut self, start_position: u64) {
-        self.invoked_before_proof_start =
+        self.ops_before_proof_count =
             self.operations.partition_point(|operation| operation.invoked < start_position);
         let answered = |one: &Operation| matches!(one.outcome, Outcome::Ok | Outcome::Failed);
         let over = |one: &Operation| {
@@ -265,7 +265,7 @@ impl<M: Model> ProofCandidateOperations<M> {
 
     /// How many operations were invoked before the proof's starting position, or `None` if there were none.
     fn suffix_start_index(&self) -> Option<usize> {
-        (self.invoked_before_proof_start > 0).then_some(self.invoked_before_proof_start)
+        (self.ops_before_proof_count > 0).then_some(self.ops_before_proof_count)
     }
 
     /// Keeps only the operations marked in `is_retained`.
@@ -288,11 +288,7 @@ impl<M: Model> ProofCandidateOperations<M> {
 
     /// Marks the operations outside `is_kept` that could enable one in `is_kept`, directly or transitively. With `include_after_forgetting`,
     /// also marks those that could do so once some in `is_kept` are forgotten.
-    pub(crate) fn mark_possible_enabling_ops(
-        &self,
-        is_kept: &[bool],
-        include_after_forgetting: bool,
-    ) -> Vec<bool> {
+    pub(crate) fn enabling_ops_mask(&self, is_kept: &[bool], include_after_forgetting: bool) -> Vec<bool> {
         let mut helps = vec![false; self.operations.len()];
         // One representative is enough for calls that need the same token.
         let mut seen = BTreeSet::new();
@@ -345,7 +341,7 @@ impl<M: Model> ProofCandidateOperations<M> {
     }
 
     /// Whether `reader` observed the value that `writer` wrote.
-    pub(crate) fn is_read_from(&self, writer: usize, reader: usize) -> bool {
+    pub(crate) fn wrote_value_read_by(&self, writer: usize, reader: usize) -> bool {
         let calls = self.calls_as_invoked[writer].as_ref().zip(self.calls_with_outcome[reader].as_ref());
         writer != reader
             && self.operations[writer].outcome != Outcome::Failed
@@ -364,11 +360,11 @@ impl<M: Model> ProofCandidateOperations<M> {
     pub(crate) fn source_writes(&self, needed: &[usize]) -> BTreeSet<usize> {
         let mut sources: BTreeSet<usize> = BTreeSet::new();
         for reader in needed {
-            if needed.iter().chain(&sources).any(|writer| self.is_read_from(*writer, *reader)) {
+            if needed.iter().chain(&sources).any(|writer| self.wrote_value_read_by(*writer, *reader)) {
                 continue;
             }
             let end = self.operations[*reader].completed.unwrap_or(u64::MAX);
-            let wrote = |writer: &usize| self.is_read_from(*writer, *reader);
+            let wrote = |writer: &usize| self.wrote_value_read_by(*writer, *reader);
             let before = |writer: &usize| self.operations[*writer].invoked < end && wrote(writer);
             let all = || (0..self.operations.len()).rev();
             sources.extend(all().find(before).or_else(|| all().find(wrote)));

@@ -1,6 +1,6 @@
 //! Reads histories that are lists of events: Jepsen's EDN and JSON, Porcupine's format, and Potholes' JSON Lines.
 
-use crate::isolation::{FormatConventions, InitialValue, KeyDataType as Held, LevelsRequiringSessionOrder};
+use crate::isolation::{FormatConventions, InitialValue, KeyDataType as Held, SessionOrderScope};
 use crate::kafka;
 use crate::names::{DataModelName, Guarantee};
 use crate::value::{Value, Values};
@@ -204,7 +204,7 @@ impl<'o> EventListReader<'o> {
                     }
                 }
                 (Some("sessions"), Some("always")) => {
-                    self.transaction_conventions.sessions = LevelsRequiringSessionOrder::AllLevels
+                    self.transaction_conventions.sessions = SessionOrderScope::AllLevels
                 }
                 (Some("version"), _) if item.as_int() != Some(1) => {
                     let found = item.abbreviated_text();
@@ -377,8 +377,8 @@ impl<'o> EventListReader<'o> {
         let nameless = self.has_events_without_process;
         let mut notes = import_warning_notes(self.first_decreasing_timestamp_line, nameless);
         let independent = match self.options.independent {
-            IndependentKeysMode::Yes => true,
-            IndependentKeysMode::No => false,
+            IndependentKeysMode::AlwaysSplitKeys => true,
+            IndependentKeysMode::NeverSplitKeys => false,
             // If a file has key fields, even null ones, its values are not [key value] pairs.
             IndependentKeysMode::AutoDetect => {
                 !self.has_key_fields && model_inference::has_independent_keys(&operations, &source_locations)

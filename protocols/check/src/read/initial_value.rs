@@ -8,7 +8,7 @@ use smallvec::smallvec;
 use crate::history::{History, Operation, Outcome};
 use crate::isolation::{InitialValue, KeyDataType, MicroOp, ReadResult, TransactionHistory};
 use crate::models::{
-    Counter, CounterCall, MultiRegisterModel, RegisterCall, SingleValueModel, model_call_as_invoked,
+    CounterCall, CounterModel, MultiRegisterModel, RegisterCall, SingleValueModel, model_call_as_invoked,
     model_call_with_outcome,
 };
 use crate::names::DataModelName;
@@ -38,7 +38,7 @@ pub(super) fn apply_initial_value(
 }
 
 /// One access to one object.
-struct KeyAccess {
+struct KeyReadOrWrite {
     key: Option<Arc<str>>,
     /// The value that was observed.
     observed_value: Option<Value>,
@@ -49,9 +49,9 @@ struct KeyAccess {
 }
 
 /// The accesses that an operation makes, in order. Models that cannot take an initial value have none.
-fn key_accesses(model: DataModelName, operation: &Operation) -> Vec<KeyAccess> {
+fn key_accesses(model: DataModelName, operation: &Operation) -> Vec<KeyReadOrWrite> {
     let answered = matches!(operation.outcome, Outcome::Ok | Outcome::Failed);
-    let of_cell = |key: Option<Arc<str>>, call: &RegisterCall| KeyAccess {
+    let of_cell = |key: Option<Arc<str>>, call: &RegisterCall| KeyReadOrWrite {
         key,
         observed_value: call.observed_value().filter(|_| answered).cloned(),
         may_modify: call.written_value().is_some() || matches!(call, RegisterCall::Append(_)),
@@ -64,13 +64,13 @@ fn key_accesses(model: DataModelName, operation: &Operation) -> Vec<KeyAccess> {
             let steps = call.iter().flat_map(|call| call.0.iter());
             steps.map(|(key, call)| of_cell(Some(Arc::clone(key)), call)).collect()
         }
-        DataModelName::Counter => match model_call_with_outcome(&Counter, operation) {
+        DataModelName::Counter => match model_call_with_outcome(&CounterModel, operation) {
             Some(CounterCall::Add(_)) => {
-                vec![KeyAccess { key, observed_value: None, may_modify: true, stored_value: None }]
+                vec![KeyReadOrWrite { key, observed_value: None, may_modify: true, stored_value: None }]
             }
             Some(CounterCall::Read(seen)) => {
                 let observed_value = seen.map(|seen| if seen == 0 { Value::Nil } else { Value::Int(seen) });
-                vec![KeyAccess { key, observed_value, may_modify: false, stored_value: None }]
+                vec![KeyReadOrWrite { key, observed_value, may_modify: false, stored_value: None }]
             }
             None => Vec::new(),
         },
@@ -156,7 +156,7 @@ fn format_as_cli_argument(value: &Value) -> Option<String> {
 /// A note that suggests `--initial`, if one value explains all the reads that no write explains.
 fn initial_value_option_hint(imported: &ImportedHistory) -> Option<String> {
     let reads = match &imported.subject {
-        HistoryContents::Objects(history) => reads_before_writes(imported.model, history),
+        HistoryContents::Objects(history) => initial_value_reads(imported.model, history),
         HistoryContents::Transactions(history) => reads_without_writer(history),
     };
     let (value, op_index) = reads.first()?;
@@ -177,7 +177,7 @@ fn initial_value_option_hint(imported: &ImportedHistory) -> Option<String> {
 
 /// The reads that can only have observed an initial value, each with the index of its operation: no write to the object
 /// had been acknowledged when the read began, and no write that had begun when it ended explains the value.
-fn reads_before_writes(model: DataModelName, history: &History) -> Vec<(Value, u32)> {
+fn initial_value_reads(model: DataModelName, history: &History) -> Vec<(Value, u32)> {
     // For each object, the first acknowledgement of a write.
     let mut overwritten: BTreeMap<Option<Arc<str>>, u64> = BTreeMap::new();
     let (mut reads, mut last_end) = (Vec::new(), 0);

@@ -106,9 +106,9 @@ pub enum IndependentKeysMode {
     #[default]
     AutoDetect,
     /// Values are `[key value]` pairs.
-    Yes,
+    AlwaysSplitKeys,
     /// Values are taken as they are.
-    No,
+    NeverSplitKeys,
 }
 
 /// The meaning of a register read that returns nil.

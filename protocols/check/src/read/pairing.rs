@@ -53,7 +53,7 @@ pub(crate) struct ProcessAndLane {
 }
 
 /// The function and value by which anonymous events are matched.
-pub(crate) type AnonymousOpMatchKey = (Arc<str>, Value);
+pub(crate) type AnonymousOpKey = (Arc<str>, Value);
 
 /// Tracks the processes of a file and their pending operations.
 #[derive(Debug, Default)]
@@ -63,7 +63,7 @@ pub(crate) struct InvocationMatcher {
     process_by_name: BTreeMap<Arc<str>, u32>,
     lane_names: Vec<Arc<str>>,
     lane_by_name: BTreeMap<Arc<str>, u32>,
-    pending_anonymous_operations: BTreeMap<AnonymousOpMatchKey, VecDeque<u32>>,
+    pending_anonymous_operations: BTreeMap<AnonymousOpKey, VecDeque<u32>>,
 }
 
 impl InvocationMatcher {
@@ -120,7 +120,7 @@ impl InvocationMatcher {
         slot: ProcessAndLane,
         line: u64,
         op_index: u32,
-        match_key: impl FnOnce() -> AnonymousOpMatchKey,
+        match_key: impl FnOnce() -> AnonymousOpKey,
     ) -> Result<(), ReadError> {
         if *actor == ProcessIdInFile::Anonymous {
             self.pending_anonymous_operations.entry(match_key()).or_default().push_back(op_index);
@@ -156,7 +156,7 @@ impl InvocationMatcher {
         slot: ProcessAndLane,
         line: u64,
         position: u64,
-        match_key: impl FnOnce() -> AnonymousOpMatchKey,
+        match_key: impl FnOnce() -> AnonymousOpKey,
     ) -> Result<Option<u32>, ReadError> {
         if *actor == ProcessIdInFile::Anonymous {
             return Ok(self.take_anonymous_invocation(match_key()));
@@ -181,7 +181,7 @@ impl InvocationMatcher {
         self.processes[slot.process as usize].last_completion_line_and_position.map(|(_, position)| position)
     }
 
-    fn take_anonymous_invocation(&mut self, match_key: AnonymousOpMatchKey) -> Option<u32> {
+    fn take_anonymous_invocation(&mut self, match_key: AnonymousOpKey) -> Option<u32> {
         let key = if self.pending_anonymous_operations.contains_key(&match_key) {
             match_key
         } else {
@@ -224,7 +224,7 @@ pub(crate) fn function_mismatch_error(
 mod tests {
     use super::*;
 
-    fn none() -> AnonymousOpMatchKey {
+    fn none() -> AnonymousOpKey {
         (Arc::from(""), Value::Nil)
     }
 
@@ -257,7 +257,7 @@ mod tests {
     #[test]
     fn anonymous_events_are_matched_by_function_and_value() {
         let mut pairing = InvocationMatcher::default();
-        fn match_key(name: &str, value: Value) -> impl FnOnce() -> AnonymousOpMatchKey {
+        fn match_key(name: &str, value: Value) -> impl FnOnce() -> AnonymousOpKey {
             let match_key = (Arc::from(name), value);
             move || match_key
         }

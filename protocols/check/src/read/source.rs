@@ -31,7 +31,7 @@ pub(crate) struct ByteSource<'a> {
     line_start_offset: u64,
     is_at_eof: bool,
     /// Whether lines end in a bare `\r`, as some programs still write them.
-    uses_carriage_returns: bool,
+    has_bare_cr_line_endings: bool,
     io_error: Option<io::Error>,
 }
 
@@ -61,11 +61,11 @@ impl<'a> ByteSource<'a> {
             line_number: 1,
             line_start_offset: 0,
             is_at_eof: false,
-            uses_carriage_returns: false,
+            has_bare_cr_line_endings: false,
             io_error: None,
         };
         source.fill_buffer();
-        source.uses_carriage_returns =
+        source.has_bare_cr_line_endings =
             source.unread_bytes().contains(&b'\r') && !source.unread_bytes().contains(&b'\n');
         source.convert_line_endings(0);
         source
@@ -277,7 +277,7 @@ impl<'a> ByteSource<'a> {
 
     /// Converts `\r` line endings to `\n` in the block from offset `from`.
     fn convert_line_endings(&mut self, from: usize) {
-        if self.uses_carriage_returns {
+        if self.has_bare_cr_line_endings {
             let ends = self.buffer[from..self.filled_len].iter_mut().filter(|byte| **byte == b'\r');
             ends.for_each(|byte| *byte = b'\n');
         }

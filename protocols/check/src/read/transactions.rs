@@ -19,7 +19,7 @@ use super::MAX_OPERATIONS;
 use super::error::{ReadError, ReadErrorCause};
 use super::event::{EventType, RawEvent};
 use super::origin::OperationSourceInfo;
-use super::pairing::{AnonymousOpMatchKey, InvocationMatcher, ProcessIdInFile};
+use super::pairing::{AnonymousOpKey, InvocationMatcher, ProcessIdInFile};
 use super::value_arena::{ParsedValueKind, ParsedValueRef};
 use super::values::ValueInterner;
 
@@ -90,7 +90,7 @@ impl TransactionCollector {
             (draft.began, draft.ended, draft.outcome) = (moment, None, Outcome::Pending);
             parse_micro_ops(event, interner, &mut draft.steps)?;
             return matcher.record_invocation(actor, slot, line, slot_index, || {
-                anonymous_op_match_key(&self.pending_transaction_slots[slot_index as usize].0)
+                anonymous_op_key(&self.pending_transaction_slots[slot_index as usize].0)
             });
         }
         let mut lone = TransactionDraft::default();
@@ -98,7 +98,7 @@ impl TransactionCollector {
         if event.kind == EventType::Ok || event.value.is_some_and(is_micro_op_list) {
             parse_micro_ops(event, interner, &mut lone.steps)?;
         }
-        let open = matcher.match_completion(actor, slot, line, position, || anonymous_op_match_key(&lone))?;
+        let open = matcher.match_completion(actor, slot, line, position, || anonymous_op_key(&lone))?;
         let (mut draft, mut origin) = match open {
             Some(slot_index) => {
                 self.free_slots.push(slot_index);
@@ -312,7 +312,7 @@ fn describe_micro_op(step: &MicroOpInput) -> String {
 }
 
 /// The key for matching an anonymous transaction: its appends and writes.
-fn anonymous_op_match_key(draft: &TransactionDraft) -> AnonymousOpMatchKey {
+fn anonymous_op_key(draft: &TransactionDraft) -> AnonymousOpKey {
     let written = draft.steps.iter().filter_map(|step| match step {
         MicroOpInput::Append { key, value } | MicroOpInput::Write { key, value } => {
             Some(Value::from(vec![key.clone(), value.clone()]))

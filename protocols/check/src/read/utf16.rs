@@ -7,7 +7,7 @@ const DECODE_CHUNK_BYTES: usize = 1 << 15;
 
 /// Detects UTF-16 from a byte order mark, or from the alternating zero bytes of ASCII text. Returns whether it is
 /// big-endian, or `None` if it is not UTF-16.
-fn detect_utf16_big_endian(head: &[u8]) -> Option<bool> {
+fn detect_utf16_endianness(head: &[u8]) -> Option<bool> {
     match head {
         [0xff, 0xfe, ..] | [(9..), 0, (9..), 0, ..] => Some(false),
         [0xfe, 0xff, ..] | [0, (9..), 0, (9..), ..] => Some(true),
@@ -22,7 +22,7 @@ pub(crate) fn transcode_to_utf8(input: &mut dyn Read) -> Box<dyn Read + '_> {
     let mut head = Vec::new();
     // Save any error, to be returned after the head has been read.
     let failure = Read::take(&mut *input, 4).read_to_end(&mut head).err();
-    let is_big_endian = detect_utf16_big_endian(&head);
+    let is_big_endian = detect_utf16_endianness(&head);
     let rest = io::Cursor::new(head).chain(SingleErrorReader(failure)).chain(input);
     match is_big_endian {
         Some(is_big_endian) => Box::new(Utf16Decoder {

@@ -39,7 +39,7 @@ pub(super) struct OutputEvent<'a> {
     pub function: Cow<'a, str>,
     pub key: Option<&'a str>,
     /// Whether JSON should have a `key` field even if it is null.
-    pub should_write_null_key: bool,
+    pub writes_null_key: bool,
     pub value: Option<Value>,
     pub explicit_arguments: Option<Values>,
     pub explicit_results: Option<Values>,
@@ -184,7 +184,7 @@ fn operation_event<'a>(
         client: history.lanes.get(operation.lane as usize).map(|name| &**name),
         function: Cow::Borrowed(function),
         key: operation.key.as_deref(),
-        should_write_null_key: true,
+        writes_null_key: true,
         value,
         explicit_arguments: exact_input,
         explicit_results: exact_output,

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::isolation::{InitialValue, LevelsRequiringSessionOrder};
+use crate::isolation::{InitialValue, SessionOrderScope};
 use crate::read::{HistoryContents, ImportedHistory, NetworkMessage};
 use crate::value::Value;
 
@@ -40,7 +40,7 @@ pub(super) fn write_header(history: &ImportedHistory, output: &mut String) {
             }
             InitialValue::InferredFromReads => printer.write_raw(",\"initial\":\"unstated\""),
         }
-        if conventions.sessions == LevelsRequiringSessionOrder::AllLevels {
+        if conventions.sessions == SessionOrderScope::AllLevels {
             printer.write_raw(",\"sessions\":\"always\"");
         }
     }
@@ -117,7 +117,7 @@ impl EventPrinter<'_> {
         if let Some(key) = event.key {
             self.begin_map_field("key");
             self.write_quoted(key);
-        } else if event.should_write_null_key && !self.is_edn() {
+        } else if event.writes_null_key && !self.is_edn() {
             self.begin_map_field("key");
             self.write_value(&Value::Nil);
         }

@@ -6,11 +6,11 @@
 //! telephone call (Lamport 1978, “Anomalous Behavior”).
 
 use super::message::{ClientRequest, Message, Response};
-use super::post::{HighestSeenTimestamps, Timestamps};
+use super::post::{MaxSeenTimestamps, Timestamps};
 use super::settings::Settings;
 use super::{Context, Fact, MessageBoard, Timer};
 use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, truncate_for_error};
+use sim::client::{Client, OpenRequest, Requests, excerpt};
 use sim::rand::RngExt;
 use sim::timeline_data::{OperationOutcome, OperationRecord, Value};
 use sim::{ActorId, Message as _, OperationId, Span};
@@ -21,11 +21,11 @@ const SAMPLE_POST_WORDS: [&str; 8] = ["tea", "milk", "salt", "bread", "rice", "s
 /// The maximum length of a post, in characters.
 const MAX_POST_CHARS: usize = 40;
 
-/// An operation and the server to send it to. If `to` is `None`, the client chooses.
+/// An operation and the server to send it to. If `target_server` is `None`, the client chooses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct RequestWithTargetServer {
-    pub ask: ClientRequest,
-    pub to: Option<ActorId>,
+pub struct TargetedRequest {
+    pub request: ClientRequest,
+    pub target_server: Option<ActorId>,
 }
 
 /// A client's state.
@@ -34,41 +34,39 @@ pub struct BoardClient {
     /// The last known leaseholder.
     known_leaseholder: Option<ActorId>,
     /// The highest timestamps of the posts that this client has seen.
-    highest_seen_timestamps: Option<Arc<HighestSeenTimestamps>>,
+    seen_timestamps: Option<Arc<MaxSeenTimestamps>>,
 }
 
 impl BoardClient {
     /// The highest timestamps of the posts that this client has seen, or `None` if it has seen no post.
-    pub fn highest_seen_timestamps(&self) -> Option<&HighestSeenTimestamps> {
-        self.highest_seen_timestamps.as_deref()
+    pub fn seen_timestamps(&self) -> Option<&MaxSeenTimestamps> {
+        self.seen_timestamps.as_deref()
     }
 
     /// Merges the timestamps of a post that the client has seen, which also cover its causal past.
     fn merge_timestamps(&mut self, stamps: &Timestamps) {
-        match &mut self.highest_seen_timestamps {
+        match &mut self.seen_timestamps {
             Some(seen_timestamps) => Arc::make_mut(seen_timestamps).merge(stamps),
-            None => {
-                self.highest_seen_timestamps = Some(Arc::new(HighestSeenTimestamps::from_timestamps(stamps)))
-            }
+            None => self.seen_timestamps = Some(Arc::new(MaxSeenTimestamps::from_timestamps(stamps))),
         }
     }
 }
 
 impl Requests for BoardClient {
     type Protocol = MessageBoard;
-    type Request = RequestWithTargetServer;
+    type Request = TargetedRequest;
 
     sim::default_pacing!(Timer, Settings);
 
     /// Parses `milk to n2` for a post or pin, or `from n3` for a read.
-    fn read(verb: &str, args: &[Arc<str>]) -> Result<RequestWithTargetServer, String> {
-        let (args, to) = match args {
+    fn read(verb: &str, args: &[Arc<str>]) -> Result<TargetedRequest, String> {
+        let (args, target_server) = match args {
             [rest @ .., way, node] if matches!(&**way, "to" | "from") => match node.parse::<ActorId>() {
                 Ok(node) if node.is_node() && node != Settings::TIME_SERVER => (rest, Some(node)),
                 _ => {
                     return Err(format!(
                         "“{}” is not a server. Use a server's ID, such as n2",
-                        truncate_for_error(node)
+                        excerpt(node)
                     ));
                 }
             },
@@ -78,7 +76,7 @@ impl Requests for BoardClient {
         if text.chars().count() > MAX_POST_CHARS {
             return Err(format!("a post can have at most {MAX_POST_CHARS} characters"));
         }
-        let ask = match (verb, args.is_empty()) {
+        let request = match (verb, args.is_empty()) {
             ("read", true) => ClientRequest::Read,
             ("read", false) => {
                 return Err(
@@ -89,10 +87,10 @@ impl Requests for BoardClient {
             ("pin", false) => ClientRequest::Pin(text.into()),
             (_, false) => ClientRequest::Post(text.into()),
         };
-        Ok(RequestWithTargetServer { ask, to })
+        Ok(TargetedRequest { request, target_server })
     }
 
-    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<RequestWithTargetServer> {
+    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<TargetedRequest> {
         let (reads, pins) = (context.settings().reads, context.settings().pins);
         let mut draw = context.new_rng();
         let (kind, word) = (draw.random_range(0..100), draw.random_below(SAMPLE_POST_WORDS.len() as u64));
@@ -102,20 +100,16 @@ impl Requests for BoardClient {
             .copied()
             .unwrap_or_default();
         let text = || format!("{word} {}.{}", context.me().number(), client.last_request_number() + 1).into();
-        let ask = match kind {
+        let request = match kind {
             kind if kind < reads => ClientRequest::Read,
             kind if kind < reads + pins => ClientRequest::Pin(text()),
             _ => ClientRequest::Post(text()),
         };
-        Some(RequestWithTargetServer { ask, to: None })
+        Some(TargetedRequest { request, target_server: None })
     }
 
-    fn begin(
-        &mut self,
-        request: &RequestWithTargetServer,
-        context: &mut Context<'_>,
-    ) -> (OperationId, ActorId) {
-        let ask = &request.ask;
+    fn begin(&mut self, request: &TargetedRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
+        let ask = &request.request;
         let input = match ask {
             ClientRequest::Post(text) | ClientRequest::Pin(text) => Some(Value::Text(Arc::clone(text))),
             ClientRequest::Read => None,
@@ -125,18 +119,18 @@ impl Requests for BoardClient {
         let random_server =
             Settings::server_id(u16::try_from(context.new_rng().random_range(0..servers)).unwrap_or(0));
         let likely = if matches!(ask, ClientRequest::Pin(_)) { self.known_leaseholder } else { None };
-        let named = request.to.filter(|to| context.settings().is_board_server(*to));
+        let named = request.target_server.filter(|to| context.settings().is_board_server(*to));
         (id, named.or(likely).unwrap_or(random_server))
     }
 
     /// Sends the open request. A post is retried at the same server, and any other request at the next one.
     fn send(
         &mut self,
-        open: &mut OpenRequest<RequestWithTargetServer>,
+        open: &mut OpenRequest<TargetedRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
-        let (ask, number) = (open.request.ask.clone(), open.number);
+        let (ask, number) = (open.request.request.clone(), open.number);
         let posts = matches!(ask, ClientRequest::Post(_));
         if is_retry && !posts {
             open.node = next_server_to_try(open.node, context);
@@ -145,10 +139,10 @@ impl Requests for BoardClient {
         let sent = if is_retry { Fact::Retried { text, node } } else { Fact::Asked { number, text, node } };
         context.report_fact(sent);
         let stamped = posts && !context.settings().potholes.clients_unstamped;
-        let seen_timestamps = self.highest_seen_timestamps.clone().filter(|_| stamped);
+        let seen_timestamps = self.seen_timestamps.clone().filter(|_| stamped);
         if posts {
             context.rule("request", || match seen_timestamps.as_deref() {
-                Some(HighestSeenTimestamps { lamport, vector, .. }) => {
+                Some(MaxSeenTimestamps { lamport, vector, .. }) => {
                     format!("attaches Lamport timestamp {lamport} and vector {vector} to its post")
                 }
                 None => "attaches no timestamps to its post".to_owned(),
@@ -158,9 +152,9 @@ impl Requests for BoardClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<RequestWithTargetServer>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OpenRequest<TargetedRequest>, context: &mut Context<'_>) {
         self.known_leaseholder = None;
-        context.report_fact(Fact::GaveUp { text: open.request.ask.label().into() });
+        context.report_fact(Fact::GaveUp { text: open.request.request.label().into() });
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
@@ -169,7 +163,7 @@ impl Requests for BoardClient {
             return on_redirect(client, number, from, holder, context);
         }
         let Some(open) = client.take_request_if_current(number, context) else { return };
-        let text = open.request.ask.label().into();
+        let text = open.request.request.label().into();
         let (output, post) = match answer {
             Response::Last(Some(post)) => (Some(Value::Text(Arc::clone(&post.text))), Some(post)),
             Response::Last(None) => (Some(Value::Nil), None),
@@ -181,13 +175,7 @@ impl Requests for BoardClient {
             Response::TimestampTooFarAhead => {
                 context.report_fact(Fact::TurnedAway { text, node: from });
                 let reason = Some(Value::from("too far ahead"));
-                return client.record_response_and_finish_request(
-                    open.id,
-                    OperationOutcome::Failed,
-                    reason,
-                    from,
-                    context,
-                );
+                return client.complete_request(open.id, OperationOutcome::Failed, reason, from, context);
             }
             Response::NotMine(_) => (None, None),
         };
@@ -195,7 +183,7 @@ impl Requests for BoardClient {
         if let Some(post) = post {
             client.memory.merge_timestamps(&post.stamps);
         }
-        client.record_response_and_finish_request(open.id, OperationOutcome::Ok, output, from, context);
+        client.complete_request(open.id, OperationOutcome::Ok, output, from, context);
     }
 }
 
@@ -243,7 +231,7 @@ crate::deprecated::aliases!(board::client);
 mod tests {
     use super::*;
 
-    fn request(verb: &str, words: &str) -> Result<RequestWithTargetServer, String> {
+    fn request(verb: &str, words: &str) -> Result<TargetedRequest, String> {
         BoardClient::read(verb, &words.split_whitespace().map(Into::into).collect::<Vec<_>>())
     }
 
@@ -252,19 +240,19 @@ mod tests {
         let n2 = Some(ActorId::node(2));
         assert_eq!(
             request("post", "milk to n2"),
-            Ok(RequestWithTargetServer { ask: ClientRequest::Post("milk".into()), to: n2 })
+            Ok(TargetedRequest { request: ClientRequest::Post("milk".into()), target_server: n2 })
         );
         assert_eq!(
             request("post", "more milk"),
-            Ok(RequestWithTargetServer { ask: ClientRequest::Post("more milk".into()), to: None })
+            Ok(TargetedRequest { request: ClientRequest::Post("more milk".into()), target_server: None })
         );
         assert_eq!(
             request("read", "from n2"),
-            Ok(RequestWithTargetServer { ask: ClientRequest::Read, to: n2 })
+            Ok(TargetedRequest { request: ClientRequest::Read, target_server: n2 })
         );
         assert_eq!(
             request("pin", "milk"),
-            Ok(RequestWithTargetServer { ask: ClientRequest::Pin("milk".into()), to: None })
+            Ok(TargetedRequest { request: ClientRequest::Pin("milk".into()), target_server: None })
         );
     }
 

@@ -4,7 +4,7 @@
 use super::post::{Post, PostId, PostSortOrder};
 use crate::logical::HybridClock;
 use serde::Serialize;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::timeline_data::{Role, RoleCategory};
 use sim::{ActorId, Span, Time};
 use std::sync::Arc;
@@ -17,7 +17,7 @@ pub enum ClockCorrection {
     /// By jumping forward.
     Stepped,
     /// The clock was ahead, and holds its reading until time catches up.
-    FrozenUntilRealTimeCatchesUp,
+    FrozenUntilCaughtUp,
     /// The clock was ahead, and was set back.
     SteppedBackwards,
 }
@@ -27,7 +27,7 @@ impl ClockCorrection {
         match self {
             ClockCorrection::Slewed => ("slewed", "slews the clock gradually"),
             ClockCorrection::Stepped => ("stepped", "steps the clock forward"),
-            ClockCorrection::FrozenUntilRealTimeCatchesUp => {
+            ClockCorrection::FrozenUntilCaughtUp => {
                 ("stands", "holds the clock still until real time catches up")
             }
             ClockCorrection::SteppedBackwards => ("set-back", "sets the clock back"),
@@ -53,7 +53,7 @@ pub enum Fact {
     /// A server started, with `posts` of its own posts in its log.
     #[says("{me} starts as a message board server{}", match posts {
         0 => String::new(),
-        _ => format!(" and recovers {} from its log", count_with_noun(u64::from(*posts), "post")),
+        _ => format!(" and recovers {} from its log", pluralize(u64::from(*posts), "post")),
     })]
     #[role(SERVER_ROLE)]
     #[minor]

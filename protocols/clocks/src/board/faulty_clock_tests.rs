@@ -35,7 +35,7 @@ enum ClockBug {
     /// The hybrid clock ignores received timestamps.
     HybridNeverMerges,
     /// The hybrid clock does not increment its counter while the wall clock is behind.
-    HybridCounterNeverIncrements,
+    HybridCounterStuck,
 }
 
 /// One server's clocks, with an optional bug.
@@ -72,7 +72,7 @@ impl ServerClocks {
         if self.bug != ClockBug::LamportNeverTicks {
             self.lamport.tick();
         }
-        if self.bug == ClockBug::HybridCounterNeverIncrements {
+        if self.bug == ClockBug::HybridCounterStuck {
             self.hybrid = self.hybrid.max(HybridClock { latest: wall, count: 0 });
         } else {
             self.hybrid.tick(wall);
@@ -118,17 +118,17 @@ fn test_settings() -> Settings {
 /// A test harness that feeds facts to a monitor and collects its reports.
 struct MonitorHarness {
     monitor: Monitor,
-    order: PostSortOrder,
+    sort_order: PostSortOrder,
     /// The indices of the invariants reported as violated.
     violated_invariants: SortedSet<usize>,
 }
 
 impl MonitorHarness {
-    fn new(order: PostSortOrder) -> Self {
+    fn new(sort_order: PostSortOrder) -> Self {
         let parameters = Parameters::defaults(Settings::PARAMETERS);
         Self {
             monitor: Monitor::new(&Settings::of(&parameters), &parameters),
-            order,
+            sort_order,
             violated_invariants: SortedSet::new(),
         }
     }
@@ -155,11 +155,11 @@ impl MonitorHarness {
     /// Reports that a post was timestamped.
     fn observe_posted(&mut self, at: Time, post: Post) -> Arc<Post> {
         let post = Arc::new(post);
-        self.observe(at, post.id.origin, &Fact::Posted { post: Arc::clone(&post), order: self.order });
+        self.observe(at, post.id.origin, &Fact::Posted { post: Arc::clone(&post), order: self.sort_order });
         post
     }
 
-    fn timestamp_and_submit_post(&mut self, at: u64, clocks: &mut ServerClocks) -> Arc<Post> {
+    fn stamp_and_post(&mut self, at: u64, clocks: &mut ServerClocks) -> Arc<Post> {
         self.observe_request_and_post(ms(at), clocks.timestamp_post(ms(at)))
     }
 
@@ -187,21 +187,15 @@ const fn ms(n: u64) -> Time {
 
 /// Runs a scenario in which n3 has this bug and n2's wall clock is `ahead` ms fast, and returns the violated
 /// invariants. n2 posts twice, n3 receives both and posts twice, and n2 receives those and posts again.
-fn invariants_violated_by_scenario(ahead: u64, order: PostSortOrder, bug: ClockBug) -> Vec<usize> {
+fn scenario_violations(ahead: u64, order: PostSortOrder, bug: ClockBug) -> Vec<usize> {
     let mut harness = MonitorHarness::new(order);
     let mut n2 = ServerClocks::new(N2, Span::millis(ahead), ClockBug::None);
     let mut n3 = ServerClocks::new(N3, Span::ZERO, bug);
-    let first = [
-        harness.timestamp_and_submit_post(1_000, &mut n2),
-        harness.timestamp_and_submit_post(1_100, &mut n2),
-    ];
+    let first = [harness.stamp_and_post(1_000, &mut n2), harness.stamp_and_post(1_100, &mut n2)];
     first.iter().for_each(|post| harness.receive_post(1_200, &mut n3, post));
-    let second = [
-        harness.timestamp_and_submit_post(1_210, &mut n3),
-        harness.timestamp_and_submit_post(1_220, &mut n3),
-    ];
+    let second = [harness.stamp_and_post(1_210, &mut n3), harness.stamp_and_post(1_220, &mut n3)];
     second.iter().for_each(|post| harness.receive_post(1_300, &mut n2, post));
-    harness.timestamp_and_submit_post(1_310, &mut n2);
+    harness.stamp_and_post(1_310, &mut n2);
     harness.violated_invariant_indices()
 }
 
@@ -212,7 +206,7 @@ fn correct_clocks_violate_nothing() {
     {
         for ahead in [0, 300, 499] {
             assert!(
-                invariants_violated_by_scenario(ahead, order, ClockBug::None).is_empty(),
+                scenario_violations(ahead, order, ClockBug::None).is_empty(),
                 "{order:?}, {ahead} ms ahead"
             );
         }
@@ -220,28 +214,27 @@ fn correct_clocks_violate_nothing() {
 }
 
 #[test]
-fn detects_a_lamport_clock_that_does_not_merge_or_tick() {
+fn detects_broken_lamport_clock() {
     for bug in [ClockBug::LamportNeverMerges, ClockBug::LamportNeverTicks] {
         assert_eq!(
-            invariants_violated_by_scenario(300, PostSortOrder::HybridTimestamp, bug),
-            [Invariant::LamportTimestampsRespectCausality.place()],
+            scenario_violations(300, PostSortOrder::HybridTimestamp, bug),
+            [Invariant::LamportRespectsCausality.place()],
             "{bug:?}"
         );
     }
-    let sorted_by_it =
-        [Invariant::CausalOrderRespected.place(), Invariant::LamportTimestampsRespectCausality.place()];
+    let sorted_by_it = [Invariant::CausalOrderRespected.place(), Invariant::LamportRespectsCausality.place()];
     assert_eq!(
-        invariants_violated_by_scenario(300, PostSortOrder::LamportTimestamp, ClockBug::LamportNeverMerges),
+        scenario_violations(300, PostSortOrder::LamportTimestamp, ClockBug::LamportNeverMerges),
         sorted_by_it
     );
 }
 
 #[test]
-fn detects_a_vector_clock_that_counts_too_little_or_too_much() {
+fn detects_miscounting_vector_clock() {
     for bug in [ClockBug::VectorNeverMerges, ClockBug::VectorCountsReceives] {
         assert_eq!(
-            invariants_violated_by_scenario(300, PostSortOrder::HybridTimestamp, bug),
-            [Invariant::VectorTimestampMatchesCausalPast.place()],
+            scenario_violations(300, PostSortOrder::HybridTimestamp, bug),
+            [Invariant::VectorMatchesCausalPast.place()],
             "{bug:?}"
         );
     }
@@ -250,11 +243,11 @@ fn detects_a_vector_clock_that_counts_too_little_or_too_much() {
 /// The monitor has no history for the post that n3 received, so the vector may exceed the known past but not
 /// fall short of it.
 #[test]
-fn detects_a_vector_that_omits_a_post_despite_partial_history() {
+fn detects_omission_with_partial_history() {
     let broken = |counts: [u32; 3]| {
         let mut harness = MonitorHarness::new(PostSortOrder::CommitTimestamp);
         let mut n3 = ServerClocks::new(N3, Span::ZERO, ClockBug::None);
-        harness.timestamp_and_submit_post(1_000, &mut n3);
+        harness.stamp_and_post(1_000, &mut n3);
         let mut n2 = ServerClocks::new(N2, Span::ZERO, ClockBug::None);
         let forgotten = Arc::new(n2.timestamp_post(ms(1_100)));
         harness.receive_post(1_200, &mut n3, &forgotten);
@@ -265,45 +258,41 @@ fn detects_a_vector_that_omits_a_post_despite_partial_history() {
     };
     assert!(broken([1, 2, 0]).is_empty());
     assert!(broken([7, 2, 3]).is_empty());
-    assert_eq!(broken([1, 1, 0]), [Invariant::VectorTimestampMatchesCausalPast.place()]);
+    assert_eq!(broken([1, 1, 0]), [Invariant::VectorMatchesCausalPast.place()]);
 }
 
 #[test]
-fn detects_a_hybrid_clock_that_does_not_merge_or_count() {
-    for bug in [ClockBug::HybridNeverMerges, ClockBug::HybridCounterNeverIncrements] {
+fn detects_broken_hybrid_clock() {
+    for bug in [ClockBug::HybridNeverMerges, ClockBug::HybridCounterStuck] {
         assert_eq!(
-            invariants_violated_by_scenario(300, PostSortOrder::LamportTimestamp, bug),
-            [Invariant::HybridTimestampsRespectCausality.place()],
+            scenario_violations(300, PostSortOrder::LamportTimestamp, bug),
+            [Invariant::HybridRespectsCausality.place()],
             "{bug:?}"
         );
     }
-    let sorted_by_it =
-        [Invariant::CausalOrderRespected.place(), Invariant::HybridTimestampsRespectCausality.place()];
+    let sorted_by_it = [Invariant::CausalOrderRespected.place(), Invariant::HybridRespectsCausality.place()];
     assert_eq!(
-        invariants_violated_by_scenario(300, PostSortOrder::HybridTimestamp, ClockBug::HybridNeverMerges),
+        scenario_violations(300, PostSortOrder::HybridTimestamp, ClockBug::HybridNeverMerges),
         sorted_by_it
     );
 }
 
 #[test]
-fn detects_a_hybrid_clock_that_runs_too_far_ahead() {
+fn detects_excessive_hybrid_lead() {
     let allowed = test_settings().ahead.0 / 1_000_000;
     // n3 receives the post 100 ms later, by which time its own clock has advanced that much.
-    assert!(
-        invariants_violated_by_scenario(allowed + 100, PostSortOrder::HybridTimestamp, ClockBug::None)
-            .is_empty()
-    );
+    assert!(scenario_violations(allowed + 100, PostSortOrder::HybridTimestamp, ClockBug::None).is_empty());
     assert_eq!(
-        invariants_violated_by_scenario(allowed + 101, PostSortOrder::HybridTimestamp, ClockBug::None),
+        scenario_violations(allowed + 101, PostSortOrder::HybridTimestamp, ClockBug::None),
         [Invariant::HybridClockLeadIsBounded.place()]
     );
 }
 
 #[test]
-fn detects_wall_clock_order_that_inverts_causality() {
-    assert!(invariants_violated_by_scenario(0, PostSortOrder::WallClockTime, ClockBug::None).is_empty());
+fn detects_wall_clock_inversion() {
+    assert!(scenario_violations(0, PostSortOrder::WallClockTime, ClockBug::None).is_empty());
     assert_eq!(
-        invariants_violated_by_scenario(300, PostSortOrder::WallClockTime, ClockBug::None),
+        scenario_violations(300, PostSortOrder::WallClockTime, ClockBug::None),
         [Invariant::CausalOrderRespected.place()]
     );
 }
@@ -313,9 +302,9 @@ fn detects_a_wall_clock_that_goes_backwards() {
     let broken = |later: u64| {
         let mut harness = MonitorHarness::new(PostSortOrder::HybridTimestamp);
         let mut n2 = ServerClocks::new(N2, Span::millis(100), ClockBug::None);
-        harness.timestamp_and_submit_post(1_000, &mut n2);
+        harness.stamp_and_post(1_000, &mut n2);
         n2.wall_clock_lead = Span::ZERO;
-        harness.timestamp_and_submit_post(1_000 + later, &mut n2);
+        harness.stamp_and_post(1_000 + later, &mut n2);
         harness.violated_invariant_indices()
     };
     assert!(broken(100).is_empty());
@@ -335,15 +324,11 @@ fn detects_an_interval_that_excludes_true_time() {
     assert!(broken(1_000_000, 1_002_000).is_empty());
     assert_eq!(
         broken(1_000_001, 1_002_000),
-        [Invariant::TrueTimeIntervalContainsRealTime.place()],
+        [Invariant::TrueTimeBoundsRealTime.place()],
         "it begins too late"
     );
     assert!(broken(998_000, 1_000_000).is_empty());
-    assert_eq!(
-        broken(998_000, 999_999),
-        [Invariant::TrueTimeIntervalContainsRealTime.place()],
-        "it ends too early"
-    );
+    assert_eq!(broken(998_000, 999_999), [Invariant::TrueTimeBoundsRealTime.place()], "it ends too early");
 }
 
 /// c2 gets a response from n2, whose clocks are all ahead, and then posts at n3, which has received nothing.
@@ -357,8 +342,8 @@ fn causality_passes_through_clients() {
         let mut n3 = ServerClocks::new(N3, Span::ZERO, ClockBug::None);
         let client = ActorId::client(2);
         let asks = Fact::Asked { number: 9, text: "post tea".into(), node: N3 };
-        harness.timestamp_and_submit_post(1_000, &mut n2);
-        let told = harness.timestamp_and_submit_post(1_010, &mut n2);
+        harness.stamp_and_post(1_000, &mut n2);
+        let told = harness.stamp_and_post(1_010, &mut n2);
         if asked_before {
             harness.observe(ms(1_020), client, &asks);
         }
@@ -378,9 +363,9 @@ fn causality_passes_through_clients() {
     assert!(broken(false, true).is_empty(), "what it was told after it had asked is not before");
     let all = [
         Invariant::CausalOrderRespected,
-        Invariant::LamportTimestampsRespectCausality,
-        Invariant::VectorTimestampMatchesCausalPast,
-        Invariant::HybridTimestampsRespectCausality,
+        Invariant::LamportRespectsCausality,
+        Invariant::VectorMatchesCausalPast,
+        Invariant::HybridRespectsCausality,
     ]
     .map(Invariant::place);
     assert_eq!(broken(false, false), all);
@@ -389,7 +374,7 @@ fn causality_passes_through_clients() {
 /// The time server's clock is fast and n2's is slow, both at the drift limit, and no synchronisation happens
 /// for twenty minutes. By then, an uncertainty that grows at only twice the drift is too small.
 #[test]
-fn detects_uncertainty_that_grows_too_slowly() {
+fn detects_slow_uncertainty_growth() {
     let drift = 10_000_000;
     let clock = |drift| Clock::with_inherent_error(InherentClockError { skew: 0, drift });
     let (server, mine) = (clock(drift), clock(-drift));
@@ -409,11 +394,11 @@ fn detects_uncertainty_that_grows_too_slowly() {
         harness.violated_invariant_indices()
     };
     assert!(broken(max_relative_drift_ppb(drift)).is_empty());
-    assert_eq!(broken(2 * drift), [Invariant::TrueTimeIntervalContainsRealTime.place()]);
+    assert_eq!(broken(2 * drift), [Invariant::TrueTimeBoundsRealTime.place()]);
 }
 
 #[test]
-fn detects_a_post_published_before_its_commit_timestamp() {
+fn detects_publish_before_commit_time() {
     let broken = |told: bool, commit: u64| {
         let mut harness = MonitorHarness::new(PostSortOrder::HybridTimestamp);
         let mut early = ServerClocks::new(N2, Span::ZERO, ClockBug::None).timestamp_post(ms(1_000));
@@ -423,7 +408,7 @@ fn detects_a_post_published_before_its_commit_timestamp() {
             harness.observe_published(1_010, &early);
         }
         // n3 has not received that post, and its own commit timestamp is 1,021 ms.
-        harness.timestamp_and_submit_post(1_020, &mut ServerClocks::new(N3, Span::ZERO, ClockBug::None));
+        harness.stamp_and_post(1_020, &mut ServerClocks::new(N3, Span::ZERO, ClockBug::None));
         harness.violated_invariant_indices()
     };
     assert!(broken(true, 1_001).is_empty());
@@ -463,19 +448,16 @@ fn the_scan_detects_each_faulty_clock() {
         broken.into_iter().map(|(invariant, _)| invariant.place()).collect::<Vec<_>>()
     };
     assert!(broken(&|_, _| {}).is_empty());
-    assert_eq!(
-        broken(&|two, one| two.lamport = one.lamport),
-        [Invariant::LamportTimestampsRespectCausality.place()]
-    );
+    assert_eq!(broken(&|two, one| two.lamport = one.lamport), [Invariant::LamportRespectsCausality.place()]);
     assert_eq!(
         broken(&|two, one| two.hybrid = one.hybrid),
-        [Invariant::HybridTimestampsRespectCausality.place()],
+        [Invariant::HybridRespectsCausality.place()],
         "the name decides the board"
     );
     let early = HybridClock::default();
     assert_eq!(
         broken(&|two, _| two.hybrid = early),
-        [Invariant::HybridTimestampsRespectCausality.place(), Invariant::CausalOrderRespected.place()]
+        [Invariant::HybridRespectsCausality.place(), Invariant::CausalOrderRespected.place()]
     );
     assert_eq!(broken(&|two, _| two.wall = ms(999)), [Invariant::WallClockMonotonic.place()]);
 }

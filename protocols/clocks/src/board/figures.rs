@@ -5,7 +5,7 @@ use super::fact::Fact;
 use super::measure::{uncertainties_and_commit_waits, uncertainty_in_millis};
 use crate::logical::HybridClock;
 use crate::sync::{ClockOffsetBounds, marzullo_intersection};
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::random::{KeyedRng, RandomPurpose};
 use sim::{Span, Time, bars};
@@ -14,7 +14,7 @@ const UNCERTAINTY_SAWTOOTH_POINTS: &[(f64, f64)] =
     &[(0.0, 1.0), (30.0, 7.0), (30.0, 1.0), (60.0, 7.0), (60.0, 1.0), (90.0, 7.0), (90.0, 1.0)];
 const UNCERTAINTY_CURVE_NAME: &str = "doubt";
 const COMMIT_WAIT_CURVE_NAME: &str = "commit wait";
-const LOGICAL_CLOCK_LEAD_CURVE_NAMES: [&str; 2] = ["hybrid clock", "without a wall clock's help"];
+const CLOCK_LEAD_CURVE_NAMES: [&str; 2] = ["hybrid clock", "without a wall clock's help"];
 
 /// The input intervals for each row of the Marzullo table.
 const SOURCES: &[(&str, &[(i64, i64)])] = &[
@@ -35,7 +35,7 @@ sim::figures! {
         x: Axis::linear("time", "s"),
         y: Axis::linear("ε", "ms"),
         published: &[ReferenceCurve { name: UNCERTAINTY_CURVE_NAME, points: UNCERTAINTY_SAWTOOTH_POINTS }],
-        ours: FigureComputationMethod::Computed { names: &[UNCERTAINTY_CURVE_NAME], parts: 1, part: uncertainty_sawtooth_points },
+        ours: FigureMethod::Computed { names: &[UNCERTAINTY_CURVE_NAME], parts: 1, part: uncertainty_sawtooth_points },
         tolerance: "within 0.1 ms at each corner, and each corner within 0.2 s",
     }
 
@@ -49,7 +49,7 @@ sim::figures! {
         x: Axis::linear("ε", "ms"),
         y: Axis::linear("wait", "ms"),
         published: &[ReferenceCurve { name: COMMIT_WAIT_CURVE_NAME, points: &[(2.0, 4.0), (3.0, 6.0), (5.0, 10.0), (8.0, 16.0)] }],
-        ours: FigureComputationMethod::Computed { names: &[COMMIT_WAIT_CURVE_NAME], parts: 4, part: commit_wait_points },
+        ours: FigureMethod::Computed { names: &[COMMIT_WAIT_CURVE_NAME], parts: 4, part: commit_wait_points },
         tolerance: "within 3 %; every wait must also be at least twice the measured ε",
     }
 
@@ -65,7 +65,7 @@ sim::figures! {
             bars!(MARZULLO_CURVE_NAMES[1] => 12.0, 12.0),
             bars!(MARZULLO_CURVE_NAMES[2] => 3.0, 2.0),
         ],
-        ours: FigureComputationMethod::Computed { names: MARZULLO_CURVE_NAMES, parts: 2, part: marzullo_points },
+        ours: FigureMethod::Computed { names: MARZULLO_CURVE_NAMES, parts: 2, part: marzullo_points },
         tolerance: "equal",
     }
 
@@ -79,8 +79,8 @@ sim::figures! {
         provenance: DerivedFromPublishedFormula,
         x: Axis::linear("ticks", ""),
         y: Axis::linear("lead over the wall clock", "ticks"),
-        published: &[ReferenceCurve { name: LOGICAL_CLOCK_LEAD_CURVE_NAMES[0], points: &[(250.0, 10.0), (4_000.0, 10.0)] }],
-        ours: FigureComputationMethod::Computed { names: &LOGICAL_CLOCK_LEAD_CURVE_NAMES, parts: 2, part: logical_clock_lead_points },
+        published: &[ReferenceCurve { name: CLOCK_LEAD_CURVE_NAMES[0], points: &[(250.0, 10.0), (4_000.0, 10.0)] }],
+        ours: FigureMethod::Computed { names: &CLOCK_LEAD_CURVE_NAMES, parts: 2, part: logical_clock_lead_points },
         tolerance: "equal: the clock reaches the bound and never exceeds it",
     }
 }
@@ -92,7 +92,7 @@ fn single_server_experiment() -> Experiment {
 }
 
 /// The uncertainty reported before and after each synchronisation, which gives the corners of the sawtooth.
-fn uncertainty_sawtooth_points(_: u32) -> Vec<CurveIndexAndPoint> {
+fn uncertainty_sawtooth_points(_: u32) -> Vec<CurvePoint> {
     let trace = single_server_experiment()
         .set("load=off poll=30s latency_min=1ms latency_max=1ms")
         .run(Span::secs(91));
@@ -106,7 +106,7 @@ fn uncertainty_sawtooth_points(_: u32) -> Vec<CurveIndexAndPoint> {
 
 /// One point of the figure: the mean uncertainty when a post is timestamped, and the mean time until it is
 /// published, in milliseconds.
-fn commit_wait_points(part: u32) -> Vec<CurveIndexAndPoint> {
+fn commit_wait_points(part: u32) -> Vec<CurvePoint> {
     let latency = ["1ms", "2ms", "4ms", "7ms"][part as usize % 4];
     let settings = format!("latency_min={latency} latency_max={latency} poll=10s think=20ms reads=0 pins=0");
     let (uncertainties, waits) =
@@ -114,7 +114,7 @@ fn commit_wait_points(part: u32) -> Vec<CurveIndexAndPoint> {
     vec![(0, uncertainties.mean(), waits.mean())]
 }
 
-fn marzullo_points(row: u32) -> Vec<CurveIndexAndPoint> {
+fn marzullo_points(row: u32) -> Vec<CurvePoint> {
     let (_, sources) = SOURCES[row as usize % SOURCES.len()];
     let found =
         marzullo_intersection(sources.iter().map(|(low, high)| ClockOffsetBounds { low: *low, high: *high }));
@@ -131,7 +131,7 @@ const NODE_COUNT: usize = 4;
 
 /// Samples the largest lead of any logical clock over its wall clock. `algorithm_index` is 0 for the hybrid clock and 1
 /// for the paper's naive algorithm.
-fn logical_clock_lead_points(algorithm_index: u32) -> Vec<CurveIndexAndPoint> {
+fn logical_clock_lead_points(algorithm_index: u32) -> Vec<CurvePoint> {
     let mut draw = KeyedRng::new(1, RandomPurpose::Workload, 0, 0, 0);
     let mut clocks = [HybridClock::default(); NODE_COUNT];
     let (mut points, mut max_lead) = (Vec::new(), 0u64);

@@ -10,13 +10,13 @@ pub enum Invariant {
     CausalOrderRespected,
     /// If a happens before b, then a has the smaller Lamport timestamp (Lamport 1978).
     #[always("Lamport's clock condition")]
-    LamportTimestampsRespectCausality,
+    LamportRespectsCausality,
     /// A post's vector timestamp counts exactly the posts that happen before it, plus the post itself (Mattern 1989).
     #[always("vectors tell before from neither")]
-    VectorTimestampMatchesCausalPast,
+    VectorMatchesCausalPast,
     /// If a happens before b, then a has the smaller hybrid timestamp (Kulkarni et al. 2014, theorem 1).
     #[always("hybrid clock condition")]
-    HybridTimestampsRespectCausality,
+    HybridRespectsCausality,
     /// A hybrid logical clock is never more than max_offset ahead of the highest reading of its node's wall clock
     /// (Kulkarni et al. 2014, corollary 1 and section 4.1).
     #[always("bounded-ahead")]
@@ -27,7 +27,7 @@ pub enum Invariant {
     /// A post's TrueTime interval contains the time server's time at the moment when the post is timestamped (Corbett
     /// et al. 2012, section 3).
     #[always("the interval holds the time")]
-    TrueTimeIntervalContainsRealTime,
+    TrueTimeBoundsRealTime,
     /// If one post is published before another is timestamped, the first has the smaller commit timestamp (Corbett et
     /// al. 2012, section 4.1.2).
     #[always("external-order")]
@@ -37,34 +37,34 @@ pub enum Invariant {
     AtMostOneLeaseholder,
     /// A post gets an earlier wall-clock timestamp than a post that happened before it.
     #[sometimes("wall clocks invert cause and effect")]
-    WallClockCausalityInversionObserved,
+    WallClockInversionObserved,
     /// Two concurrent posts get different Lamport timestamps, so a smaller timestamp does not imply happens-before.
     #[sometimes("Lamport orders what neither knew of")]
-    ConcurrentPostsLamportOrderObserved,
+    ArbitraryLamportOrderObserved,
     /// Vector clocks show that two posts are concurrent.
     #[sometimes("neither was before the other")]
-    ConcurrentPostDetectionObserved,
+    ConcurrentPostsObserved,
     /// A hybrid clock increments its logical counter because the wall clock has not passed the latest timestamp seen.
     #[sometimes("a hybrid clock counts")]
-    HybridCounterIncrementObserved,
+    HybridCounterTickObserved,
     /// A post is published before another is timestamped, yet has the larger hybrid timestamp.
     #[sometimes("a hybrid clock misses what nobody told it")]
     HybridRealTimeInversionObserved,
     /// Two concurrent posts have disjoint TrueTime intervals, which show which post came first.
     #[sometimes("intervals order what no message did")]
-    DisjointTrueTimeIntervalsObserved,
+    DisjointTrueTimesObserved,
     /// The TrueTime intervals of two concurrent posts overlap, so their order is unknown.
     #[sometimes("two intervals overlap")]
-    OverlappingTrueTimeIntervalsObserved,
+    TrueTimeOverlapObserved,
     /// A server rejects another server's post because its timestamp is too far ahead of the local clock.
     #[sometimes("a stamp is not followed", when = Fact::Refused { .. })]
-    FutureTimestampRejectionObserved,
+    FutureTimestampObserved,
     /// A server rejects a client's post because the client has seen a timestamp too far ahead of the server's clock.
     #[sometimes("a client's post is not taken", when = Fact::Declined { .. })]
     ClientPostRejectionObserved,
     /// A client's request carries the timestamps of a post that the server has not yet received.
     #[sometimes("a client tells a node what it did not know of")]
-    ClientRelayingUnseenTimestampObserved,
+    RelayedTimestampObserved,
     /// A server corrects a small clock error gradually.
     #[sometimes("a clock is slewed", when = Fact::Adjusted { how: ClockCorrection::Slewed, .. })]
     ClockSlewObserved,
@@ -72,7 +72,7 @@ pub enum Invariant {
     #[sometimes("a clock is stepped", when = Fact::Adjusted { how: ClockCorrection::Stepped, .. })]
     ClockStepObserved,
     /// A server holds a clock that is far ahead until real time catches up.
-    #[sometimes("a clock stands still", when = Fact::Adjusted { how: ClockCorrection::FrozenUntilRealTimeCatchesUp, .. })]
+    #[sometimes("a clock stands still", when = Fact::Adjusted { how: ClockCorrection::FrozenUntilCaughtUp, .. })]
     FrozenClockObserved,
     /// The lease is granted to a different server.
     #[sometimes("the lease changes hands")]
@@ -82,7 +82,7 @@ pub enum Invariant {
     LeaseExpiryObserved,
     /// A server restarts with a post that is durable but not yet published.
     #[sometimes("a post survives a crash before it is told")]
-    UnpublishedPostRecoveryObserved,
+    PostRecoveryObserved,
     /// A crash loses a post that was not yet durable or published.
     #[sometimes("a post is lost before it is durable")]
     UnsyncedPostLossObserved,

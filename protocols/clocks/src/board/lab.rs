@@ -20,18 +20,14 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "lease",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request(
         "post",
         "post c1 milk to n2",
         "The client adds a post to the message board. “to n2” chooses the server; by default it is random.",
     ),
-    LabCommandSpec::client_request(
-        "read",
-        "read c1 from n3",
-        "The client reads the latest post on the message board.",
-    ),
-    LabCommandSpec::client_request(
+    CommandSpec::request("read", "read c1 from n3", "The client reads the latest post on the message board."),
+    CommandSpec::request(
         "pin",
         "pin c1 milk to n2",
         "The client pins a post to the top of the message board. Only the leaseholder can serve this request.",
@@ -62,11 +58,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     .map(always)
     .to_vec();
     if settings.clients_wait_long_enough() {
-        claims.push(GuaranteeClaim::progress_after_healing(
-            settings.recovery_time_bound(),
-            false,
-            &tolerated,
-        ));
+        claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, &tolerated));
     }
     claims
 }
@@ -80,9 +72,9 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     ])
 }
 
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (servers, master) = (roster::node_ids(2, settings.servers), [Settings::TIME_SERVER]);
-    let cast = ActorRoster::default().with_actor_kind("server", ActorIcon::Server, &servers).with_actor_kind(
+    let cast = Roster::default().with_kind("server", ActorIcon::Server, &servers).with_kind(
         "time server",
         ActorIcon::Clock,
         &master,

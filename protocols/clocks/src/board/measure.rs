@@ -8,7 +8,7 @@ use sim::{Span, Trace, count_facts, sample_facts};
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::of_successes(trace, end);
+    let answers = ResponseStats::from_successes(trace, end);
     let uncertainty = sample_facts!(trace, Fact::Doubts { doubt, .. } => uncertainty_in_millis(*doubt));
 
     /// Requests completed per second.

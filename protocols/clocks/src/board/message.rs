@@ -1,7 +1,7 @@
 //! The messages for clock synchronisation, post replication and the lease, and those between clients and
 //! servers.
 
-use super::post::{HighestSeenTimestamps, Post, Timestamps};
+use super::post::{MaxSeenTimestamps, Post, Timestamps};
 use crate::sync::signed_nanos_between;
 use serde::Serialize;
 use sim::kit::join_with;
@@ -88,7 +88,7 @@ pub enum Message {
     #[says("{}", ask.label())]
     #[detail("request {number}: {}{}", ask.label(), told.as_deref().map(describe_seen_timestamps).unwrap_or_default())]
     #[asks]
-    Request { number: u64, ask: ClientRequest, told: Option<Arc<HighestSeenTimestamps>> },
+    Request { number: u64, ask: ClientRequest, told: Option<Arc<MaxSeenTimestamps>> },
     #[says("{}", answer.label())]
     #[detail("response to request {number}: {}", answer.label())]
     Reply { number: u64, answer: Response },
@@ -109,8 +109,8 @@ fn describe_post(post: &Post) -> String {
     )
 }
 
-fn describe_seen_timestamps(seen: &HighestSeenTimestamps) -> String {
-    let HighestSeenTimestamps { lamport, vector, hybrid } = seen;
+fn describe_seen_timestamps(seen: &MaxSeenTimestamps) -> String {
+    let MaxSeenTimestamps { lamport, vector, hybrid } = seen;
     format!(" (the client has seen Lamport {lamport}, vector {vector}, hybrid {hybrid})")
 }
 

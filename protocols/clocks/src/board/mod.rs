@@ -132,7 +132,7 @@ impl Protocol for MessageBoard {
     }
 
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
-        let servers = cluster.running_actors(Actor::server);
+        let servers = cluster.running(Actor::server);
         let holders = servers.filter_map(|(id, server)| Some((server.lease_state().held_lease()?.epoch, id)));
         holders.max().map(|(_, id)| id).filter(|_| role == "holder")
     }

@@ -32,7 +32,7 @@ const ALL_SORT_ORDERS: [PostSortOrder; 4] = [
 /// A summary of a causal past: the number of posts from each server, and their highest timestamps.
 #[derive(Clone, Debug, Default)]
 struct CausalPast {
-    posts_per_server: VectorClock,
+    post_counts: VectorClock,
     /// Whether the past may be incomplete, because a post arrived after the monitor had discarded its
     /// history.
     may_be_incomplete: bool,
@@ -45,7 +45,7 @@ struct CausalPast {
 
 impl CausalPast {
     fn new(servers: u16) -> Self {
-        Self { posts_per_server: VectorClock::new(servers), ..Self::default() }
+        Self { post_counts: VectorClock::new(servers), ..Self::default() }
     }
 
     /// Includes a post's timestamps in the maxima.
@@ -69,7 +69,7 @@ impl CausalPast {
             self.may_be_incomplete = true;
             return;
         };
-        self.posts_per_server.merge(&other.posts_per_server);
+        self.post_counts.merge(&other.post_counts);
         self.may_be_incomplete |= other.may_be_incomplete;
         for (key, other) in self.max_sort_keys.iter_mut().zip(other.max_sort_keys) {
             *key = (*key).max(other);
@@ -120,16 +120,16 @@ const MAX_COMPARED_POSTS: usize = 12;
 pub struct Monitor {
     server_count: u16,
     /// How far a hybrid clock may run ahead of its server's wall clock.
-    max_clock_offset: Span,
+    max_hybrid_lead: Span,
     servers: SortedMap<ActorId, TrackedServer>,
     clients: SortedMap<ActorId, TrackedClient>,
     recent_posts: VecDeque<Arc<Post>>,
     /// The highest commit timestamp of any published post, with that post's name.
-    max_published_timestamp_and_name: Option<(Time, String)>,
+    newest_published_post: Option<(Time, String)>,
     /// The highest hybrid timestamp of any published post.
-    max_published_hybrid_timestamp: Option<HybridClock>,
+    max_published_hybrid: Option<HybridClock>,
     /// The epoch and holder of the last lease granted.
-    latest_lease_epoch_and_holder: Option<(u64, ActorId)>,
+    latest_lease: Option<(u64, ActorId)>,
 }
 
 impl sim::Monitor<MessageBoard> for Monitor {
@@ -137,7 +137,7 @@ impl sim::Monitor<MessageBoard> for Monitor {
         let node =
             || TrackedServer { causal_past: CausalPast::new(settings.servers), ..TrackedServer::default() };
         let servers = settings.server_ids().map(|id| (id, node())).collect();
-        Self { server_count: settings.servers, max_clock_offset: settings.ahead, servers, ..Self::default() }
+        Self { server_count: settings.servers, max_hybrid_lead: settings.ahead, servers, ..Self::default() }
     }
 
     fn on_fact(
@@ -159,10 +159,9 @@ impl sim::Monitor<MessageBoard> for Monitor {
             Fact::Answered { post: Some(post), .. } => self.on_response(actor, *post),
 
             Fact::Granted { epoch, holder } => {
-                let has_changed =
-                    self.latest_lease_epoch_and_holder.is_some_and(|(_, before)| before != *holder);
-                report.report_goal_reached_if(has_changed, Invariant::LeaseholderChangeObserved);
-                self.latest_lease_epoch_and_holder = Some((*epoch, *holder));
+                let has_changed = self.latest_lease.is_some_and(|(_, before)| before != *holder);
+                report.goal_reached_if(has_changed, Invariant::LeaseholderChangeObserved);
+                self.latest_lease = Some((*epoch, *holder));
             }
             Fact::Pinned { epoch, text } => self.check_leaseholder(actor, *epoch, text, report),
             _ => {}
@@ -173,13 +172,10 @@ impl sim::Monitor<MessageBoard> for Monitor {
     fn on_start(&mut self, _: Time, who: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         let Some(Actor::Server(server)) = state else { return };
         let Some(node) = self.servers.get_mut(&who) else { return };
-        report.report_goal_reached_if(
-            server.unpublished_posts().next().is_some(),
-            Invariant::UnpublishedPostRecoveryObserved,
-        );
+        report.goal_reached_if(server.unpublished_posts().next().is_some(), Invariant::PostRecoveryObserved);
         let (found, seen) = (server.timestamped_post_count(), node.recent_posts.len());
         node.recent_posts.retain(|seen| seen.post.id.number <= found);
-        report.report_goal_reached_if(node.recent_posts.len() < seen, Invariant::UnsyncedPostLossObserved);
+        report.goal_reached_if(node.recent_posts.len() < seen, Invariant::UnsyncedPostLossObserved);
         let empty = || CausalPast::new(self.server_count);
         node.causal_past =
             node.recent_posts.back().map_or_else(empty, |seen| CausalPast::clone(&seen.causal_past));
@@ -237,52 +233,43 @@ impl Monitor {
         });
         let Some(node) = self.servers.get_mut(&post.id.origin) else { return };
         let has_news = |told: &CausalPast| {
-            told.posts_per_server.partial_cmp(&node.causal_past.posts_per_server).is_none_or(Ordering::is_gt)
+            told.post_counts.partial_cmp(&node.causal_past.post_counts).is_none_or(Ordering::is_gt)
         };
-        report.report_goal_reached_if(
-            asked.as_deref().is_some_and(has_news),
-            Invariant::ClientRelayingUnseenTimestampObserved,
-        );
+        report.goal_reached_if(asked.as_deref().is_some_and(has_news), Invariant::RelayedTimestampObserved);
         node.causal_past.merge(asked.as_deref());
-        node.causal_past.posts_per_server.tick(Settings::server_index(post.id.origin));
+        node.causal_past.post_counts.tick(Settings::server_index(post.id.origin));
         let (stamps, past) = (&post.stamps, &node.causal_past);
         if let Some(before) = past.max_sort_key(order).filter(|before| *before >= key) {
             let sentence = format!(
                 "the board lists {}'s post “{}” before an earlier post ({}) that causally precedes it",
                 post.client, post.text, before.id
             );
-            report.report_violation(Invariant::CausalOrderRespected, sentence);
+            report.violation(Invariant::CausalOrderRespected, sentence);
         }
         let mut report_inversion = |invariant, clock: &str, own: &dyn Display, before: &dyn Display| {
             let id = post.id;
             let sentence = format!(
                 "post {id} has {clock} timestamp {own}, but a post that happened before it has {before}"
             );
-            report.report_violation(invariant, sentence);
+            report.violation(invariant, sentence);
         };
         if let Some(before) = past.max_lamport.filter(|before| *before >= stamps.lamport) {
-            report_inversion(
-                Invariant::LamportTimestampsRespectCausality,
-                "Lamport",
-                &stamps.lamport,
-                &before,
-            );
+            report_inversion(Invariant::LamportRespectsCausality, "Lamport", &stamps.lamport, &before);
         }
         if let Some(before) = past.max_hybrid.filter(|before| *before >= stamps.hybrid) {
-            report_inversion(Invariant::HybridTimestampsRespectCausality, "hybrid", &stamps.hybrid, &before);
+            report_inversion(Invariant::HybridRespectsCausality, "hybrid", &stamps.hybrid, &before);
         }
-        if past.posts_per_server != stamps.vector
-            && !(past.may_be_incomplete && past.posts_per_server < stamps.vector)
+        if past.post_counts != stamps.vector && !(past.may_be_incomplete && past.post_counts < stamps.vector)
         {
             let sentence = format!(
                 "post {} has vector timestamp [{}], but its causal history is [{}]",
-                post.id, stamps.vector, past.posts_per_server
+                post.id, stamps.vector, past.post_counts
             );
-            report.report_violation(Invariant::VectorTimestampMatchesCausalPast, sentence);
+            report.violation(Invariant::VectorMatchesCausalPast, sentence);
         }
-        report.report_goal_reached_if(
+        report.goal_reached_if(
             past.max_wall_time.is_some_and(|before| before > stamps.wall),
-            Invariant::WallClockCausalityInversionObserved,
+            Invariant::WallClockInversionObserved,
         );
         if let Some(earlier) =
             node.recent_posts.back().filter(|earlier| earlier.post.stamps.wall > stamps.wall)
@@ -291,12 +278,12 @@ impl Monitor {
                 "{}'s wall clock went backwards, from {} for post {} to {} for post {}",
                 post.id.origin, earlier.post.stamps.wall, earlier.post.id, stamps.wall, post.id
             );
-            report.report_violation(Invariant::WallClockMonotonic, sentence);
+            report.violation(Invariant::WallClockMonotonic, sentence);
         }
         node.causal_past.include_timestamps(post);
         let tracked = TrackedPost { post: Arc::clone(post), causal_past: Arc::new(node.causal_past.clone()) };
         push_bounded(&mut node.recent_posts, tracked, MAX_TRACKED_POSTS);
-        self.check_hybrid_offset_bound(post.id.origin, stamps.hybrid, stamps.wall, report);
+        self.check_hybrid_lead(post.id.origin, stamps.hybrid, stamps.wall, report);
     }
 
     /// Adds a received post, and that post's causal past, to a server's past.
@@ -312,11 +299,11 @@ impl Monitor {
         if let Some(node) = self.servers.get_mut(&server) {
             node.causal_past.merge(past.as_deref());
         }
-        self.check_hybrid_offset_bound(server, hybrid, wall, report);
+        self.check_hybrid_lead(server, hybrid, wall, report);
     }
 
     /// Checks that a hybrid clock is not too far ahead of the highest reading of its server's wall clock.
-    fn check_hybrid_offset_bound(
+    fn check_hybrid_lead(
         &mut self,
         server: ActorId,
         hybrid: HybridClock,
@@ -325,22 +312,22 @@ impl Monitor {
     ) {
         let Some(node) = self.servers.get_mut(&server) else { return };
         node.max_wall_reading = node.max_wall_reading.max(wall);
-        report.report_goal_reached_if(hybrid.count > 0, Invariant::HybridCounterIncrementObserved);
-        if hybrid.latest > node.max_wall_reading + self.max_clock_offset {
+        report.goal_reached_if(hybrid.count > 0, Invariant::HybridCounterTickObserved);
+        if hybrid.latest > node.max_wall_reading + self.max_hybrid_lead {
             let by = fact::format_nanos(fact::to_signed_nanos(hybrid.latest.since(node.max_wall_reading)));
             let sentence =
                 format!("{server}'s hybrid clock is {by} ahead of the highest reading of its wall clock");
-            report.report_violation(Invariant::HybridClockLeadIsBounded, sentence);
+            report.violation(Invariant::HybridClockLeadIsBounded, sentence);
         }
     }
 
     /// Checks that the post's TrueTime interval contains the time server's reading.
     fn check_truetime_interval(at: Time, post: &Post, report: &mut MonitorReport) {
         let interval = post.stamps.interval;
-        let Some(time) = report.reference_clock() else { return };
-        report.report_violation_if(
+        let Some(time) = report.reference_clock_time() else { return };
+        report.violation_if(
             interval.earliest > time || interval.latest < time,
-            Invariant::TrueTimeIntervalContainsRealTime,
+            Invariant::TrueTimeBoundsRealTime,
             || {
                 format!(
                     "post {} was timestamped at {at}, when the time server's clock read {time}, outside the \
@@ -354,7 +341,7 @@ impl Monitor {
     /// Checks external consistency: every post already published must have a smaller commit timestamp.
     fn check_external_consistency(&self, post: &Post, report: &mut MonitorReport) {
         if let Some((commit, earlier)) =
-            self.max_published_timestamp_and_name.as_ref().filter(|(commit, _)| *commit >= post.stamps.commit)
+            self.newest_published_post.as_ref().filter(|(commit, _)| *commit >= post.stamps.commit)
         {
             let by = commit.since(post.stamps.commit);
             let sentence = format!(
@@ -362,10 +349,10 @@ impl Monitor {
                  commit timestamp is {by} later",
                 post.id, post.text
             );
-            report.report_violation(Invariant::ExternalConsistency, sentence);
+            report.violation(Invariant::ExternalConsistency, sentence);
         }
-        report.report_goal_reached_if(
-            self.max_published_hybrid_timestamp > Some(post.stamps.hybrid),
+        report.goal_reached_if(
+            self.max_published_hybrid > Some(post.stamps.hybrid),
             Invariant::HybridRealTimeInversionObserved,
         );
     }
@@ -377,33 +364,29 @@ impl Monitor {
             if a.vector.partial_cmp(&b.vector).is_some() {
                 continue;
             }
-            report.report_goal_reached(Invariant::ConcurrentPostDetectionObserved);
-            report.report_goal_reached_if(
-                a.lamport != b.lamport,
-                Invariant::ConcurrentPostsLamportOrderObserved,
-            );
+            report.goal_reached(Invariant::ConcurrentPostsObserved);
+            report.goal_reached_if(a.lamport != b.lamport, Invariant::ArbitraryLamportOrderObserved);
             if a.interval.ends_before(&b.interval) {
-                report.report_goal_reached(Invariant::DisjointTrueTimeIntervalsObserved);
+                report.goal_reached(Invariant::DisjointTrueTimesObserved);
             } else if !b.interval.ends_before(&a.interval) {
-                report.report_goal_reached(Invariant::OverlappingTrueTimeIntervalsObserved);
+                report.goal_reached(Invariant::TrueTimeOverlapObserved);
             }
         }
         push_bounded(&mut self.recent_posts, Arc::clone(post), MAX_COMPARED_POSTS);
     }
 
     fn on_published(&mut self, server: ActorId, commit: Time, name: String) {
-        if self.max_published_timestamp_and_name.as_ref().is_none_or(|(latest, _)| *latest < commit) {
-            self.max_published_timestamp_and_name = Some((commit, name));
+        if self.newest_published_post.as_ref().is_none_or(|(latest, _)| *latest < commit) {
+            self.newest_published_post = Some((commit, name));
         }
         let Some(node) = self.servers.get(&server) else { return };
         let seen = node.recent_posts.iter().find(|seen| seen.post.stamps.commit == commit);
-        self.max_published_hybrid_timestamp =
-            self.max_published_hybrid_timestamp.max(seen.map(|seen| seen.post.stamps.hybrid));
+        self.max_published_hybrid = self.max_published_hybrid.max(seen.map(|seen| seen.post.stamps.hybrid));
     }
 
     fn check_leaseholder(&self, server: ActorId, epoch: u64, text: &str, report: &mut MonitorReport) {
-        let Some((newest, holder)) = self.latest_lease_epoch_and_holder else { return };
-        report.report_violation_if((epoch, server) != (newest, holder), Invariant::AtMostOneLeaseholder, || {
+        let Some((newest, holder)) = self.latest_lease else { return };
+        report.violation_if((epoch, server) != (newest, holder), Invariant::AtMostOneLeaseholder, || {
 format!(
                 "{server} served a write (pinning the post “{text}”) under lease {epoch}, after lease {newest} had \
                  been granted to {holder}"

@@ -7,32 +7,30 @@ pub(super) const NAMES: &[Name] = &[
     Name::setting("servers", "Servers"),
     Name::setting("poll", "Clock sync interval")
         .with_alias("poll_interval")
-        .with_real_system_setting("NTP: minpoll and maxpoll"),
+        .with_equivalent("NTP: minpoll and maxpoll"),
     Name::setting("doubt_rate", "Uncertainty growth rate")
         .with_alias("uncertainty_rate")
-        .with_real_system_setting("Spanner: applied drift rate (200 µs per second)"),
+        .with_equivalent("Spanner: applied drift rate (200 µs per second)"),
     Name::setting("drift", "Clock drift"),
     Name::setting("skew", "Initial clock skew"),
     Name::setting("adjust", "Clock correction"),
-    Name::setting("slew", "Slew rate")
-        .with_alias("slew_rate")
-        .with_real_system_setting("chrony: maxslewrate"),
+    Name::setting("slew", "Slew rate").with_alias("slew_rate").with_equivalent("chrony: maxslewrate"),
     Name::setting("step_over", "Step threshold")
         .with_alias("step_threshold")
-        .with_real_system_setting("ntpd: tinker step"),
+        .with_equivalent("ntpd: tinker step"),
     Name::setting("ahead", "Maximum clock offset")
         .with_alias("max_offset")
-        .with_real_system_setting("CockroachDB: --max-offset"),
+        .with_equivalent("CockroachDB: --max-offset"),
     Name::setting("order", "Sort order"),
     Name::setting("lease", "Lease duration").with_alias("lease_duration"),
     Name::setting("gossip", "Gossip interval").with_alias("gossip_interval"),
     Name::setting("reads", "Share of reads"),
     Name::setting("pins", "Share of requests that pin a post"),
-    Name::setting_choice("adjust=slew", "Slew"),
-    Name::setting_choice("adjust=step", "Step"),
-    Name::setting_choice("order=hybrid", "Hybrid logical clock"),
-    Name::setting_choice("order=lamport", "Lamport clock"),
-    Name::setting_choice("order=commit", "TrueTime commit timestamp"),
+    Name::choice("adjust=slew", "Slew"),
+    Name::choice("adjust=step", "Step"),
+    Name::choice("order=hybrid", "Hybrid logical clock"),
+    Name::choice("order=lamport", "Lamport clock"),
+    Name::choice("order=commit", "TrueTime commit timestamp"),
     // Potholes
     Name::pothole("order_by_wall", "Ordered causally", "Ordered by wall clock"),
     Name::pothole("set_back", "Clocks never go back", "Clocks can go back").with_alias("step_backwards"),
@@ -71,40 +69,38 @@ pub(super) const NAMES: &[Name] = &[
         .with_alias("external-consistency"),
     Name::guarantee("one-holder", "Lease exclusivity", "Two leaseholders").with_alias("lease-exclusivity"),
     // Coverage goals
-    Name::coverage_goal("wall clocks invert cause and effect", "Wall clocks invert cause and effect"),
-    Name::coverage_goal("Lamport orders what neither knew of", "Lamport clocks order concurrent posts")
+    Name::goal("wall clocks invert cause and effect", "Wall clocks invert cause and effect"),
+    Name::goal("Lamport orders what neither knew of", "Lamport clocks order concurrent posts")
         .with_alias("lamport-clocks-order-concurrent-posts"),
-    Name::coverage_goal("neither was before the other", "Two posts are concurrent")
-        .with_alias("two-posts-concurrent"),
-    Name::coverage_goal("a hybrid clock counts", "A hybrid clock uses its counter")
+    Name::goal("neither was before the other", "Two posts are concurrent").with_alias("two-posts-concurrent"),
+    Name::goal("a hybrid clock counts", "A hybrid clock uses its counter")
         .with_alias("hybrid-clock-uses-counter"),
-    Name::coverage_goal("a hybrid clock misses what nobody told it", "Hybrid clocks miss real-time order")
+    Name::goal("a hybrid clock misses what nobody told it", "Hybrid clocks miss real-time order")
         .with_alias("hybrid-clocks-miss-real-time-order"),
-    Name::coverage_goal("intervals order what no message did", "TrueTime orders concurrent posts")
+    Name::goal("intervals order what no message did", "TrueTime orders concurrent posts")
         .with_alias("truetime-orders-concurrent-posts"),
-    Name::coverage_goal("two intervals overlap", "Two uncertainty intervals overlap"),
-    Name::coverage_goal("a stamp is not followed", "A remote timestamp is rejected")
+    Name::goal("two intervals overlap", "Two uncertainty intervals overlap"),
+    Name::goal("a stamp is not followed", "A remote timestamp is rejected")
         .with_alias("remote-timestamp-rejected"),
-    Name::coverage_goal("a client's post is not taken", "A client's post is rejected")
+    Name::goal("a client's post is not taken", "A client's post is rejected")
         .with_alias("client-post-rejected"),
-    Name::coverage_goal(
+    Name::goal(
         "a client tells a node what it did not know of",
         "A client carries newer timestamps to a server",
     )
     .with_alias("client-carries-new-timestamps"),
-    Name::coverage_goal("a clock is slewed", "A clock is slewed"),
-    Name::coverage_goal("a clock is stepped", "A clock is stepped"),
-    Name::coverage_goal("a clock stands still", "A clock waits instead of stepping back")
-        .with_alias("clock-held"),
-    Name::coverage_goal("the lease changes hands", "The lease changes hands"),
-    Name::coverage_goal("a lease runs out", "A lease expires").with_alias("lease-expires"),
-    Name::coverage_goal("a post survives a crash before it is told", "An unpublished post survives a crash")
+    Name::goal("a clock is slewed", "A clock is slewed"),
+    Name::goal("a clock is stepped", "A clock is stepped"),
+    Name::goal("a clock stands still", "A clock waits instead of stepping back").with_alias("clock-held"),
+    Name::goal("the lease changes hands", "The lease changes hands"),
+    Name::goal("a lease runs out", "A lease expires").with_alias("lease-expires"),
+    Name::goal("a post survives a crash before it is told", "An unpublished post survives a crash")
         .with_alias("unpublished-post-survives-crash"),
-    Name::coverage_goal("a post is lost before it is durable", "An unsynced post is lost")
+    Name::goal("a post is lost before it is durable", "An unsynced post is lost")
         .with_alias("unsynced-post-lost"),
-    Name::coverage_goal("a request is known by its number", "A duplicate request is detected")
+    Name::goal("a request is known by its number", "A duplicate request is detected")
         .with_alias("duplicate-request-detected"),
-    Name::coverage_goal("a client gives up", "A client gives up"),
+    Name::goal("a client gives up", "A client gives up"),
     // Measures
     Name::measure("availability", "Availability"),
     Name::measure("wait", "Time to publish").with_alias("publish_delay"),
@@ -172,18 +168,18 @@ pub(super) const NAMES: &[Name] = &[
     Name::timer("gossip", "gossip"),
     Name::timer("ask", "lease-renewal").with_alias("renew"),
     Name::timer("lapse", "lease-expiry").with_alias("lease-expiry"),
-    Name::lab_command("post", "Post", "{who} posts “{rest}”"),
-    Name::lab_command("read", "Read", "{who} reads the latest post {rest} | {who} reads the latest post"),
-    Name::lab_command("pin", "Pin", "{who} pins “{rest}”"),
+    Name::command("post", "Post", "{who} posts “{rest}”"),
+    Name::command("read", "Read", "{who} reads the latest post {rest} | {who} reads the latest post"),
+    Name::command("pin", "Pin", "{who} pins “{rest}”"),
     // Released wording that is hashed, is an ID or can be matched by goals
-    Name::reworded_text("not known", "not synced"),
-    Name::reworded_text("at", "server"),
-    Name::reworded_text("doubt", "uncertainty"),
-    Name::reworded_text("behind", "offset"),
-    Name::reworded_text("in how many", "sources that agree"),
-    Name::reworded_text("without a wall clock's help", "naive algorithm"),
+    Name::reworded("not known", "not synced"),
+    Name::reworded("at", "server"),
+    Name::reworded("doubt", "uncertainty"),
+    Name::reworded("behind", "offset"),
+    Name::reworded("in how many", "sources that agree"),
+    Name::reworded("without a wall clock's help", "naive algorithm"),
     // Legends of figures and charts.
-    Name::reworded_text("from", "lower bound"),
-    Name::reworded_text("to", "upper bound"),
-    Name::reworded_text("given up", "failed or timed out"),
+    Name::reworded("from", "lower bound"),
+    Name::reworded("to", "upper bound"),
+    Name::reworded("given up", "failed or timed out"),
 ];

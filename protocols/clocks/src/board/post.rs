@@ -53,7 +53,7 @@ pub struct Post {
 /// The highest logical timestamps that a client has seen. They are attached to its posts, because a client is
 /// a process like any other (Lamport 1978): whatever it has seen happens before what it posts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct HighestSeenTimestamps {
+pub struct MaxSeenTimestamps {
     /// The highest Lamport timestamp seen.
     pub lamport: LamportClock,
     /// The element-wise maximum of the vector timestamps seen.
@@ -62,7 +62,7 @@ pub struct HighestSeenTimestamps {
     pub hybrid: HybridClock,
 }
 
-impl HighestSeenTimestamps {
+impl MaxSeenTimestamps {
     /// The logical timestamps of one post.
     pub fn from_timestamps(stamps: &Timestamps) -> Self {
         Self { lamport: stamps.lamport, vector: stamps.vector.clone(), hybrid: stamps.hybrid }

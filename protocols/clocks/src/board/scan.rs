@@ -11,8 +11,7 @@ use std::sync::Arc;
 
 /// Every post held by a server that is up.
 fn all_stored_posts(cluster: &Cluster<'_, MessageBoard>) -> Vec<Arc<Post>> {
-    let shelves =
-        cluster.running_actors(Actor::server).flat_map(|(_, server)| server.posts_by_origin_server());
+    let shelves = cluster.running(Actor::server).flat_map(|(_, server)| server.posts_by_origin());
     let by_id = shelves.flat_map(|shelf| shelf.iter()).map(|post| (post.id, Arc::clone(post)));
     by_id.collect::<SortedMap<_, _>>().into_values().collect()
 }
@@ -33,13 +32,13 @@ pub(super) fn check_causal_pairs(posts: &[Arc<Post>], settings: &Settings) -> Ve
             };
             if a.stamps.lamport >= b.stamps.lamport {
                 report(
-                    Invariant::LamportTimestampsRespectCausality,
+                    Invariant::LamportRespectsCausality,
                     "the earlier post does not have a smaller Lamport timestamp",
                 );
             }
             if a.stamps.hybrid >= b.stamps.hybrid {
                 report(
-                    Invariant::HybridTimestampsRespectCausality,
+                    Invariant::HybridRespectsCausality,
                     "the earlier post does not have a smaller hybrid timestamp",
                 );
             }

@@ -12,7 +12,7 @@ use super::durable::{DurableState, LogEntry, PostRequestOutcome};
 use super::fact::{self, ClockCorrection};
 use super::lease::LeaseState;
 use super::message::{ClientRequest, Message, Response};
-use super::post::{HighestSeenTimestamps, Post, PostBuffer, PostId, Timestamps};
+use super::post::{MaxSeenTimestamps, Post, PostBuffer, PostId, Timestamps};
 use super::settings::{ClockCorrectionPolicy, Settings};
 use super::{Context, Event, Fact, Timer};
 use crate::logical::{HybridClock, LamportClock, VectorClock};
@@ -29,9 +29,9 @@ const MAX_PENDING_POSTS: usize = 24;
 /// The maximum number of posts in one message.
 const MAX_POSTS_PER_MESSAGE: usize = 16;
 /// The smallest clock correction that is reported, in nanoseconds.
-const MIN_REPORTED_CLOCK_OFFSET_NANOS: u64 = 100_000;
+const MIN_REPORTED_OFFSET_NANOS: u64 = 100_000;
 /// The poll interval before a server's first synchronisation.
-const INITIAL_TIME_POLL_INTERVAL: Span = Span::millis(100);
+const INITIAL_POLL_INTERVAL: Span = Span::millis(100);
 
 /// A post that has been timestamped but not yet published.
 #[derive(Clone, Debug, Serialize)]
@@ -54,12 +54,12 @@ pub struct Server {
     /// The highest commit timestamp that this server has assigned.
     last_commit_timestamp: Time,
     /// The published posts, indexed by the server that accepted them.
-    posts_by_origin_server: Vec<PostBuffer>,
+    posts_by_origin: Vec<PostBuffer>,
     unpublished_posts: VecDeque<UnpublishedPost>,
     /// The sequence number of the latest time request.
     last_time_poll_number: u64,
     /// The outcome of each client's last request to post.
-    last_post_outcome_by_client: SortedMap<ActorId, PostRequestOutcome>,
+    last_outcome_by_client: SortedMap<ActorId, PostRequestOutcome>,
     /// The lease epoch and text of the post last pinned here.
     pinned_post_epoch_and_text: Option<(u64, Arc<str>)>,
     lease_state: LeaseState,
@@ -71,10 +71,10 @@ impl Server {
         let (servers, server_index) = (context.settings().servers, Settings::server_index(context.me()));
         let newest = log.posts.iter().next_back();
         let stamps = newest.map(|post| &post.stamps);
-        let mut posts_by_origin_server = vec![PostBuffer::default(); usize::from(servers)];
+        let mut posts_by_origin = vec![PostBuffer::default(); usize::from(servers)];
         let (seen, unpublished): (Vec<_>, Vec<_>) =
             log.posts.iter().partition(|post| post.id.number <= log.told);
-        if let Some(shelf) = posts_by_origin_server.get_mut(usize::from(server_index)) {
+        if let Some(shelf) = posts_by_origin.get_mut(usize::from(server_index)) {
             seen.into_iter().for_each(|post| shelf.push(Arc::clone(post)));
         }
         context.report_fact(Fact::Serves { posts: log.posts.last_post_number() });
@@ -89,10 +89,10 @@ impl Server {
             wall_clock: CorrectedWallClock::new(stamps.map_or(Time::ZERO, |stamps| stamps.wall)),
             truetime: TrueTime::default(),
             last_commit_timestamp: stamps.map_or(Time::ZERO, |stamps| stamps.commit),
-            posts_by_origin_server,
+            posts_by_origin,
             unpublished_posts: unpublished.into_iter().map(already_durable).collect(),
             last_time_poll_number: 0,
-            last_post_outcome_by_client: log.requests.clone(),
+            last_outcome_by_client: log.requests.clone(),
             pinned_post_epoch_and_text: None,
             lease_state: LeaseState::start(recovery, context),
         }
@@ -116,8 +116,8 @@ impl Server {
     }
 
     /// The published posts, indexed by the server that accepted them.
-    pub fn posts_by_origin_server(&self) -> &[PostBuffer] {
-        &self.posts_by_origin_server
+    pub fn posts_by_origin(&self) -> &[PostBuffer] {
+        &self.posts_by_origin
     }
 
     /// This server's posts that are not yet published.
@@ -127,10 +127,8 @@ impl Server {
 
     /// The number of posts that this server has timestamped.
     pub fn timestamped_post_count(&self) -> u32 {
-        let shelf = self
-            .posts_by_origin_server
-            .get(usize::from(self.server_index))
-            .map_or(0, PostBuffer::last_post_number);
+        let shelf =
+            self.posts_by_origin.get(usize::from(self.server_index)).map_or(0, PostBuffer::last_post_number);
         self.unpublished_posts.back().map_or(shelf, |pending| pending.post.id.number)
     }
 
@@ -206,7 +204,7 @@ impl Server {
         &mut self,
         (client, number): (ActorId, u64),
         request: ClientRequest,
-        seen: Option<&HighestSeenTimestamps>,
+        seen: Option<&MaxSeenTimestamps>,
         context: &mut Context<'_>,
     ) {
         let answer = match request {
@@ -241,10 +239,7 @@ impl Server {
 
     /// The post that sorts last on the board.
     pub fn last_post_in_sort_order(&self, settings: &Settings) -> Option<&Arc<Post>> {
-        self.posts_by_origin_server
-            .iter()
-            .flat_map(PostBuffer::iter)
-            .max_by_key(|post| settings.sort_key(post))
+        self.posts_by_origin.iter().flat_map(PostBuffer::iter).max_by_key(|post| settings.sort_key(post))
     }
 
     // --- timestamping ---
@@ -270,7 +265,7 @@ impl Server {
     }
 
     /// Merges received timestamps into the logical clocks.
-    fn merge_timestamps(&mut self, seen: &HighestSeenTimestamps, wall: Time) {
+    fn merge_timestamps(&mut self, seen: &MaxSeenTimestamps, wall: Time) {
         self.lamport_clock.merge(seen.lamport);
         self.vector_clock.merge(&seen.vector);
         self.hybrid_clock.merge(seen.hybrid, wall);
@@ -280,10 +275,10 @@ impl Server {
         &mut self,
         (client, request): (ActorId, u64),
         text: Arc<str>,
-        seen: Option<&HighestSeenTimestamps>,
+        seen: Option<&MaxSeenTimestamps>,
         context: &mut Context<'_>,
     ) {
-        if self.last_post_outcome_by_client.get(&client).is_some_and(|newest| request <= newest.number) {
+        if self.last_outcome_by_client.get(&client).is_some_and(|newest| request <= newest.number) {
             return self.on_duplicate_post(client, request, context);
         }
         let Some(interval) = self.truetime_now(context) else {
@@ -306,7 +301,7 @@ impl Server {
                 });
                 context.report_fact(Fact::Declined { client, ahead });
                 context.write(LogEntry::Refused { client, request });
-                self.last_post_outcome_by_client
+                self.last_outcome_by_client
                     .insert(client, PostRequestOutcome { number: request, post: None });
                 return Self::send_rejection_after_sync(client, request, context);
             }
@@ -329,7 +324,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         let id =
             PostId { origin: context.me(), number: self.vector_clock.counter_at_index(self.server_index) };
         let post = Arc::new(Post { id, client, request, text, stamps });
-        self.last_post_outcome_by_client.insert(client, PostRequestOutcome::accepted(&post));
+        self.last_outcome_by_client.insert(client, PostRequestOutcome::accepted(&post));
         context.report_fact(Fact::Posted { post: Arc::clone(&post), order: context.settings().order });
         context.write(LogEntry::Post(Arc::clone(&post)));
         let sync = Some(context.sync());
@@ -340,8 +335,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
     /// acknowledged later.
     fn on_duplicate_post(&mut self, client: ActorId, request: u64, context: &mut Context<'_>) {
         context.report_fact(Fact::Recognised { client, number: request });
-        let Some(known) =
-            self.last_post_outcome_by_client.get(&client).filter(|known| known.number == request)
+        let Some(known) = self.last_outcome_by_client.get(&client).filter(|known| known.number == request)
         else {
             return;
         };
@@ -396,7 +390,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
                 self.other_servers(context),
                 &Message::News { posts: [Arc::clone(&post)].into(), skip: false },
             );
-            if let Some(shelf) = self.posts_by_origin_server.get_mut(usize::from(self.server_index)) {
+            if let Some(shelf) = self.posts_by_origin.get_mut(usize::from(self.server_index)) {
                 shelf.push(post);
             }
         }
@@ -413,7 +407,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         for (index, post) in posts.iter().enumerate() {
             let server_index = Settings::server_index(post.id.origin);
             let Some(last) =
-                self.posts_by_origin_server.get(usize::from(server_index)).map(PostBuffer::last_post_number)
+                self.posts_by_origin.get(usize::from(server_index)).map(PostBuffer::last_post_number)
             else {
                 return;
             };
@@ -425,7 +419,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
                     format!("ignores post {} until it has fetched an earlier post that is missing", post.id)
                 });
             }
-            if !self.try_add_replicated_post(post, usize::from(server_index), context) {
+            if !self.try_add_remote_post(post, usize::from(server_index), context) {
                 return;
             }
         }
@@ -433,7 +427,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
 
     /// Adds another server's post to the board. Returns false, and rejects it, if its timestamp is too far
     /// ahead.
-    fn try_add_replicated_post(
+    fn try_add_remote_post(
         &mut self,
         post: &Arc<Post>,
         server_index: usize,
@@ -447,7 +441,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
             context.report_fact(Fact::Refused { id: post.id, ahead });
             return false;
         }
-        self.merge_timestamps(&HighestSeenTimestamps::from_timestamps(&post.stamps), wall);
+        self.merge_timestamps(&MaxSeenTimestamps::from_timestamps(&post.stamps), wall);
         context.rule("merge", || {
             format!(
                 "advances to Lamport {}, vector {} and hybrid {}",
@@ -455,7 +449,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
             )
         });
         context.report_fact(Fact::Heard { post: Arc::clone(post), hybrid: self.hybrid_clock, wall });
-        if let Some(shelf) = self.posts_by_origin_server.get_mut(server_index) {
+        if let Some(shelf) = self.posts_by_origin.get_mut(server_index) {
             shelf.push(Arc::clone(post));
         }
         true
@@ -469,14 +463,14 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         let Some(other) = others.get(context.new_rng().random_below(others.len() as u64) as usize) else {
             return;
         };
-        let version_vector = self.posts_by_origin_server.iter().map(PostBuffer::last_post_number).collect();
+        let version_vector = self.posts_by_origin.iter().map(PostBuffer::last_post_number).collect();
         context.send(*other, Message::Have { counts: version_vector });
     }
 
     /// Sends another server the posts that are missing from its version vector.
     fn on_gossip_request(&mut self, from: ActorId, version_vector: &[u32], context: &mut Context<'_>) {
         for (shelf, count) in self
-            .posts_by_origin_server
+            .posts_by_origin
             .iter()
             .zip(version_vector)
             .filter(|(shelf, count)| shelf.last_post_number() > **count)
@@ -506,7 +500,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         let poll = context.settings().poll;
         context.set_timer(
             Timer::PollTimeServer,
-            if known.is_some() { poll } else { poll.min(INITIAL_TIME_POLL_INTERVAL) },
+            if known.is_some() { poll } else { poll.min(INITIAL_POLL_INTERVAL) },
         );
     }
 
@@ -515,10 +509,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         let monotonic = context.monotonic_time();
         let likely = self.truetime.best_estimate(monotonic, context.settings().rate);
         likely.map_or(0, |likely| {
-            signed_nanos_between(
-                likely,
-                self.wall_clock.reading_without_monotonic_clamp(context.wall_time(), monotonic),
-            )
+            signed_nanos_between(likely, self.wall_clock.unclamped_reading(context.wall_time(), monotonic))
         })
     }
 
@@ -534,9 +525,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
             (true, _, false) | (false, false, false) => {
                 (ClockCorrectionMethod::Stepped, ClockCorrection::Stepped)
             }
-            (false, false, true) => {
-                (ClockCorrectionMethod::Stepped, ClockCorrection::FrozenUntilRealTimeCatchesUp)
-            }
+            (false, false, true) => (ClockCorrectionMethod::Stepped, ClockCorrection::FrozenUntilCaughtUp),
             (false, true, _) => (ClockCorrectionMethod::Slewed(settings.slew), ClockCorrection::Slewed),
         };
         // Read the clock before adjusting it, so that a held clock holds at the current reading.
@@ -545,7 +534,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         if let Some(now) = self.truetime_now(context) {
             context.report_fact(Fact::Doubts { doubt: now.uncertainty(), behind });
         }
-        if behind.unsigned_abs() >= MIN_REPORTED_CLOCK_OFFSET_NANOS {
+        if behind.unsigned_abs() >= MIN_REPORTED_OFFSET_NANOS {
             context.rule("synchronise", || {
                 let (offset, delay) =
                     (fact::format_nanos(behind), fact::format_nanos(exchange.round_trip_nanos()));

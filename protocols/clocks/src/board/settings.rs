@@ -122,17 +122,13 @@ pub struct Potholes {
     #[breaks(
         "Clients drop timestamps",
         Invariant::CausalOrderRespected,
-        Invariant::LamportTimestampsRespectCausality,
-        Invariant::VectorTimestampMatchesCausalPast,
-        Invariant::HybridTimestampsRespectCausality
+        Invariant::LamportRespectsCausality,
+        Invariant::VectorMatchesCausalPast,
+        Invariant::HybridRespectsCausality
     )]
     pub clients_unstamped: bool,
     /// A server does not widen its TrueTime interval between synchronisations, as if its clock could not drift.
-    #[breaks(
-        "Uncertainty never grows",
-        Invariant::ExternalConsistency,
-        Invariant::TrueTimeIntervalContainsRealTime
-    )]
+    #[breaks("Uncertainty never grows", Invariant::ExternalConsistency, Invariant::TrueTimeBoundsRealTime)]
     pub doubt_stands_still: bool,
 }
 

@@ -65,7 +65,7 @@ fn describe_server(server: &Server, durable: &DurableState, view: &mut ActorView
     view.add_field("hybrid", "hybrid clock", hybrid, "heard");
     let is_synchronised = if server.truetime().is_synchronised() { "yes" } else { "no" };
     view.add_field("time", "clock synchronised", is_synchronised, "doubts");
-    let known: u32 = server.posts_by_origin_server().iter().map(|shelf| shelf.last_post_number()).sum();
+    let known: u32 = server.posts_by_origin().iter().map(|shelf| shelf.last_post_number()).sum();
     view.add_field("posts", "known posts", known, "heard");
     view.add_field("pending", "unpublished posts", waiting.len(), "posted");
     view.add_field("logged", "own posts saved to disk", durable.posts.last_post_number(), "posted");
@@ -79,8 +79,8 @@ fn describe_server(server: &Server, durable: &DurableState, view: &mut ActorView
 }
 
 fn describe_client(client: &Client<BoardClient>, view: &mut ActorView) {
-    client.fill_view(view, |request| request.ask.label());
-    if let Some(told) = client.memory.highest_seen_timestamps() {
+    client.fill_view(view, |request| request.request.label());
+    if let Some(told) = client.memory.seen_timestamps() {
         let stamps = format!("Lamport {}, vector {}, hybrid {}", told.lamport, told.vector, told.hybrid);
         view.add_field("told", "latest timestamps seen", stamps, "answered");
     }
@@ -88,7 +88,7 @@ fn describe_client(client: &Client<BoardClient>, view: &mut ActorView) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, MessageBoard>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, MessageBoard>) -> Vec<StatePanel> {
     vec![message_board_strip(cluster), clock_offsets_strip(cluster), clock_readings_strip(cluster)]
 }
 
@@ -99,14 +99,14 @@ pub(super) fn running_server_clocks<'a>(
     let settings = cluster.settings;
     settings.server_ids().filter_map(move |id| {
         let server = cluster.actor_state(id)?.server()?;
-        let (monotonic, wall) = cluster.clock_readings(id)?;
+        let (monotonic, wall) = cluster.monotonic_and_wall_time(id)?;
         let wall_reading = server.wall_clock().peek_reading(wall, monotonic, settings.potholes.set_back);
         Some((id, server, wall_reading, server.truetime().now(monotonic, settings.rate)))
     })
 }
 
 /// A strip that plots each clock's offset from true time.
-fn clock_offsets_strip(cluster: &Cluster<'_, MessageBoard>) -> Strip {
+fn clock_offsets_strip(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
     let now = cluster.now;
     let mark = |time: Time, name: &str, tone| ClockReading {
         at: signed_nanos_between(time, now),
@@ -114,7 +114,7 @@ fn clock_offsets_strip(cluster: &Cluster<'_, MessageBoard>) -> Strip {
         tone,
     };
     let mut rows = Vec::new();
-    if let Some((monotonic, _)) = cluster.clock_readings(Settings::TIME_SERVER) {
+    if let Some((monotonic, _)) = cluster.monotonic_and_wall_time(Settings::TIME_SERVER) {
         let marks = smallvec![mark(monotonic, "time server", Emphasis::Leader)];
         rows.push(ClockOffsetRow { actor: Settings::TIME_SERVER, marks, doubt: None });
     }
@@ -128,16 +128,16 @@ fn clock_offsets_strip(cluster: &Cluster<'_, MessageBoard>) -> Strip {
             .map(|time| (signed_nanos_between(time.earliest, now), signed_nanos_between(time.latest, now)));
         ClockOffsetRow { actor, marks, doubt }
     }));
-    Strip {
+    StatePanel {
         title: "Clocks around true time",
         legend: "Each bar is a server's TrueTime interval. A hybrid clock is shown only when it is ahead of the \
              wall clock.",
-        body: StripBody::Scale(ClockOffsetChart { rows }),
+        body: StatePanelBody::Scale(ClockOffsetChart { rows }),
     }
 }
 
 /// A table of each server's current clock readings.
-fn clock_readings_strip(cluster: &Cluster<'_, MessageBoard>) -> Strip {
+fn clock_readings_strip(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
     let rows = running_server_clocks(cluster).map(|(actor, server, wall_reading, time)| {
         let (lamport, vector, hybrid) = server.logical_clocks();
         let doubt = match time {
@@ -145,7 +145,7 @@ fn clock_readings_strip(cluster: &Cluster<'_, MessageBoard>) -> Strip {
                 TableEntry::new(format!("± {}", format_nanos(fact::to_signed_nanos(time.uncertainty()))))
                     .with_tooltip(time.to_string())
             }
-            None => TableEntry::new("not synced").with_emphasis(Emphasis::Faint),
+            None => TableEntry::new("not synced").emphasised(Emphasis::Faint),
         };
         let off = signed_nanos_between(wall_reading, cluster.now);
         let side = if off < 0 { "behind" } else { "ahead" };
@@ -162,16 +162,20 @@ fn clock_readings_strip(cluster: &Cluster<'_, MessageBoard>) -> Strip {
     });
     let legend =
         "Each server's current clock readings. A vector clock has one post count per server, in node order.";
-    Strip::table("What the clocks show", legend, ["wall", "Lamport", "vector", "hybrid", "TrueTime"], rows)
+    StatePanel::table(
+        "What the clocks show",
+        legend,
+        ["wall", "Lamport", "vector", "hybrid", "TrueTime"],
+        rows,
+    )
 }
 
 /// A table of the newest published posts in the board's order, with their timestamps. A timestamp that
 /// contradicts happens-before is highlighted.
-fn message_board_strip(cluster: &Cluster<'_, MessageBoard>) -> Strip {
+fn message_board_strip(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
     let mut posts: SortedMap<_, Arc<Post>> = SortedMap::new();
     for (_, server, ..) in running_server_clocks(cluster) {
-        for post in
-            server.posts_by_origin_server().iter().flat_map(|shelf| shelf.iter().rev().take(MAX_SHOWN_POSTS))
+        for post in server.posts_by_origin().iter().flat_map(|shelf| shelf.iter().rev().take(MAX_SHOWN_POSTS))
         {
             posts.insert(cluster.settings.sort_key(post), Arc::clone(post));
         }
@@ -186,7 +190,7 @@ fn message_board_strip(cluster: &Cluster<'_, MessageBoard>) -> Strip {
     });
     let legend = "The latest posts, in the board's order. An outlined timestamp would put a post before one that \
         happened before it.";
-    Strip::table("The board", legend, ["server", "wall", "Lamport", "vector", "hybrid", "commit"], rows)
+    StatePanel::table("The board", legend, ["server", "wall", "Lamport", "vector", "hybrid", "commit"], rows)
 }
 
 /// The table cells for a post's five timestamps, each checked against the posts that happened before it.
@@ -194,7 +198,7 @@ fn timestamp_entries(post: &Post, others: &[Arc<Post>]) -> Vec<TableEntry> {
     let mine = &post.stamps;
     let before = || others.iter().map(|other| &other.stamps).filter(|other| other.vector < mine.vector);
     let entry = |text: String, inverted: bool| {
-        TableEntry::new(text).with_emphasis(if inverted { Emphasis::Divergent } else { Emphasis::Plain })
+        TableEntry::new(text).emphasised(if inverted { Emphasis::Divergent } else { Emphasis::Plain })
     };
     let known: Vec<&str> =
         others.iter().filter(|other| other.stamps.vector < mine.vector).map(|other| &*other.text).collect();

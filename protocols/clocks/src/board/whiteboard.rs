@@ -57,7 +57,7 @@ fn describe_violation<'a>(
         format!(
             "{server}'s clock went backwards, so “{text}” has an earlier wall-clock time than its previous post."
         )
-    } else if is(Invariant::TrueTimeIntervalContainsRealTime) {
+    } else if is(Invariant::TrueTimeBoundsRealTime) {
         format!("The true time was outside {server}'s TrueTime interval when it timestamped “{text}”.")
     } else if is(Invariant::ExternalConsistency) {
         let other = overtaken(&|other| other.stamps.commit >= post.stamps.commit);
@@ -86,12 +86,11 @@ fn space_time_panel(
     posts: &[PostWithTrueTime<'_>],
     violating_post: Option<&Post>,
 ) -> Panel {
-    let time_of =
-        |posted: Option<&PostWithTrueTime<'_>>| posted.map_or(past.violation_time_or_now(), |(at, _)| *at);
+    let time_of = |posted: Option<&PostWithTrueTime<'_>>| posted.map_or(past.focus_time(), |(at, _)| *at);
     let (first, last) = (time_of(posts.first()), time_of(posts.last()));
     let margin = Span(last.since(first).0 / 5).max(Span::millis(100));
     let period = (Time(first.0.saturating_sub(margin.0)), last + margin);
-    let mut lanes = LaneDiagram::new(period);
+    let mut lanes = Swimlanes::new(period);
     for server in cluster.settings.server_ids() {
         // The error when the server last timestamped a post explains that timestamp; the clock may have been corrected since.
         let last_post = posts.iter().rfind(|(_, post)| post.id.origin == server);

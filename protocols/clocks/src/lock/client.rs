@@ -8,13 +8,13 @@
 //! because the write may still be in flight.
 
 use super::message::{LockCredential, Message, RejectionReason, StoreRequest, StoreResponse};
-use super::names::display_text_for_hashed;
+use super::names::modernize_wording;
 use super::settings::{LockAlgorithm, Settings};
 use super::shopping_list::{DayIndex, SHOPPING_LIST_DAYS, ShoppingList, day_name};
 use super::token::Caveat;
 use super::{Context, DistributedLock, Fact, Timer};
 use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, UniqueValueGenerator, truncate_for_error};
+use sim::client::{Client, OpenRequest, Requests, UniqueValues, excerpt};
 use sim::ordered::SortedSet;
 use sim::rand::RngExt;
 use sim::timeline_data::{OperationOutcome, ToValue, Value};
@@ -29,13 +29,13 @@ const MAX_VALUE_BYTES: usize = 200;
 
 /// A client operation: sets a day's entry to `put`, or reads the entry if `put` is `None`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct ShoppingListOperation {
+pub struct ListOperation {
     pub day: DayIndex,
     /// The value to write, or `None` for a read.
     pub put: Option<Arc<str>>,
 }
 
-impl fmt::Display for ShoppingListOperation {
+impl fmt::Display for ListOperation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.put {
             None => write!(f, "read {}", day_name(self.day)),
@@ -70,7 +70,7 @@ pub struct Lease {
 /// A client's state, apart from its open request.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct LockClient {
-    value_generator: UniqueValueGenerator,
+    value_generator: UniqueValues,
     /// The sequence number of the latest request to the store.
     store_request_number: u64,
     /// How far the current operation has got.
@@ -85,7 +85,7 @@ pub struct LockClient {
     refusing_lock_nodes: SortedSet<ActorId>,
     pub lease: Option<Lease>,
     /// The lease that is being left to expire, because a write under it may still be in flight.
-    abandoned_lease_requested_at: Option<Time>,
+    abandoned_lease_start: Option<Time>,
     /// The list as last read from the store.
     pub list: ShoppingList,
 }
@@ -149,11 +149,11 @@ impl LockClient {
 
 impl Requests for LockClient {
     type Protocol = DistributedLock;
-    type Request = ShoppingListOperation;
+    type Request = ListOperation;
 
     sim::default_pacing!(Timer, Settings);
 
-    fn read(verb: &str, args: &[Arc<str>]) -> Result<ShoppingListOperation, String> {
+    fn read(verb: &str, args: &[Arc<str>]) -> Result<ListOperation, String> {
         const PUT_USAGE: &str = "put needs a day and a value, as in “put c1 tue=milk”";
         let (day, put) = match (verb, args) {
             ("get", [day]) => (&**day, None),
@@ -168,28 +168,24 @@ impl Requests for LockClient {
         let wrong = || {
             format!(
                 "“{}” is not a day on the shopping list. Use one of {}",
-                truncate_for_error(day),
+                excerpt(day),
                 SHOPPING_LIST_DAYS.join(", ")
             )
         };
-        Ok(ShoppingListOperation { day: known.ok_or_else(wrong)?.0, put })
+        Ok(ListOperation { day: known.ok_or_else(wrong)?.0, put })
     }
 
     /// Picks a random operation. Every written value is unique, which makes histories easy to check.
-    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<ShoppingListOperation> {
+    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<ListOperation> {
         let mut draw = context.new_rng();
         let settings = context.settings();
         let day = draw.random_range(0..SHOPPING_LIST_DAYS.len() as u64) as DayIndex;
         let writes = draw.random_range(0..100) >= settings.reads_share;
         let put = writes.then(|| client.memory.value_generator.next_value(context.me(), settings.clients));
-        Some(ShoppingListOperation { day, put })
+        Some(ListOperation { day, put })
     }
 
-    fn begin(
-        &mut self,
-        operation: &ShoppingListOperation,
-        context: &mut Context<'_>,
-    ) -> (OperationId, ActorId) {
+    fn begin(&mut self, operation: &ListOperation, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let function = if operation.put.is_some() { "put" } else { "get" };
         let input = operation.put.as_ref().map(ToValue::to_value);
         let text = operation.to_string();
@@ -199,7 +195,7 @@ impl Requests for LockClient {
                 function,
                 day_name(operation.day),
                 input,
-                display_text_for_hashed(&text).into_owned(),
+                modernize_wording(&text).into_owned(),
             ),
             ActorId::node(2),
         )
@@ -207,7 +203,7 @@ impl Requests for LockClient {
 
     fn send(
         &mut self,
-        open: &mut OpenRequest<ShoppingListOperation>,
+        open: &mut OpenRequest<ListOperation>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -256,9 +252,9 @@ impl Requests for LockClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<ShoppingListOperation>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OpenRequest<ListOperation>, context: &mut Context<'_>) {
         if self.step == ClientPhase::WritingList {
-            self.abandoned_lease_requested_at = self.lease.take().map(|lease| lease.requested_at);
+            self.abandoned_lease_start = self.lease.take().map(|lease| lease.requested_at);
             self.reset_to_idle(context);
         } else {
             self.release_lock(context);
@@ -300,7 +296,7 @@ fn on_lock_granted(
     let memory = &mut client.memory;
     if memory.step != ClientPhase::AcquiringLock || requested_at < memory.lock_attempt_started_at {
         let known = memory.lease.as_ref().map(|lease| lease.requested_at);
-        if ![known, memory.abandoned_lease_requested_at].contains(&Some(requested_at)) {
+        if ![known, memory.abandoned_lease_start].contains(&Some(requested_at)) {
             context.send(from, Message::Done { asked: requested_at });
         }
         return;
@@ -360,7 +356,7 @@ fn on_store_reply(
         (ClientPhase::ReadingList, StoreResponse::Shown(list)) => {
             let line = list.get(day).cloned();
             let result_text = line.as_deref().unwrap_or("nothing").to_owned();
-            complete_operation(
+            finish_operation(
                 client,
                 from,
                 OperationOutcome::Ok,
@@ -370,7 +366,7 @@ fn on_store_reply(
             );
         }
         (ClientPhase::WritingList, StoreResponse::Stored) => {
-            complete_operation(client, from, OperationOutcome::Ok, None, "ok", context)
+            finish_operation(client, from, OperationOutcome::Ok, None, "ok", context)
         }
         (
             ClientPhase::ReadingList | ClientPhase::WritingList,
@@ -380,7 +376,7 @@ fn on_store_reply(
         }
         (ClientPhase::ReadingList | ClientPhase::WritingList, StoreResponse::Refused(refusal)) => {
             let result_text = refusal.to_string();
-            complete_operation(
+            finish_operation(
                 client,
                 from,
                 OperationOutcome::Failed,
@@ -393,7 +389,7 @@ fn on_store_reply(
     }
 }
 
-fn complete_operation(
+fn finish_operation(
     client: &mut Client<LockClient>,
     from: ActorId,
     outcome: OperationOutcome,
@@ -404,13 +400,12 @@ fn complete_operation(
     let Some(open) = client.take_open_request() else { return };
     context.report_fact(Fact::Answered { text: open.request.to_string().into(), answer: result_text.into() });
     client.memory.release_lock(context);
-    client.record_response_and_finish_request(open.id, outcome, output, from, context);
+    client.complete_request(open.id, outcome, output, from, context);
 }
 
 /// Sends the write once editing has finished, without checking the lease again.
 pub(super) fn on_edit_finished(client: &mut Client<LockClient>, context: &mut Context<'_>) {
-    let Some(OpenRequest { request: ShoppingListOperation { day, put: Some(value) }, .. }) =
-        client.open_request()
+    let Some(OpenRequest { request: ListOperation { day, put: Some(value) }, .. }) = client.open_request()
     else {
         return;
     };
@@ -443,8 +438,8 @@ mod tests {
         let read = |verb, words: &str| {
             LockClient::read(verb, &words.split_whitespace().map(Into::into).collect::<Vec<_>>())
         };
-        assert_eq!(read("put", "tue=milk"), Ok(ShoppingListOperation { day: 1, put: Some("milk".into()) }));
-        assert_eq!(read("get", "wed"), Ok(ShoppingListOperation { day: 2, put: None }));
+        assert_eq!(read("put", "tue=milk"), Ok(ListOperation { day: 1, put: Some("milk".into()) }));
+        assert_eq!(read("get", "wed"), Ok(ListOperation { day: 2, put: None }));
         for (verb, words) in [
             ("put", "tue"),
             ("put", ""),

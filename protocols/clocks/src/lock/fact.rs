@@ -2,7 +2,7 @@
 //! read them.
 
 use super::message::RejectionReason;
-use super::names::display_text_for_hashed;
+use super::names::modernize_wording;
 use serde::Serialize;
 use sim::timeline_data::{Role, RoleCategory};
 use sim::{ActorId, Span};
@@ -22,14 +22,14 @@ fn describe_outcome(text: &str, answer: &str) -> String {
         "ok" => format!("request to {action} succeeds"),
         "nothing" => format!("request to {action} finds no value"),
         reason if reason.contains(' ') => {
-            format!("request to {action} fails because {}", display_text_for_hashed(reason))
+            format!("request to {action} fails because {}", modernize_wording(reason))
         }
         value => format!("request to {action} returns “{value}”"),
     }
 }
 
 /// Turns the hashed `mon milk` into "the key “mon” to “milk”".
-fn describe_list_entry_write(entry: &str) -> String {
+fn describe_list_write(entry: &str) -> String {
     match entry.split_once(' ') {
         Some((key, value)) => format!("the key “{key}” to “{value}”"),
         None => format!("the key “{entry}”"),
@@ -38,13 +38,13 @@ fn describe_list_entry_write(entry: &str) -> String {
 
 /// Turns the hashed `mon milk, tue tea` into "mon=milk and tue=tea".
 fn describe_list_entries(text: &str) -> String {
-    sim::kit::join_with_and(text.split(", ").map(|entry| entry.replacen(' ', "=", 1)))
+    sim::kit::join_and(text.split(", ").map(|entry| entry.replacen(' ', "=", 1)))
 }
 
 /// Turns the hashed `read mon` or `write mon milk` into a verb phrase.
 fn describe_request(text: &str) -> String {
     match text.split_once(' ') {
-        Some(("write", entry)) => format!("set {}", describe_list_entry_write(entry)),
+        Some(("write", entry)) => format!("set {}", describe_list_write(entry)),
         Some((verb, key)) => format!("{verb} the key “{key}”"),
         None => text.to_owned(),
     }
@@ -77,10 +77,7 @@ pub enum Fact {
     #[says("{me} returns the shopping list to {client}")]
     #[values(client, lock)]
     Shown { client: ActorId, lock: u64 },
-    #[says(
-        "{me} stores {client}'s version of the shopping list, which sets {}",
-        describe_list_entry_write(text)
-    )]
+    #[says("{me} stores {client}'s version of the shopping list, which sets {}", describe_list_write(text))]
     #[values(client, text, lock)]
     #[matters]
     Took { client: ActorId, text: Arc<str>, lock: u64 },
@@ -88,7 +85,7 @@ pub enum Fact {
     #[says("{client}'s write overwrites newer data and erases {}", describe_list_entries(text))]
     #[matters]
     Undone { client: ActorId, text: String },
-    #[says("{me} rejects {client}'s request because {}", display_text_for_hashed(&why.to_string()))]
+    #[says("{me} rejects {client}'s request because {}", modernize_wording(&why.to_string()))]
     #[values(client, why.to_string())]
     #[matters]
     Refused { client: ActorId, why: RejectionReason },
@@ -103,7 +100,7 @@ pub enum Fact {
     #[says("{me} checks that its lease has {} left and starts editing the shopping list", left.rounded())]
     #[values(left.0)]
     Checked { left: Span },
-    #[says("{me} sets {} and sends the edited shopping list to the store", describe_list_entry_write(text))]
+    #[says("{me} sets {} and sends the edited shopping list to the store", describe_list_write(text))]
     #[matters]
     Sends { text: Arc<str> },
     #[says("{me} releases the lock")]
@@ -115,7 +112,7 @@ pub enum Fact {
     #[role(CLIENT_ROLE)]
     #[named("ran-out")]
     LeaseExpiryNoticed,
-    #[says("{me} starts over because {}", display_text_for_hashed(why))]
+    #[says("{me} starts over because {}", modernize_wording(why))]
     StartsOver { why: String },
     #[says("{me} starts a request to {}", describe_request(text))]
     Asked { text: Arc<str> },

@@ -5,7 +5,7 @@ use super::message::{LockCredential, StoreRequest};
 use super::settings::Settings;
 use super::shopping_list::{SHOPPING_LIST_DAYS, ShoppingList};
 use super::store::{Durable, FencingDecision};
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod};
+use sim::figure::{Axis, CurvePoint, FigureMethod};
 use sim::kit::Experiment;
 use sim::{ActorId, bars};
 use std::sync::Arc;
@@ -31,23 +31,21 @@ sim::figures! {
         x: Axis::categories("request types checked for a fencing token", FENCING_CASE_LABELS),
         y: Axis::linear("request interleavings (out of six)", ""),
         published: &[bars!(LOST_WRITES_CURVE_NAME => 4.0, 2.0, 0.0)],
-        ours: FigureComputationMethod::Computed { names: &[LOST_WRITES_CURVE_NAME], parts: 3, part: count_lost_write_interleavings },
+        ours: FigureMethod::Computed { names: &[LOST_WRITES_CURVE_NAME], parts: 3, part: lost_write_points },
         tolerance: "equal",
     }
 }
 
 /// The interleavings of four requests from the old holder (0) and the new holder (1). Each holder reads and
 /// then writes.
-const TWO_HOLDER_REQUEST_INTERLEAVINGS: [[usize; 4]; 6] =
+const REQUEST_INTERLEAVINGS: [[usize; 4]; 6] =
     [[0, 0, 1, 1], [0, 1, 0, 1], [0, 1, 1, 0], [1, 0, 0, 1], [1, 0, 1, 0], [1, 1, 0, 0]];
 
-fn count_lost_write_interleavings(part: u32) -> Vec<CurveIndexAndPoint> {
+fn lost_write_points(part: u32) -> Vec<CurvePoint> {
     let (_, fencing) = FENCING_CASES[part as usize];
     let settings = Settings::of(Experiment::new(&super::LAB).set(fencing).parameters());
-    let losing = TWO_HOLDER_REQUEST_INTERLEAVINGS
-        .iter()
-        .filter(|order| interleaving_loses_write(order, &settings))
-        .count();
+    let losing =
+        REQUEST_INTERLEAVINGS.iter().filter(|order| interleaving_loses_write(order, &settings)).count();
     vec![(0, f64::from(part), losing as f64)]
 }
 
@@ -68,7 +66,7 @@ fn interleaving_loses_write(order: &[usize; 4], settings: &Settings) -> bool {
             (_, None) => continue,
         };
         let pass = LockCredential::Number(33 + *client_index as u64);
-        if store.book.decide_whether_to_serve(client, request_counts[*client_index], &pass, &ask, settings)
+        if store.book.fencing_decision(client, request_counts[*client_index], &pass, &ask, settings)
             != FencingDecision::Serve
         {
             continue;
@@ -77,7 +75,7 @@ fn interleaving_loses_write(order: &[usize; 4], settings: &Settings) -> bool {
             StoreRequest::Read => read[*client_index] = Some(store.book.list.clone()),
             StoreRequest::Write { .. } => accepted_days.push(day),
         }
-        store.apply(&store.book.disk_write_for_request(
+        store.apply(&store.book.disk_record_for(
             client,
             request_counts[*client_index],
             &pass,
@@ -96,7 +94,7 @@ mod tests {
     #[test]
     fn fencing_all_requests_loses_no_write() {
         for (part, published) in (0..).zip(FIGURES[0].published[0].points) {
-            assert_eq!(count_lost_write_interleavings(part), [(0, published.0, published.1)]);
+            assert_eq!(lost_write_points(part), [(0, published.0, published.1)]);
         }
     }
 }

@@ -10,7 +10,7 @@ pub enum Invariant {
     StaleHolderAlwaysFenced,
     /// The lock is never granted to a client whose request is so old that the lease has already expired.
     #[always("grants-are-live")]
-    ExpiredLeaseNeverGranted,
+    NoExpiredLeaseGranted,
     /// A lock is released only by its holder, or by expiring.
     #[always("only-its-holder-frees-it")]
     OnlyHolderReleases,
@@ -22,7 +22,7 @@ pub enum Invariant {
     TokenPermissionsEnforced,
     /// A client acquires the lock before the previous holder has noticed that its own lease has expired.
     #[sometimes("two believe that they have it")]
-    OverlappingLockClaimsObserved,
+    OverlappingHoldersObserved,
     /// The store rejects a request from a former lock holder because its fencing token is stale.
     #[sometimes("an old holder is turned away", when = Fact::Refused { why: RejectionReason::Newer(_), .. })]
     StaleTokenRejectionObserved,

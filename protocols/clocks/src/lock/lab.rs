@@ -6,7 +6,7 @@ use sim::prelude::*;
 use sim::roster;
 
 /// The ID of this lab's Byzantine behaviour, in which a client forges a token that it was not granted.
-pub(super) const FORGED_TOKEN_ATTACK: &str = "intruder";
+pub(super) const FORGED_TOKEN_ATTACK_ID: &str = "intruder";
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "lock",
@@ -24,13 +24,13 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "token",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request(
         "put",
         "put c1 tue=milk",
         "The client acquires the lock and sets one day's entry on the shopping list.",
     ),
-    LabCommandSpec::client_request(
+    CommandSpec::request(
         "get",
         "get c1 tue",
         "The client acquires the lock and reads one day's entry on the shopping list.",
@@ -60,12 +60,12 @@ const TOLERATED_FAULTS: &[FaultClass] = &[
 
 /// The length of the prefix of `TOLERATED_FAULTS` that preserves timing assumptions. `NON_BYZANTINE_FAULT_COUNT` is the
 /// prefix that needs no signed tokens.
-const TIMING_PRESERVING_FAULT_COUNT: usize = 9;
+const TIMING_SAFE_FAULT_COUNT: usize = 9;
 const NON_BYZANTINE_FAULT_COUNT: usize = TOLERATED_FAULTS.len() - 1;
 
 pub(super) fn fault_model(settings: &Settings) -> &'static [FaultClass] {
     &TOLERATED_FAULTS[..if settings.safety_relies_on_timing() {
-        TIMING_PRESERVING_FAULT_COUNT
+        TIMING_SAFE_FAULT_COUNT
     } else {
         NON_BYZANTINE_FAULT_COUNT
     }]
@@ -87,23 +87,23 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     // Redis keys expire by the wall clock, which can be stepped.
     let lasts = if settings.lock == LockAlgorithm::Redlock { tolerated } else { TOLERATED_FAULTS };
     claims.push(always(Invariant::MutualExclusion, lasts));
-    claims.push(always(Invariant::ExpiredLeaseNeverGranted, TOLERATED_FAULTS));
+    claims.push(always(Invariant::NoExpiredLeaseGranted, TOLERATED_FAULTS));
     claims.push(always(Invariant::OnlyHolderReleases, TOLERATED_FAULTS));
     if settings.store == StoreTokenCheck::SignedToken {
         claims.push(always(Invariant::TokenPermissionsEnforced, TOLERATED_FAULTS));
     }
     if settings.clients_wait_long_enough() {
-        claims.push(GuaranteeClaim::progress_after_healing(settings.recovery_time_bound(), false, tolerated));
+        claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, tolerated));
     }
     claims
 }
 
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (lockers, clients): (Vec<_>, _) =
         (settings.lock_nodes().collect(), roster::client_ids(settings.clients));
     let name = if lockers.len() > 1 { "Redlock node" } else { "lock service" };
     let store = [Settings::STORE_NODE];
-    let cast = ActorRoster::default().with_actor_kind(name, ActorIcon::Lock, &lockers).with_actor_kind(
+    let cast = Roster::default().with_kind(name, ActorIcon::Lock, &lockers).with_kind(
         "store",
         ActorIcon::Database,
         &store,

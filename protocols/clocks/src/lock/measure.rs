@@ -7,7 +7,7 @@ use sim::kit::ResponseStats;
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::of_successes(trace, end);
+    let answers = ResponseStats::from_successes(trace, end);
 
     /// Requests completed per second.
     answered in "1/s" = answers.successes_per_second();

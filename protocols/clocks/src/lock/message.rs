@@ -1,6 +1,6 @@
 //! The messages between clients and the lock nodes, and between clients and the store.
 
-use super::names::display_text_for_hashed;
+use super::names::modernize_wording;
 use super::shopping_list::{DayIndex, ShoppingList, day_name};
 use super::token::Macaroon;
 use serde::Serialize;
@@ -71,7 +71,7 @@ pub enum StoreResponse {
     #[says("ok")]
     Stored,
     #[says("rejected")]
-    #[detail("rejected because {}", display_text_for_hashed(&it.to_string()))]
+    #[detail("rejected because {}", modernize_wording(&it.to_string()))]
     Refused(RejectionReason),
 }
 

@@ -92,7 +92,7 @@ pub enum Timer {
 #[sim::protocol(
     standard_layout,
     nodes = 1 + settings.lock_nodes().count() as u16,
-    lies = [lab::FORGED_TOKEN_ATTACK],
+    lies = [lab::FORGED_TOKEN_ATTACK_ID],
     roles = ["holder"],
     parse_verb = LockClient::read
 )]
@@ -127,7 +127,7 @@ impl Protocol for DistributedLock {
 
     /// Resolves `@holder` to the most recent grantee among the clients that believe they hold the lock.
     fn who(_: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
-        let holders = cluster.running_actors(Actor::client).filter_map(|(id, client)| {
+        let holders = cluster.running(Actor::client).filter_map(|(id, client)| {
             let lease = client.memory.lease.as_ref()?;
             Some((lease.pass.fencing_token(), lease.until, id))
         });

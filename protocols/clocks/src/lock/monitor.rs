@@ -19,7 +19,7 @@ pub struct Monitor {
     holder_by_lock_node: SortedMap<ActorId, ActorId>,
     /// The clients that believe they hold the lock, each with the time it acquired the lock and the lease
     /// remaining then.
-    lease_start_and_remaining_by_client: SortedMap<ActorId, (Time, Span)>,
+    lease_by_client: SortedMap<ActorId, (Time, Span)>,
     /// The highest fencing token that the store has served.
     highest_served_token: u64,
     /// The highest fencing token issued. With signed tokens, no client can present a higher one.
@@ -49,7 +49,7 @@ impl sim::Monitor<DistributedLock> for Monitor {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Heard { client } => {
-                self.last_request_time_by_client.insert(*client, report.actor_clock());
+                self.last_request_time_by_client.insert(*client, report.actor_monotonic_time());
             }
             Fact::Gives { client, lock: fencing_token } => {
                 self.on_grant(actor, *client, *fencing_token, report)
@@ -64,21 +64,21 @@ impl sim::Monitor<DistributedLock> for Monitor {
                 if let Some(holder) = self.holder_by_lock_node.remove(&actor).filter(|holder| holder != by) {
                     let sentence =
                         format!("{actor} released {holder}'s lock at the request of another client, {by}");
-                    report.report_violation(Invariant::OnlyHolderReleases, sentence);
+                    report.violation(Invariant::OnlyHolderReleases, sentence);
                 }
             }
             Fact::Holds { left: lease_remaining, .. } => {
                 self.on_acquired(at, actor, *lease_remaining, report)
             }
             Fact::LockReleased | Fact::LeaseExpiryNoticed | Fact::GaveUp { .. } => {
-                self.lease_start_and_remaining_by_client.remove(&actor);
+                self.lease_by_client.remove(&actor);
             }
             Fact::Shown { client, lock: fencing_token } => {
                 self.check_served_token(*client, *fencing_token, report)
             }
             Fact::Took { client, lock: fencing_token, .. } => {
                 self.check_served_token(*client, *fencing_token, report);
-                report.report_violation_if(
+                report.violation_if(
                     self.read_only_client == Some(*client),
                     Invariant::TokenPermissionsEnforced,
                     || format!("{actor} accepted a write from {client}, whose token is read-only"),
@@ -105,8 +105,8 @@ impl Monitor {
         self.holder_by_lock_node.insert(actor, client);
         self.highest_issued_token = self.highest_issued_token.max(fencing_token);
         let last_request = self.last_request_time_by_client.get(&client).copied().unwrap_or(Time::ZERO);
-        let waited = report.actor_clock().since(last_request);
-        report.report_violation_if(waited >= self.lease_ttl, Invariant::ExpiredLeaseNeverGranted, || {
+        let waited = report.actor_monotonic_time().since(last_request);
+        report.violation_if(waited >= self.lease_ttl, Invariant::NoExpiredLeaseGranted, || {
 format!(
                 "{actor} granted {client} the lock with fencing token {fencing_token}, but {client}'s last request was \
                  {} old, so the lease had already expired",
@@ -118,26 +118,26 @@ format!(
     /// Checks mutual exclusion when a client acquires the lock. Clocks may drift by 1%, so only leases that
     /// are certainly still valid count.
     fn on_acquired(&mut self, at: Time, actor: ActorId, lease_remaining: Span, report: &mut MonitorReport) {
-        self.lease_start_and_remaining_by_client.remove(&actor);
+        self.lease_by_client.remove(&actor);
         let is_certainly_valid = |since: Time, lease_remaining: Span| {
             since + (lease_remaining - Span(lease_remaining.0 / 64)) > at
         };
-        for (other, (since, lease_remaining)) in &self.lease_start_and_remaining_by_client {
+        for (other, (since, lease_remaining)) in &self.lease_by_client {
             if is_certainly_valid(*since, *lease_remaining) {
                 let lease_remaining = (*since + *lease_remaining).since(at).rounded();
                 let sentence = format!(
                     "{actor} acquired the lock while {other}'s lease still had {lease_remaining} left"
                 );
-                report.report_violation(Invariant::MutualExclusion, sentence);
+                report.violation(Invariant::MutualExclusion, sentence);
             } else {
-                report.report_goal_reached(Invariant::OverlappingLockClaimsObserved);
+                report.goal_reached(Invariant::OverlappingHoldersObserved);
             }
         }
-        self.lease_start_and_remaining_by_client.insert(actor, (at, lease_remaining));
+        self.lease_by_client.insert(actor, (at, lease_remaining));
     }
 
     fn check_served_token(&mut self, client: ActorId, fencing_token: u64, report: &mut MonitorReport) {
-        report.report_violation_if(
+        report.violation_if(
             self.uses_signed_tokens && fencing_token > self.highest_issued_token,
             Invariant::TokenPermissionsEnforced,
             || {
@@ -146,7 +146,7 @@ format!(
                 )
             },
         );
-        report.report_violation_if(fencing_token < self.highest_served_token, Invariant::StaleHolderAlwaysFenced, || {
+        report.violation_if(fencing_token < self.highest_served_token, Invariant::StaleHolderAlwaysFenced, || {
             format!(
                 "the store served {client} with fencing token {fencing_token} after it had already seen token {}",
                 self.highest_served_token

@@ -4,8 +4,8 @@ use sim::names::{DisplayNames, Name};
 use std::borrow::Cow;
 
 /// Returns the display wording of a text that must stay as it is because it is hashed.
-pub(super) fn display_text_for_hashed(text: &str) -> Cow<'_, str> {
-    DisplayNames::new(NAMES).modernize_legacy_wording(text)
+pub(super) fn modernize_wording(text: &str) -> Cow<'_, str> {
+    DisplayNames::new(NAMES).current_wording(text)
 }
 
 pub(super) const NAMES: &[Name] = &[
@@ -14,15 +14,15 @@ pub(super) const NAMES: &[Name] = &[
     Name::setting("store", "Token checks at the store"),
     Name::setting("ttl", "Lease duration")
         .with_alias("lock_ttl")
-        .with_real_system_setting("Redis: the PX option of SET"),
-    Name::setting("lock_delay", "Lock delay").with_real_system_setting("Chubby: lock-delay"),
+        .with_equivalent("Redis: the PX option of SET"),
+    Name::setting("lock_delay", "Lock delay").with_equivalent("Chubby: lock-delay"),
     Name::setting("edit", "Time to edit the list").with_alias("edit_time"),
-    Name::switch_setting("durable_leases", "Durable leases", "Without durable leases", "With durable leases"),
-    Name::setting_choice("lock=service", "Lock service"),
-    Name::setting_choice("lock=redlock", "Redlock"),
-    Name::setting_choice("store=numbers", "Fencing tokens").with_alias("fencing"),
-    Name::setting_choice("store=token", "Signed tokens").with_alias("signed-token"),
-    Name::setting_choice("store=blind", "No checks").with_alias("unchecked"),
+    Name::switch("durable_leases", "Durable leases", "Without durable leases", "With durable leases"),
+    Name::choice("lock=service", "Lock service"),
+    Name::choice("lock=redlock", "Redlock"),
+    Name::choice("store=numbers", "Fencing tokens").with_alias("fencing"),
+    Name::choice("store=token", "Signed tokens").with_alias("signed-token"),
+    Name::choice("store=blind", "No checks").with_alias("unchecked"),
     // Potholes
     Name::pothole("no_numbers", "With fencing", "Without fencing").with_alias("no_fencing"),
     Name::pothole("reads_unchecked", "Reads and writes fenced", "Only writes fenced")
@@ -43,18 +43,17 @@ pub(super) const NAMES: &[Name] = &[
     Name::guarantee("nothing-beyond-its-token", "Authorisation", "Unauthorised access")
         .with_alias("authorisation"),
     // Coverage goals
-    Name::coverage_goal("two believe that they have it", "Two clients claim the lock")
+    Name::goal("two believe that they have it", "Two clients claim the lock")
         .with_alias("two-clients-claim-lock"),
-    Name::coverage_goal("an old holder is turned away", "A stale holder is fenced off")
+    Name::goal("an old holder is turned away", "A stale holder is fenced off")
         .with_alias("stale-holder-fenced-off"),
-    Name::coverage_goal("the lock runs out", "A lease expires").with_alias("lease-expires"),
-    Name::coverage_goal("a client waits for its turn", "A client waits for the lock")
+    Name::goal("the lock runs out", "A lease expires").with_alias("lease-expires"),
+    Name::goal("a client waits for its turn", "A client waits for the lock")
         .with_alias("client-waits-for-lock"),
-    Name::coverage_goal("who waited is forgotten", "A queued request expires")
-        .with_alias("queued-request-expires"),
-    Name::coverage_goal("a write is known by its number", "A duplicate write is detected")
+    Name::goal("who waited is forgotten", "A queued request expires").with_alias("queued-request-expires"),
+    Name::goal("a write is known by its number", "A duplicate write is detected")
         .with_alias("duplicate-write-detected"),
-    Name::coverage_goal("a client gives up", "A client gives up"),
+    Name::goal("a client gives up", "A client gives up"),
     // Measures
     Name::measure("expired", "Expired leases"),
     Name::measure("refused", "Rejected requests").with_alias("rejected"),
@@ -111,32 +110,32 @@ pub(super) const NAMES: &[Name] = &[
     Name::timer("edit", "edit"),
     Name::timer("lease", "lease"),
     Name::byzantine_behaviour("intruder", "token forgery").with_alias("forge-token"),
-    Name::lab_command("put", "Write", "{who} writes {1}"),
-    Name::lab_command("get", "Read", "{who} reads the key “{1}”"),
+    Name::command("put", "Write", "{who} writes {1}"),
+    Name::command("get", "Read", "{who} reads the key “{1}”"),
     // Released wording that is hashed, is an ID or can be matched by goals
-    Name::reworded_text("lock {} is newer", "its fencing token is older than token {}"),
-    Name::reworded_text("the token is not genuine", "its token has no valid signature"),
-    Name::reworded_text("the token is for reading", "its token is read-only"),
-    Name::reworded_text("too few have answered", "too few Redlock nodes have responded"),
-    Name::reworded_text("the lock came when it had run out", "its lease expired before the grant arrived"),
-    Name::reworded_text("the lock has run out", "its lease has expired"),
-    Name::reworded_text("others have it", "other clients hold the lock"),
-    Name::reworded_text("too little time is left", "too little time is left on its lease"),
-    Name::reworded_text("it cannot write any more", "its lease expired before it could write"),
-    Name::reworded_text("write {} {}", "write {}={}"),
-    Name::reworded_text("lock {}", "token {}"),
-    Name::reworded_text("asks for it", "acquiring the lock"),
-    Name::reworded_text("reads the list", "reading the list"),
-    Name::reworded_text("changes the list", "editing the list"),
-    Name::reworded_text("writes the list", "writing the list"),
-    Name::reworded_text("{} waits", "waiting: {}"),
-    Name::reworded_text("over", "expired"),
-    Name::reworded_text("shut", "blocked"),
-    Name::reworded_text("lock", "holder"),
-    Name::reworded_text("left", "time left"),
-    Name::reworded_text("does", "status"),
-    Name::reworded_text("given", "granted"),
-    Name::reworded_text("refused or given up", "rejected or abandoned"),
-    Name::reworded_text("taken by the store", "accepted by the store"),
-    Name::reworded_text("orders that lose something", "interleavings that lose a write"),
+    Name::reworded("lock {} is newer", "its fencing token is older than token {}"),
+    Name::reworded("the token is not genuine", "its token has no valid signature"),
+    Name::reworded("the token is for reading", "its token is read-only"),
+    Name::reworded("too few have answered", "too few Redlock nodes have responded"),
+    Name::reworded("the lock came when it had run out", "its lease expired before the grant arrived"),
+    Name::reworded("the lock has run out", "its lease has expired"),
+    Name::reworded("others have it", "other clients hold the lock"),
+    Name::reworded("too little time is left", "too little time is left on its lease"),
+    Name::reworded("it cannot write any more", "its lease expired before it could write"),
+    Name::reworded("write {} {}", "write {}={}"),
+    Name::reworded("lock {}", "token {}"),
+    Name::reworded("asks for it", "acquiring the lock"),
+    Name::reworded("reads the list", "reading the list"),
+    Name::reworded("changes the list", "editing the list"),
+    Name::reworded("writes the list", "writing the list"),
+    Name::reworded("{} waits", "waiting: {}"),
+    Name::reworded("over", "expired"),
+    Name::reworded("shut", "blocked"),
+    Name::reworded("lock", "holder"),
+    Name::reworded("left", "time left"),
+    Name::reworded("does", "status"),
+    Name::reworded("given", "granted"),
+    Name::reworded("refused or given up", "rejected or abandoned"),
+    Name::reworded("taken by the store", "accepted by the store"),
+    Name::reworded("orders that lose something", "interleavings that lose a write"),
 ];

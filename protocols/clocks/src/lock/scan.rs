@@ -8,9 +8,9 @@ use sim::protocol::Cluster;
 pub(super) fn find_violations(cluster: &Cluster<'_, DistributedLock>) -> Vec<(Invariant, String)> {
     // The margin exceeds any difference that clock drift can cause.
     let margin = sim::Span(cluster.settings.ttl.0 / 16);
-    let believers = cluster.running_actors(Actor::client).filter_map(|(id, client)| {
+    let believers = cluster.running(Actor::client).filter_map(|(id, client)| {
         let until = client.memory.lease.as_ref()?.until;
-        (until > cluster.clock_readings(id)?.0 + margin).then_some(id)
+        (until > cluster.monotonic_and_wall_time(id)?.0 + margin).then_some(id)
     });
     match believers.collect::<Vec<_>>()[..] {
         [one, other, ..] => {

@@ -49,11 +49,7 @@ pub struct LockService {
 
 /// Reads the clock that leases expire by: the wall clock or the monotonic clock, depending on the settings.
 pub fn read_lease_clock(context: &Context<'_>) -> Time {
-    if context.settings().leases_expire_by_wall_clock() {
-        context.wall_time()
-    } else {
-        context.monotonic_time()
-    }
+    if context.settings().leases_use_wall_clock() { context.wall_time() } else { context.monotonic_time() }
 }
 
 impl LockService {
@@ -227,11 +223,7 @@ impl LockService {
         } else {
             LockCredential::Number(lock)
         };
-        self.unsynced_writes.send_when_durable(
-            client,
-            Message::Granted { asked: requested_at, pass },
-            context,
-        );
+        self.unsynced_writes.send_after_sync(client, Message::Granted { asked: requested_at, pass }, context);
     }
 }
 

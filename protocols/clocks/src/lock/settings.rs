@@ -88,7 +88,7 @@ pub struct Potholes {
     pub reads_unchecked: bool,
     /// The lock service grants the lock to a queued client even if the request is so old that the lease has already
     /// expired.
-    #[breaks("Grant an expired lease", Invariant::ExpiredLeaseNeverGranted)]
+    #[breaks("Grant an expired lease", Invariant::NoExpiredLeaseGranted)]
     pub grant_after_expiry: bool,
     /// A release from any client frees the lock, even if another client holds it.
     #[breaks("Any client can unlock", Invariant::OnlyHolderReleases, Invariant::MutualExclusion)]
@@ -193,7 +193,7 @@ impl Settings {
     }
 
     /// Whether leases expire by the wall clock, as Redis keys do.
-    pub fn leases_expire_by_wall_clock(&self) -> bool {
+    pub fn leases_use_wall_clock(&self) -> bool {
         self.lock == LockAlgorithm::Redlock || self.potholes.expire_by_wall_clock
     }
 

@@ -36,7 +36,7 @@ impl ShoppingList {
     }
 
     /// Describes the entries of `stored` that writing this list would erase, other than the entry for `day`.
-    pub fn describe_entries_erased_by_write(&self, stored: &Self, day: DayIndex) -> String {
+    pub fn describe_erased_entries(&self, stored: &Self, day: DayIndex) -> String {
         let gone = (0..).zip(self.0.iter().zip(stored.0.iter()));
         let gone = gone.filter(|(other, (new, old))| *other != day && new != old);
         let text =

@@ -46,7 +46,7 @@ impl Durable {
             DiskRecord::Holder(holder) => self.holder = *holder,
             DiskRecord::Served { client, number: request_number, newest, list } => {
                 self.book.newest = *newest;
-                self.book.last_served_request_by_client.insert(*client, (*request_number, list.is_some()));
+                self.book.last_served_by_client.insert(*client, (*request_number, list.is_some()));
                 if let Some(list) = list {
                     self.book.list = list.clone();
                 }
@@ -62,7 +62,7 @@ pub struct StoreState {
     /// The highest fencing token seen.
     pub newest: u64,
     /// The number of each client's last served request, and whether it was a write.
-    last_served_request_by_client: SortedMap<ActorId, (u64, bool)>,
+    last_served_by_client: SortedMap<ActorId, (u64, bool)>,
 }
 
 /// The store's decision on a request.
@@ -78,7 +78,7 @@ pub enum FencingDecision {
 
 impl StoreState {
     /// Decides whether to serve a request.
-    pub fn decide_whether_to_serve(
+    pub fn fencing_decision(
         &self,
         client: ActorId,
         request_number: u64,
@@ -86,7 +86,7 @@ impl StoreState {
         request: &StoreRequest,
         settings: &Settings,
     ) -> FencingDecision {
-        match self.last_served_request_by_client.get(&client) {
+        match self.last_served_by_client.get(&client) {
             Some((last, _)) if request_number < *last => FencingDecision::SupersededRequest,
             Some((last, true)) if request_number == *last => FencingDecision::DuplicateWrite,
             _ => self
@@ -121,7 +121,7 @@ impl StoreState {
     }
 
     /// The disk write that records a served request.
-    pub fn disk_write_for_request(
+    pub fn disk_record_for(
         &self,
         client: ActorId,
         request_number: u64,
@@ -190,7 +190,7 @@ impl Store {
         request: &StoreRequest,
         context: &mut Context<'_>,
     ) {
-        let answer = match self.state().decide_whether_to_serve(
+        let answer = match self.state().fencing_decision(
             client,
             request_number,
             credential,
@@ -213,7 +213,7 @@ impl Store {
             }
             FencingDecision::Refuse(refusal) => {
                 context.rule("fence", || {
-                    let reason = super::names::display_text_for_hashed(&refusal.to_string()).into_owned();
+                    let reason = super::names::modernize_wording(&refusal.to_string()).into_owned();
                     format!(
                         "rejects {client}'s request with token {}, because {reason}",
                         credential.fencing_token()
@@ -226,7 +226,7 @@ impl Store {
                 self.serve_request(client, request_number, credential, request, context)
             }
         };
-        self.unsynced_writes.send_when_durable(
+        self.unsynced_writes.send_after_sync(
             client,
             Message::Reply { number: request_number, answer },
             context,
@@ -254,20 +254,15 @@ impl Store {
             }
             StoreRequest::Write { day, list } => {
                 context.report_fact(Fact::Took { client, text: request.label().into(), lock });
-                let text = list.describe_entries_erased_by_write(&self.state().list, *day);
+                let text = list.describe_erased_entries(&self.state().list, *day);
                 if !text.is_empty() {
                     context.report_fact(Fact::Undone { client, text });
                 }
                 StoreResponse::Stored
             }
         };
-        let write = self.state().disk_write_for_request(
-            client,
-            request_number,
-            credential,
-            request,
-            context.settings(),
-        );
+        let write =
+            self.state().disk_record_for(client, request_number, credential, request, context.settings());
         self.state_including_unsynced.apply(&write);
         self.unsynced_writes.write_and_sync(write, context);
         answer

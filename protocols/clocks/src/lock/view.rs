@@ -68,7 +68,7 @@ fn describe_wait_queue(service: &LockService) -> String {
 }
 
 fn describe_client(client: &Client<LockClient>, view: &mut ActorView) {
-    client.fill_view(view, |wish| super::names::display_text_for_hashed(&wish.to_string()).into_owned());
+    client.fill_view(view, |wish| super::names::modernize_wording(&wish.to_string()).into_owned());
     let Some(lease) = &client.memory.lease else { return };
     let lock = lease.pass.fencing_token();
     view.role = Some(fact::lock_holder_role(lock));
@@ -94,7 +94,7 @@ fn phase_label(step: ClientPhase) -> &'static str {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, DistributedLock>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, DistributedLock>) -> Vec<StatePanel> {
     vec![lock_holders_strip(cluster), list_copies_strip(cluster)]
 }
 
@@ -107,20 +107,20 @@ fn format_time_left(until: Time, now: Time) -> Option<String> {
 
 /// A table of the lock holder according to each lock node, and of the clients that believe they hold the
 /// lock.
-fn lock_holders_strip(cluster: &Cluster<'_, DistributedLock>) -> Strip {
+fn lock_holders_strip(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
     let settings: &Settings = cluster.settings;
-    let newest = cluster.running_actors(Actor::service).find_map(|(_, service)| service.current_grant());
+    let newest = cluster.running(Actor::service).find_map(|(_, service)| service.current_grant());
     let rows = cluster.actors.iter().filter_map(|(id, actor, _)| {
-        let (monotonic, wall) = cluster.clock_readings(*id)?;
-        let clock = if settings.leases_expire_by_wall_clock() { wall } else { monotonic };
+        let (monotonic, wall) = cluster.monotonic_and_wall_time(*id)?;
+        let clock = if settings.leases_use_wall_clock() { wall } else { monotonic };
         let of = |lock: u64, whose: ActorId, until: Time, now: Time| {
             let entry = TableEntry::new(whose.to_string());
             let entry = if lock > 0 { entry.with_version(lock) } else { entry };
             match format_time_left(until, now) {
                 Some(left) => [entry, TableEntry::new(left)],
                 None => [
-                    entry.with_emphasis(Emphasis::Divergent),
-                    TableEntry::new("expired").with_emphasis(Emphasis::Divergent),
+                    entry.emphasised(Emphasis::Divergent),
+                    TableEntry::new("expired").emphasised(Emphasis::Divergent),
                 ],
             }
         };
@@ -154,36 +154,36 @@ fn lock_holders_strip(cluster: &Cluster<'_, DistributedLock>) -> Strip {
                 });
                 let Some(lease) = &client.memory.lease else {
                     let entries =
-                        [TableEntry::default(), TableEntry::default(), status.with_emphasis(Emphasis::Faint)];
+                        [TableEntry::default(), TableEntry::default(), status.emphasised(Emphasis::Faint)];
                     return Some(TableRow::for_actor(*id, entries));
                 };
                 let number = lease.pass.fencing_token();
                 let [lock, time_left_cell] = of(number, *id, lease.until, monotonic);
                 let is_over = newest.is_some_and(|given| given.lock > number);
-                [if is_over { lock.with_emphasis(Emphasis::Divergent) } else { lock }, time_left_cell, status]
+                [if is_over { lock.emphasised(Emphasis::Divergent) } else { lock }, time_left_cell, status]
             }
         };
         Some(TableRow::for_actor(*id, [lock, time_left_cell, status]))
     });
     let legend = "The lock holder according to each lock node and client. Expired leases are outlined.";
-    Strip::table("Who has the lock", legend, ["holder", "time left", "status"], rows)
+    StatePanel::table("Who has the lock", legend, ["holder", "time left", "status"], rows)
 }
 
 fn unheld_lock_cells() -> [TableEntry; 2] {
-    [TableEntry::new("free").with_emphasis(Emphasis::Faint), TableEntry::default()]
+    [TableEntry::new("free").emphasised(Emphasis::Faint), TableEntry::default()]
 }
 
 /// A table of the stored list and the copies that are about to replace it.
-fn list_copies_strip(cluster: &Cluster<'_, DistributedLock>) -> Strip {
-    let stored = cluster.running_actors(Actor::store).next().map(|(_, store)| &store.state().list);
+fn list_copies_strip(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
+    let stored = cluster.running(Actor::store).next().map(|(_, store)| &store.state().list);
     let entries = |list: &ShoppingList| {
         let lines = (0..).zip(SHOPPING_LIST_DAYS).map(|(day, _)| {
             let line = list.get(day);
             let entry = line
                 .cloned()
-                .map_or_else(|| TableEntry::new("–").with_emphasis(Emphasis::Faint), TableEntry::new);
+                .map_or_else(|| TableEntry::new("–").emphasised(Emphasis::Faint), TableEntry::new);
             if stored.is_some_and(|stored| stored.get(day) != line) {
-                entry.with_emphasis(Emphasis::Divergent)
+                entry.emphasised(Emphasis::Divergent)
             } else {
                 entry
             }
@@ -204,5 +204,5 @@ fn list_copies_strip(cluster: &Cluster<'_, DistributedLock>) -> Strip {
     });
     let legend = "The shopping list in the store, n1, and the copies that clients are about to write. Differences \
         are outlined.";
-    Strip::table("The list", legend, SHOPPING_LIST_DAYS, rows)
+    StatePanel::table("The list", legend, SHOPPING_LIST_DAYS, rows)
 }

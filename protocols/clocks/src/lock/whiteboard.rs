@@ -42,9 +42,9 @@ struct LeaseInterval {
 struct LeaseTimelineBuilder<'a> {
     settings: &'a Settings,
     past: &'a TraceSoFar<'a>,
-    diagram: LaneDiagram,
+    diagram: Swimlanes,
     /// The actor of each lane, its current lease, and when it last sent a write.
-    actor_lease_and_write_time: Vec<(ActorId, Option<LeaseInterval>, Time)>,
+    lane_states: Vec<(ActorId, Option<LeaseInterval>, Time)>,
     highest_fencing_token: u64,
     /// The entries that a stale write erased, as in `tue tea`.
     erased_list_entries_text: &'a str,
@@ -55,20 +55,19 @@ impl<'a> LeaseTimelineBuilder<'a> {
     fn new(settings: &'a Settings, past: &'a TraceSoFar<'a>, period: (Time, Time)) -> Self {
         let cast = super::lab::actor_roles(settings);
         let clients = sim::roster::client_ids(settings.clients);
-        let actor_lease_and_write_time: Vec<ActorId> =
+        let lane_states: Vec<ActorId> =
             settings.lock_nodes().chain(clients).chain([Settings::STORE_NODE]).collect();
-        let mut diagram = LaneDiagram::new(period);
-        diagram.lanes = actor_lease_and_write_time
+        let mut diagram = Swimlanes::new(period);
+        diagram.lanes = lane_states
             .iter()
             .map(|actor| past.lane_with_downtime(&cast.kind_name_and_id(*actor), *actor, period))
             .collect();
-        let actor_lease_and_write_time =
-            actor_lease_and_write_time.into_iter().map(|actor| (actor, None, Time::ZERO)).collect();
+        let lane_states = lane_states.into_iter().map(|actor| (actor, None, Time::ZERO)).collect();
         Self {
             settings,
             past,
             diagram,
-            actor_lease_and_write_time,
+            lane_states,
             highest_fencing_token: 0,
             erased_list_entries_text: "",
             violation_note: None,
@@ -76,7 +75,7 @@ impl<'a> LeaseTimelineBuilder<'a> {
     }
 
     fn lane_index(&self, actor: ActorId) -> usize {
-        self.actor_lease_and_write_time.iter().position(|(id, ..)| *id == actor).unwrap_or(0)
+        self.lane_states.iter().position(|(id, ..)| *id == actor).unwrap_or(0)
     }
 
     fn add_fact(&mut self, at: Time, actor: ActorId, fact: &'a Fact) {
@@ -90,13 +89,7 @@ impl<'a> LeaseTimelineBuilder<'a> {
                 let note = format!(
                     "The lock service granted the lock to {client}, whose request had already outlived a whole lease."
                 );
-                self.mark_violation_instant(
-                    Invariant::ExpiredLeaseNeverGranted,
-                    lane,
-                    at,
-                    "expired grant",
-                    &note,
-                );
+                self.mark_violation(Invariant::NoExpiredLeaseGranted, lane, at, "expired grant", &note);
             }
             Fact::Votes { client } => self.draw_and_replace_lease(lane, at, lease(client, 0, ttl)),
             Fact::Holds { lock, left } => {
@@ -104,7 +97,7 @@ impl<'a> LeaseTimelineBuilder<'a> {
                 let note = format!(
                     "{actor} acquired the lock while another client's lease was still valid, so two clients hold it."
                 );
-                self.mark_violation_instant(Invariant::MutualExclusion, lane, at, "second holder", &note);
+                self.mark_violation(Invariant::MutualExclusion, lane, at, "second holder", &note);
             }
             Fact::Expired { client } => {
                 self.draw_and_replace_lease(lane, at, None);
@@ -115,12 +108,12 @@ impl<'a> LeaseTimelineBuilder<'a> {
             Fact::Freed { by, client } => {
                 self.draw_and_replace_lease(lane, at, None);
                 let note = format!("{by} released a lock that {client} held.");
-                self.mark_violation_instant(Invariant::OnlyHolderReleases, lane, at, "wrong unlock", &note);
+                self.mark_violation(Invariant::OnlyHolderReleases, lane, at, "wrong unlock", &note);
             }
             Fact::LockReleased | Fact::GaveUp { .. } | Fact::LeaseExpiryNoticed => {
                 self.draw_and_replace_lease(lane, at, None)
             }
-            Fact::Sends { .. } => self.actor_lease_and_write_time[lane].2 = at,
+            Fact::Sends { .. } => self.lane_states[lane].2 = at,
             _ => self.add_store_fact(at, lane, fact),
         }
     }
@@ -162,7 +155,7 @@ impl<'a> LeaseTimelineBuilder<'a> {
             Fact::Shown { client, lock } => {
                 self.highest_fencing_token = self.highest_fencing_token.max(*lock);
                 let note = format!("The store served {client} with a token that was never issued.");
-                self.mark_violation_instant(
+                self.mark_violation(
                     Invariant::TokenPermissionsEnforced,
                     store_lane,
                     at,
@@ -171,7 +164,7 @@ impl<'a> LeaseTimelineBuilder<'a> {
                 );
                 let note =
                     format!("The store let {client} read with token {lock} after it had seen a higher one.");
-                return self.mark_violation_instant(
+                return self.mark_violation(
                     Invariant::StaleHolderAlwaysFenced,
                     store_lane,
                     at,
@@ -182,9 +175,9 @@ impl<'a> LeaseTimelineBuilder<'a> {
             _ => return,
         };
         let from = self.lane_index(client);
-        if self.actor_lease_and_write_time[from].2 + self.settings.ttl > at {
+        if self.lane_states[from].2 + self.settings.ttl > at {
             let arrow = LaneArrow {
-                from: (from, self.actor_lease_and_write_time[from].2),
+                from: (from, self.lane_states[from].2),
                 to: (store_lane, at),
                 item: DiagramItem::new("", item.style),
             };
@@ -192,13 +185,7 @@ impl<'a> LeaseTimelineBuilder<'a> {
         }
         self.diagram.lanes[store_lane].points.push((at, item));
         let note = format!("The store accepted a write that {client}'s token does not allow.");
-        self.mark_violation_instant(
-            Invariant::TokenPermissionsEnforced,
-            store_lane,
-            at,
-            "not authorised",
-            &note,
-        );
+        self.mark_violation(Invariant::TokenPermissionsEnforced, store_lane, at, "not authorised", &note);
     }
 
     fn record_accepted_write(&mut self, client: ActorId, entry: &str, token: u64) -> DiagramItem {
@@ -215,14 +202,7 @@ impl<'a> LeaseTimelineBuilder<'a> {
     }
 
     /// Marks a lane at an instant, if that is when the invariant was violated.
-    fn mark_violation_instant(
-        &mut self,
-        invariant: Invariant,
-        lane: usize,
-        at: Time,
-        label: &str,
-        note: &str,
-    ) {
+    fn mark_violation(&mut self, invariant: Invariant, lane: usize, at: Time, label: &str, note: &str) {
         if self.past.violation().is_some_and(|it| it.at == at && it.id == invariant.name()) {
             self.diagram.lanes[lane].points.push((at, DiagramItem::new(label, ItemStyle::Violation)));
             self.violation_note = Some(DiagramItem::new(note, ItemStyle::Violation));
@@ -231,7 +211,7 @@ impl<'a> LeaseTimelineBuilder<'a> {
 
     /// Draws a lane's current lease, which ends at `at`, and starts the next.
     fn draw_and_replace_lease(&mut self, lane: usize, at: Time, next: Option<LeaseInterval>) {
-        let (actor, lease, _) = &mut self.actor_lease_and_write_time[lane];
+        let (actor, lease, _) = &mut self.lane_states[lane];
         if let Some(lease) = std::mem::replace(lease, next) {
             draw_lease(&mut self.diagram.lanes[lane], *actor, lease, at);
         }
@@ -239,7 +219,7 @@ impl<'a> LeaseTimelineBuilder<'a> {
 
     fn into_panel(mut self) -> Panel {
         let now = self.past.now();
-        for ((actor, lease, _), lane) in self.actor_lease_and_write_time.iter().zip(&mut self.diagram.lanes) {
+        for ((actor, lease, _), lane) in self.lane_states.iter().zip(&mut self.diagram.lanes) {
             let Some(lease) = *lease else { continue };
             draw_lease(lane, *actor, lease, now);
             if lease.expires_at > now {
@@ -274,7 +254,7 @@ fn draw_lease(
 
 fn store_panel(cluster: &Cluster<'_, DistributedLock>, erased: &str) -> Panel {
     let mut card =
-        GraphCard::new(DiagramItem::new("store n1", ItemStyle::Plain).select_on_click(Settings::STORE_NODE));
+        GraphCard::new(DiagramItem::new("store n1", ItemStyle::Plain).selecting(Settings::STORE_NODE));
     let settings = cluster.settings;
     if let Some(Actor::Store(store)) = cluster.actor_state(Settings::STORE_NODE) {
         for (day, name) in (0..).zip(SHOPPING_LIST_DAYS) {
@@ -292,8 +272,7 @@ fn store_panel(cluster: &Cluster<'_, DistributedLock>, erased: &str) -> Panel {
         card.lines
             .push(DiagramItem::new(if is_fenced { &check } else { "no fencing check" }, ItemStyle::Pending));
     } else {
-        card.heading =
-            DiagramItem::new("store n1 is down", ItemStyle::Down).select_on_click(Settings::STORE_NODE);
+        card.heading = DiagramItem::new("store n1 is down", ItemStyle::Down).selecting(Settings::STORE_NODE);
     }
     Panel::new("Protected data", Diagram::Graph(Graph { cards: vec![card], ..Graph::default() }))
 }

@@ -11,7 +11,7 @@ use super::message::{ChannelPayload, ClientRequest, Message, Response, SnapshotI
 use super::{Context, Event, Fact, Timer};
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::ordered::{SortedMap, SortedSet};
 use std::sync::Arc;
 
@@ -33,7 +33,7 @@ pub struct GlobalSnapshot {
     /// The reports received so far: each node's balance, and the money in flight to it.
     pub parts: SortedMap<ActorId, (u64, u64)>,
     /// The clients waiting for the result, with their request numbers.
-    waiting_clients_and_request_numbers: Vec<(ActorId, u64)>,
+    waiting_requests: Vec<(ActorId, u64)>,
 }
 
 impl GlobalSnapshot {
@@ -155,11 +155,7 @@ impl BankBranch {
         let is_short = self.account < coins;
         context.rule("transfer", || {
             let decision = if is_short { "declines to send" } else { "sends" };
-            format!(
-                "{decision} {} to {to}, out of a balance of {}",
-                count_with_noun(coins, "coin"),
-                self.account
-            )
+            format!("{decision} {} to {to}, out of a balance of {}", pluralize(coins, "coin"), self.account)
         });
         if is_short {
             context.report_fact(Fact::Short { coins });
@@ -262,7 +258,7 @@ impl BankBranch {
                     ", but leaves the money out of the snapshot although that channel's marker is still due"
                 }
             };
-            format!("credits {} from {from}{in_flight}", count_with_noun(coins, "coin"))
+            format!("credits {} from {from}{in_flight}", pluralize(coins, "coin"))
         });
         // Money sent before the sender recorded its state and received after this node did was in flight.
         let recording = self.recordings.values_mut().filter(|recording| recording.open.contains(&from));
@@ -281,7 +277,7 @@ impl BankBranch {
                     "adds {client} to the clients waiting for snapshot {id}, which is already in progress"
                 )
             });
-            return running.waiting_clients_and_request_numbers.push((client, request_number));
+            return running.waiting_requests.push((client, request_number));
         }
         self.initiated_snapshot_count += 1;
         let snapshot = SnapshotId { by: context.me(), number: self.initiated_snapshot_count };
@@ -289,7 +285,7 @@ impl BankBranch {
         self.running = Some(GlobalSnapshot {
             id: snapshot,
             parts: SortedMap::new(),
-            waiting_clients_and_request_numbers: vec![(client, request_number)],
+            waiting_requests: vec![(client, request_number)],
         });
         let just_asks = context.settings().potholes.just_ask;
         context.rule("initiate", || {
@@ -340,7 +336,7 @@ impl BankBranch {
         } else {
             self.send_on_all_channels(&ChannelPayload::Marker(snapshot), context);
         }
-        self.report_recording_if_complete(snapshot, context);
+        self.report_if_recorded(snapshot, context);
     }
 
     /// Whether any recording is still waiting for a marker.
@@ -363,18 +359,15 @@ impl BankBranch {
         if recording.open.remove(&from) {
             let coins = recording.channels.get(&from).copied().unwrap_or(0);
             context.rule("marker", || {
-                format!(
-                    "stops recording the channel from {from}, which carried {}",
-                    count_with_noun(coins, "coin")
-                )
+                format!("stops recording the channel from {from}, which carried {}", pluralize(coins, "coin"))
             });
             context.report_fact(Fact::Closes { snapshot, from, coins, waits: self.is_awaiting_markers() });
         }
-        self.report_recording_if_complete(snapshot, context);
+        self.report_if_recorded(snapshot, context);
     }
 
     /// Sends the local recording to the initiator, if markers have arrived on all channels.
-    fn report_recording_if_complete(&mut self, snapshot: SnapshotId, context: &mut Context<'_>) {
+    fn report_if_recorded(&mut self, snapshot: SnapshotId, context: &mut Context<'_>) {
         if self.recordings.get(&snapshot).is_none_or(|recording| !recording.open.is_empty()) {
             return;
         }
@@ -408,7 +401,7 @@ impl BankBranch {
         let (accounts, channels) = taken.balance_and_in_flight_totals();
         context.rule("complete", || format!("adds up {accounts} in balances and {channels} in flight"));
         context.report_fact(Fact::Taken { snapshot, accounts, channels });
-        for (client, number) in std::mem::take(&mut taken.waiting_clients_and_request_numbers) {
+        for (client, number) in std::mem::take(&mut taken.waiting_requests) {
             self.reply_to_client(client, number, Response::Total(accounts + channels), context);
         }
         self.taken = Some(taken);

@@ -4,7 +4,7 @@ use super::message::{ClientRequest, Message, Response};
 use super::settings::Settings;
 use super::{ChandyLamport, Context, Fact, Timer};
 use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, parse_node_id, random_among, truncate_for_error};
+use sim::client::{Client, OpenRequest, Requests, excerpt, parse_node, random_among};
 use sim::rand::RngExt;
 use sim::timeline_data::{OperationOutcome, OperationRecord, Value};
 use sim::{ActorId, Message as _, OperationId, Span};
@@ -15,9 +15,9 @@ const MAX_TRANSFER_COINS: u64 = 30;
 
 /// An operation and the node to send it to. If `node` is `None`, a random node is used.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct RequestWithTargetBranch {
-    pub ask: ClientRequest,
-    pub node: Option<ActorId>,
+pub struct TargetedRequest {
+    pub request: ClientRequest,
+    pub target_branch: Option<ActorId>,
 }
 
 /// A client, which has no state beyond its open request.
@@ -26,15 +26,15 @@ pub struct BankClient;
 
 impl Requests for BankClient {
     type Protocol = ChandyLamport;
-    type Request = RequestWithTargetBranch;
+    type Request = TargetedRequest;
 
     sim::default_pacing!(Timer, Settings);
 
-    fn read(verb: &str, args: &[Arc<str>]) -> Result<RequestWithTargetBranch, String> {
+    fn read(verb: &str, args: &[Arc<str>]) -> Result<TargetedRequest, String> {
         parse_user_command(verb, args)
     }
 
-    fn choose(_: &mut Client<Self>, context: &mut Context<'_>) -> Option<RequestWithTargetBranch> {
+    fn choose(_: &mut Client<Self>, context: &mut Context<'_>) -> Option<TargetedRequest> {
         let snapshots = context.settings().snapshots;
         let mut draw = context.new_rng();
         let (kind, coins) = (draw.random_range(0..100), draw.random_range(1..=MAX_TRANSFER_COINS));
@@ -43,22 +43,18 @@ impl Requests for BankClient {
             let to = random_node(context, Some(node));
             // A single node has no other node to send money to.
             if to != node {
-                return Some(RequestWithTargetBranch {
-                    ask: ClientRequest::Send { coins, to },
-                    node: Some(node),
+                return Some(TargetedRequest {
+                    request: ClientRequest::Send { coins, to },
+                    target_branch: Some(node),
                 });
             }
         }
-        Some(RequestWithTargetBranch { ask: ClientRequest::Snapshot, node: Some(node) })
+        Some(TargetedRequest { request: ClientRequest::Snapshot, target_branch: Some(node) })
     }
 
-    fn begin(
-        &mut self,
-        request: &RequestWithTargetBranch,
-        context: &mut Context<'_>,
-    ) -> (OperationId, ActorId) {
-        let (ask, nodes) = (&request.ask, context.settings().nodes);
-        let named = request.node.filter(|node| node.number() <= nodes);
+    fn begin(&mut self, request: &TargetedRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
+        let (ask, nodes) = (&request.request, context.settings().nodes);
+        let named = request.target_branch.filter(|node| node.number() <= nodes);
         let node = named.unwrap_or_else(|| random_node(context, None));
         let input = match ask {
             ClientRequest::Send { coins, to } => vec![node.into(), Value::Actor(*to), (*coins).into()],
@@ -69,18 +65,19 @@ impl Requests for BankClient {
 
     fn send(
         &mut self,
-        open: &mut OpenRequest<RequestWithTargetBranch>,
+        open: &mut OpenRequest<TargetedRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
-        let (text, node, ask) = (open.request.ask.label().into(), open.node, open.request.ask.clone());
+        let (text, node, ask) =
+            (open.request.request.label().into(), open.node, open.request.request.clone());
         context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
         context.send(node, Message::Request { number: open.number, ask });
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<RequestWithTargetBranch>, context: &mut Context<'_>) {
-        context.report_fact(Fact::GaveUp { text: open.request.ask.label().into() });
+    fn gave_up(&mut self, open: &OpenRequest<TargetedRequest>, context: &mut Context<'_>) {
+        context.report_fact(Fact::GaveUp { text: open.request.request.label().into() });
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
@@ -94,9 +91,9 @@ impl Requests for BankClient {
             }
             Response::Total(coins) => (OperationOutcome::Ok, Some(Value::from(coins))),
         };
-        let text = open.request.ask.label().into();
+        let text = open.request.request.label().into();
         context.report_fact(Fact::Answered { text, answer: response.into(), node: from });
-        client.record_response_and_finish_request(open.id, outcome, output, from, context);
+        client.complete_request(open.id, outcome, output, from, context);
     }
 }
 
@@ -107,33 +104,28 @@ fn random_node(context: &mut Context<'_>, except: Option<ActorId>) -> ActorId {
 }
 
 /// Parses `20 from n1 to n2` or `20 n1 n2` for a transfer, or `at n1` for a snapshot.
-fn parse_user_command(verb: &str, args: &[Arc<str>]) -> Result<RequestWithTargetBranch, String> {
+fn parse_user_command(verb: &str, args: &[Arc<str>]) -> Result<TargetedRequest, String> {
     let args: Vec<&str> =
         args.iter().map(|word| &**word).filter(|word| !matches!(*word, "→" | "at")).collect();
     if verb == "snapshot" {
         return match args[..] {
-            [] => Ok(RequestWithTargetBranch { ask: ClientRequest::Snapshot, node: None }),
+            [] => Ok(TargetedRequest { request: ClientRequest::Snapshot, target_branch: None }),
             [at] => {
-                Ok(RequestWithTargetBranch { ask: ClientRequest::Snapshot, node: Some(parse_node_id(at)?) })
+                Ok(TargetedRequest { request: ClientRequest::Snapshot, target_branch: Some(parse_node(at)?) })
             }
             _ => Err("snapshot takes a client and an optional node, as in “snapshot c1 at n1”".to_owned()),
         };
     }
     let (coins, from, to) = match args[..] {
-        [coins, "from", from, "to", to] | [coins, from, to] => {
-            (coins, parse_node_id(from)?, parse_node_id(to)?)
-        }
+        [coins, "from", from, "to", to] | [coins, from, to] => (coins, parse_node(from)?, parse_node(to)?),
         _ => return Err("send needs an amount and two nodes, as in “send c1 20 from n1 to n2”".to_owned()),
     };
     match coins.parse::<u64>() {
         _ if from == to => Err(format!("{from} cannot send money to itself")),
         Ok(coins) if (1..=1_000_000).contains(&coins) => {
-            Ok(RequestWithTargetBranch { ask: ClientRequest::Send { coins, to }, node: Some(from) })
+            Ok(TargetedRequest { request: ClientRequest::Send { coins, to }, target_branch: Some(from) })
         }
-        _ => Err(format!(
-            "“{}” is not a valid amount. Use a whole number from 1 to 1000000",
-            truncate_for_error(coins)
-        )),
+        _ => Err(format!("“{}” is not a valid amount. Use a whole number from 1 to 1000000", excerpt(coins))),
     }
 }
 
@@ -151,7 +143,7 @@ pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
 mod tests {
     use super::*;
 
-    fn request(verb: &str, words: &str) -> Result<RequestWithTargetBranch, String> {
+    fn request(verb: &str, words: &str) -> Result<TargetedRequest, String> {
         parse_user_command(verb, &words.split_whitespace().map(Into::into).collect::<Vec<_>>())
     }
 
@@ -162,17 +154,17 @@ mod tests {
             let ask = ClientRequest::Send { coins: 20, to: n2 };
             assert_eq!(
                 request("send", words),
-                Ok(RequestWithTargetBranch { ask, node: Some(n1) }),
+                Ok(TargetedRequest { request: ask, target_branch: Some(n1) }),
                 "{words}"
             );
         }
         assert_eq!(
             request("snapshot", "at n1"),
-            Ok(RequestWithTargetBranch { ask: ClientRequest::Snapshot, node: Some(n1) })
+            Ok(TargetedRequest { request: ClientRequest::Snapshot, target_branch: Some(n1) })
         );
         assert_eq!(
             request("snapshot", ""),
-            Ok(RequestWithTargetBranch { ask: ClientRequest::Snapshot, node: None })
+            Ok(TargetedRequest { request: ClientRequest::Snapshot, target_branch: None })
         );
     }
 

@@ -2,10 +2,10 @@
 //! read them.
 
 use super::message::SnapshotId;
-use super::names::display_text_for_hashed;
+use super::names::modernize_wording;
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::timeline_data::{Role, RoleCategory};
 use std::sync::Arc;
 
@@ -15,31 +15,31 @@ pub(super) const RECORDING_BRANCH_ROLE: Role = Role::new(RoleCategory::Candidate
 /// An event in a snapshot run. `waits` says whether the node is still waiting for markers of any snapshot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
-    #[says("{me} starts with a balance of {}", count_with_noun(*coins, "coin"))]
+    #[says("{me} starts with a balance of {}", pluralize(*coins, "coin"))]
     #[role(BANK_BRANCH_ROLE)]
     #[minor]
     Opens { coins: u64 },
-    #[says("{me} sends {} to {to}", count_with_noun(*coins, "coin"))]
+    #[says("{me} sends {} to {to}", pluralize(*coins, "coin"))]
     Paid { coins: u64, to: ActorId },
-    #[says("{me} receives {} from {from}", count_with_noun(*coins, "coin"))]
+    #[says("{me} receives {} from {from}", pluralize(*coins, "coin"))]
     Got { coins: u64, from: ActorId },
-    #[says("{me} declines a transfer of {} because its balance is too low", count_with_noun(*coins, "coin"))]
+    #[says("{me} declines a transfer of {} because its balance is too low", pluralize(*coins, "coin"))]
     Short { coins: u64 },
     #[says("{me} initiates snapshot {snapshot}")]
     #[values(snapshot.to_string())]
     #[matters]
     Begins { snapshot: SnapshotId },
-    #[says("{me} records a balance of {} for snapshot {snapshot}", count_with_noun(*coins, "coin"))]
+    #[says("{me} records a balance of {} for snapshot {snapshot}", pluralize(*coins, "coin"))]
     #[values(coins, snapshot.to_string())]
     #[role(if *waits { RECORDING_BRANCH_ROLE } else { BANK_BRANCH_ROLE })]
     Records { snapshot: SnapshotId, coins: u64, waits: bool },
     /// A node finished recording the channel from `from`, with `coins` in flight.
-    #[says("{me} records {} in flight from {from} for snapshot {snapshot}", count_with_noun(*coins, "coin"))]
+    #[says("{me} records {} in flight from {from} for snapshot {snapshot}", pluralize(*coins, "coin"))]
     #[values(coins, from)]
     #[role(if *waits { RECORDING_BRANCH_ROLE } else { BANK_BRANCH_ROLE })]
     #[minor]
     Closes { snapshot: SnapshotId, from: ActorId, coins: u64, waits: bool },
-    #[says("snapshot {snapshot} completes with a total of {}{}", count_with_noun(accounts + channels, "coin"), match channels {
+    #[says("snapshot {snapshot} completes with a total of {}{}", pluralize(accounts + channels, "coin"), match channels {
         0 => String::new(),
         _ => format!(", including {channels} in flight"),
     })]
@@ -54,7 +54,7 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId },
     #[says("{me} retries the request “{text}” at {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{me} receives “{}” from {node} in response to “{text}”", display_text_for_hashed(answer))]
+    #[says("{me} receives “{}” from {node} in response to “{text}”", modernize_wording(answer))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
     #[says("{me} gives up on the request “{text}” without knowing its outcome")]

@@ -2,7 +2,7 @@
 
 use super::measure::measure;
 use sim::Span;
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 
 const MARKER_COUNT_CURVE_NAME: &str = "markers";
@@ -18,13 +18,13 @@ sim::figures! {
         x: Axis::linear("nodes", ""),
         y: Axis::linear("markers", ""),
         published: &[ReferenceCurve { name: MARKER_COUNT_CURVE_NAME, points: CHANNELS_BY_NODE_COUNT }],
-        ours: FigureComputationMethod::Computed { names: &[MARKER_COUNT_CURVE_NAME], parts: 7, part: marker_count_points },
+        ours: FigureMethod::Computed { names: &[MARKER_COUNT_CURVE_NAME], parts: 7, part: marker_count_points },
         tolerance: "equal",
     }
 }
 
 /// Counts the markers sent for one snapshot among `part + 2` nodes.
-fn marker_count_points(part: u32) -> Vec<CurveIndexAndPoint> {
+fn marker_count_points(part: u32) -> Vec<CurvePoint> {
     let nodes = part + 2;
     let measures = Experiment::new(&super::LAB)
         .set(&format!("load=off nodes={nodes}"))

@@ -16,14 +16,14 @@ pub enum Invariant {
     SnapshotCompletionObserved,
     /// A snapshot records money in flight on a channel.
     #[sometimes("money is on its way")]
-    InFlightMoneyRecordingObserved,
+    InFlightMoneyObserved,
     /// A snapshot starts while another snapshot is still in progress.
     #[sometimes("two snapshots at once")]
     ConcurrentSnapshotsObserved,
     /// A snapshot records a combination of balances that could have occurred, but never existed at any one instant
     /// (Chandy and Lamport 1985, section 4).
     #[sometimes("the recorded state never was")]
-    NeverExistingStateObserved,
+    HypotheticalStateObserved,
     /// A message arrives ahead of an earlier message that was lost or delayed.
     #[sometimes("a message is taken late", when = Fact::Waited { .. })]
     OutOfOrderArrivalObserved,

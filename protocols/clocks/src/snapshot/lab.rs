@@ -20,17 +20,13 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request(
         "send",
         "send c1 20 from n1 to n2",
         "The client asks one node to transfer money to another.",
     ),
-    LabCommandSpec::client_request(
-        "snapshot",
-        "snapshot c1 at n1",
-        "The client asks a node to initiate a snapshot.",
-    ),
+    CommandSpec::request("snapshot", "snapshot c1 at n1", "The client asks a node to initiate a snapshot."),
 ];
 
 /// The faults that the algorithm tolerates, and that chaos mode injects. The paper assumes that processes do
@@ -45,15 +41,11 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);
     let mut claims = vec![always(Invariant::ConsistentCut), always(Invariant::MoneyConserved)];
     if settings.clients_wait_long_enough() && settings.can_keep_up_with_load() {
-        claims.push(GuaranteeClaim::progress_after_healing(settings.recovery_time_bound(), false, faults));
+        claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, faults));
     }
     claims
 }
 
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
-    ActorRoster::default().with_actor_kind(
-        "bank branch",
-        ActorIcon::Bank,
-        &roster::node_ids(1, settings.nodes),
-    )
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
+    Roster::default().with_kind("bank branch", ActorIcon::Bank, &roster::node_ids(1, settings.nodes))
 }

@@ -1,9 +1,9 @@
 //! The messages on the channels between nodes, and between clients and nodes.
 
-use super::names::display_text_for_hashed;
+use super::names::modernize_wording;
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::{count_with_noun, join_or};
+use sim::kit::{join_or, pluralize};
 use std::sync::Arc;
 
 /// A snapshot ID: the initiator and its sequence number, starting at 1.
@@ -18,7 +18,7 @@ pub struct SnapshotId {
 /// The payload of a message on a channel.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum ChannelPayload {
-    #[says("{}", count_with_noun(*coins, "coin"))]
+    #[says("{}", pluralize(*coins, "coin"))]
     Money { coins: u64 },
     /// Separates the channel's messages from before the snapshot from those after it.
     #[says("marker {it}")]
@@ -84,8 +84,8 @@ pub enum Message {
     #[detail("request {number}: {}", ask.label())]
     #[asks]
     Request { number: u64, ask: ClientRequest },
-    #[says("{}", display_text_for_hashed(&answer.label()))]
-    #[detail("response to request {number}: {}", display_text_for_hashed(&answer.label()))]
+    #[says("{}", modernize_wording(&answer.label()))]
+    #[detail("response to request {number}: {}", modernize_wording(&answer.label()))]
     Reply { number: u64, answer: Response },
 }
 

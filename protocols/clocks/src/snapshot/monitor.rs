@@ -8,8 +8,8 @@ use super::invariants::Invariant;
 use super::message::SnapshotId;
 use super::settings::Settings;
 use super::{Actor, ChandyLamport};
-use sim::kit::count_with_noun;
 use sim::kit::monitor::push_bounded;
+use sim::kit::pluralize;
 use sim::ordered::SortedMap;
 use sim::protocol::MonitorReport;
 use sim::{ActorId, Parameters, Time};
@@ -31,7 +31,7 @@ struct TrackedSnapshot {
     /// The channel states that the snapshot recorded.
     money_recorded_in_flight: MoneyPerChannel,
     /// The number of balance changes before the first node recorded its state.
-    balance_change_count_at_start: u64,
+    balance_version_at_start: u64,
 }
 
 /// Checks that every snapshot is a consistent cut and has the correct total.
@@ -46,7 +46,7 @@ pub struct Monitor {
     /// All balances after each of the latest changes.
     past_balances: VecDeque<Arc<SortedMap<ActorId, u64>>>,
     /// How many times any balance has changed so far.
-    balance_change_count: u64,
+    balance_version: u64,
 }
 
 /// The maximum number of past states that the monitor retains.
@@ -87,10 +87,8 @@ impl sim::Monitor<ChandyLamport> for Monitor {
                 *self.money_received.entry((*from, actor)).or_default() += coins;
                 self.set_balance(actor, self.balance_of(actor) + coins);
             }
-            Fact::Begins { .. } => report.report_goal_reached_if(
-                !self.open_snapshots.is_empty(),
-                Invariant::ConcurrentSnapshotsObserved,
-            ),
+            Fact::Begins { .. } => report
+                .goal_reached_if(!self.open_snapshots.is_empty(), Invariant::ConcurrentSnapshotsObserved),
             Fact::Records { snapshot, coins, .. } => self.on_state_recorded(actor, *snapshot, *coins),
             Fact::Closes { snapshot, from, coins, .. } => {
                 if let Some(tracked) = Arc::make_mut(&mut self.open_snapshots).get_mut(snapshot) {
@@ -116,7 +114,7 @@ impl Monitor {
 
     fn set_balance(&mut self, node: ActorId, coins: u64) {
         self.balances.insert(node, coins);
-        self.balance_change_count += 1;
+        self.balance_version += 1;
         push_bounded(&mut self.past_balances, Arc::new(self.balances.clone()), MAX_PAST_BALANCE_STATES);
     }
 
@@ -126,7 +124,7 @@ impl Monitor {
             snapshots.pop_first();
         }
         let new = || TrackedSnapshot {
-            balance_change_count_at_start: self.balance_change_count,
+            balance_version_at_start: self.balance_version,
             ..TrackedSnapshot::default()
         };
         let tracked = snapshots.entry(snapshot).or_insert_with(new);
@@ -143,10 +141,10 @@ impl Monitor {
 
     fn check_completed_snapshot(&mut self, snapshot: SnapshotId, total: u64, report: &mut MonitorReport) {
         let Some(tracked) = Arc::make_mut(&mut self.open_snapshots).remove(&snapshot) else { return };
-        report.report_goal_reached(Invariant::SnapshotCompletionObserved);
-        report.report_goal_reached_if(
+        report.goal_reached(Invariant::SnapshotCompletionObserved);
+        report.goal_reached_if(
             tracked.money_recorded_in_flight.values().any(|coins| *coins > 0),
-            Invariant::InFlightMoneyRecordingObserved,
+            Invariant::InFlightMoneyObserved,
         );
         for from in &self.nodes {
             for to in self.nodes.iter().filter(|to| *to != from) {
@@ -158,41 +156,41 @@ impl Monitor {
                 if sent < got {
                     let sentence = format!(
                         "snapshot {snapshot} shows that {to} received {} from {from}, but that {from} sent {}",
-                        count_with_noun(got, "coin"),
+                        pluralize(got, "coin"),
                         if sent == 0 { "none".to_owned() } else { format!("only {sent}") }
                     );
-                    report.report_violation(Invariant::ConsistentCut, sentence);
+                    report.violation(Invariant::ConsistentCut, sentence);
                 } else if sent - got != recorded {
                     let sentence = format!(
                         "snapshot {snapshot} records {} in flight from {from} to {to}, but the true amount was {}",
-                        count_with_noun(recorded, "coin"),
+                        pluralize(recorded, "coin"),
                         sent - got
                     );
-                    report.report_violation(Invariant::ConsistentCut, sentence);
+                    report.violation(Invariant::ConsistentCut, sentence);
                 }
             }
         }
-        report.report_violation_if(total != self.total_money, Invariant::MoneyConserved, || {
-            let (shown, actual) = (count_with_noun(total, "coin"), self.total_money);
+        report.violation_if(total != self.total_money, Invariant::MoneyConserved, || {
+            let (shown, actual) = (pluralize(total, "coin"), self.total_money);
             format!("snapshot {snapshot} shows a total of {shown}, but the system holds {actual}")
         });
-        self.report_if_state_never_existed(&tracked, report);
+        self.report_if_never_existed(&tracked, report);
     }
 
-    /// Reports the `NeverExistingStateObserved` coverage goal if the recorded balances never all held at one instant during the
+    /// Reports the `HypotheticalStateObserved` coverage goal if the recorded balances never all held at one instant during the
     /// snapshot.
-    fn report_if_state_never_existed(&self, tracked: &TrackedSnapshot, report: &mut MonitorReport) {
+    fn report_if_never_existed(&self, tracked: &TrackedSnapshot, report: &mut MonitorReport) {
         // One state per change since the snapshot began, plus the state before them.
-        let wanted = self.balance_change_count - tracked.balance_change_count_at_start + 1;
+        let wanted = self.balance_version - tracked.balance_version_at_start + 1;
         if wanted <= self.past_balances.len() as u64 {
             let mut states = self
                 .past_balances
                 .iter()
                 .rev()
                 .take(usize::try_from(wanted).unwrap_or(MAX_PAST_BALANCE_STATES));
-            report.report_goal_reached_if(
+            report.goal_reached_if(
                 !states.any(|accounts| **accounts == tracked.recorded_balances),
-                Invariant::NeverExistingStateObserved,
+                Invariant::HypotheticalStateObserved,
             );
         }
     }

@@ -4,8 +4,8 @@ use sim::names::{DisplayNames, Name};
 use std::borrow::Cow;
 
 /// Returns the display wording of a text that must stay as it is because it is hashed.
-pub(super) fn display_text_for_hashed(text: &str) -> Cow<'_, str> {
-    DisplayNames::new(NAMES).modernize_legacy_wording(text)
+pub(super) fn modernize_wording(text: &str) -> Cow<'_, str> {
+    DisplayNames::new(NAMES).current_wording(text)
 }
 
 pub(super) const NAMES: &[Name] = &[
@@ -23,18 +23,17 @@ pub(super) const NAMES: &[Name] = &[
     Name::guarantee("consistent-cut", "Consistent cut", "Inconsistent snapshot"),
     Name::guarantee("conservation", "Conservation of money", "Snapshot has the wrong total"),
     // Coverage goals
-    Name::coverage_goal("a snapshot is taken", "A snapshot completes").with_alias("snapshot-completes"),
-    Name::coverage_goal("money is on its way", "Money is in flight").with_alias("money-in-flight"),
-    Name::coverage_goal("two snapshots at once", "Two snapshots overlap").with_alias("two-snapshots-overlap"),
-    Name::coverage_goal("the recorded state never was", "A snapshot differs from every instantaneous state")
+    Name::goal("a snapshot is taken", "A snapshot completes").with_alias("snapshot-completes"),
+    Name::goal("money is on its way", "Money is in flight").with_alias("money-in-flight"),
+    Name::goal("two snapshots at once", "Two snapshots overlap").with_alias("two-snapshots-overlap"),
+    Name::goal("the recorded state never was", "A snapshot differs from every instantaneous state")
         .with_alias("recorded-state-never-existed"),
-    Name::coverage_goal("a message is taken late", "A message arrives out of order")
+    Name::goal("a message is taken late", "A message arrives out of order")
         .with_alias("message-arrives-out-of-order"),
-    Name::coverage_goal("there is too little to send", "A transfer is declined")
-        .with_alias("transfer-declined"),
-    Name::coverage_goal("a request is known by its number", "A duplicate request is detected")
+    Name::goal("there is too little to send", "A transfer is declined").with_alias("transfer-declined"),
+    Name::goal("a request is known by its number", "A duplicate request is detected")
         .with_alias("duplicate-request-detected"),
-    Name::coverage_goal("a client gives up", "A client gives up"),
+    Name::goal("a client gives up", "A client gives up"),
     // Measures
     Name::measure("snapshots", "Completed snapshots"),
     Name::measure("snapshot_time", "Mean snapshot duration"),
@@ -79,20 +78,20 @@ pub(super) const NAMES: &[Name] = &[
     // Timers and commands
     Name::timer("resend", "retransmission"),
     Name::timer("late", "late-marker"),
-    Name::lab_command(
+    Name::command(
         "send",
         "Transfer",
         "{who} requests a transfer of {1} from {3} to {5} | {who} requests a transfer of {1} from {3} | {who} requests a transfer of {rest}",
     ),
-    Name::lab_command(
+    Name::command(
         "snapshot",
         "Take a snapshot",
         "{who} requests a snapshot {rest} | {who} requests a snapshot",
     ),
     // Released wording that is hashed, is an ID or can be matched by goals
-    Name::reworded_text("{} in all", "total {}"),
-    Name::reworded_text("too little", "insufficient funds"),
-    Name::reworded_text("{}: {} and {} on their way", "snapshot {1}: balance {2}, with {3} in flight"),
-    Name::reworded_text("on its way", "in flight"),
-    Name::reworded_text("refused or given up", "rejected or abandoned"),
+    Name::reworded("{} in all", "total {}"),
+    Name::reworded("too little", "insufficient funds"),
+    Name::reworded("{}: {} and {} on their way", "snapshot {1}: balance {2}, with {3} in flight"),
+    Name::reworded("on its way", "in flight"),
+    Name::reworded("refused or given up", "rejected or abandoned"),
 ];

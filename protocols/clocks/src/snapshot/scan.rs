@@ -9,7 +9,7 @@ pub(super) fn find_violations(
     cluster: &Cluster<'_, ChandyLamport>,
 ) -> impl Iterator<Item = (Invariant, String)> {
     let total = cluster.settings.total_money();
-    let taken = cluster.running_actors(Actor::branch).filter_map(|(_, branch)| branch.taken.as_ref());
+    let taken = cluster.running(Actor::branch).filter_map(|(_, branch)| branch.taken.as_ref());
     taken.filter_map(move |taken| {
         let (accounts, channels) = taken.balance_and_in_flight_totals();
         let sentence = || format!("snapshot {} shows {accounts} in accounts and {channels} in flight, but the system holds {total}", taken.id);

@@ -5,14 +5,14 @@ use super::branch::{BankBranch, GlobalSnapshot};
 use super::{Actor, ChandyLamport, fact};
 use sim::Message as _;
 use sim::kit::inspector::*;
-use sim::kit::{count_with_noun, join_with};
+use sim::kit::{join_with, pluralize};
 use sim::view::Gauge;
 use std::fmt::Write;
 
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &(), view: &mut ActorView) {
     match state {
         Some(Actor::Branch(branch)) => describe_branch(branch, view),
-        Some(Actor::Client(client)) => client.fill_view(view, |request| request.ask.label()),
+        Some(Actor::Client(client)) => client.fill_view(view, |request| request.request.label()),
         None => {}
     }
 }
@@ -20,7 +20,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &(), view: &m
 fn describe_branch(branch: &BankBranch, view: &mut ActorView) {
     let recording: Vec<String> = branch.recordings.keys().map(ToString::to_string).collect();
     view.role = Some(if recording.is_empty() { fact::BANK_BRANCH_ROLE } else { fact::RECORDING_BRANCH_ROLE });
-    view.headline = format!("Holds {}", count_with_noun(branch.account, "coin"));
+    view.headline = format!("Holds {}", pluralize(branch.account, "coin"));
     if !recording.is_empty() {
         let _ = write!(view.headline, ", recording snapshot {}", recording.join(", "));
     }
@@ -35,7 +35,7 @@ fn describe_branch(branch: &BankBranch, view: &mut ActorView) {
         view.add_field("recorded", "recorded state", value, "records");
     }
     let part_count = branch.running.as_ref().map(|running| running.parts.len());
-    view.optional_field("parts", "local states collected", part_count, "begins");
+    view.add_field_if_some("parts", "local states collected", part_count, "begins");
     if let Some(taken) = &branch.taken {
         let (accounts, channels) = taken.balance_and_in_flight_totals();
         view.add_field("total", "total in latest snapshot", accounts + channels, "taken");
@@ -45,27 +45,27 @@ fn describe_branch(branch: &BankBranch, view: &mut ActorView) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, ChandyLamport>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, ChandyLamport>) -> Vec<StatePanel> {
     vec![balances_strip(cluster), total_money_strip(cluster)]
 }
 
 /// A table of the current balances, with a further column for each snapshot.
-fn balances_strip(cluster: &Cluster<'_, ChandyLamport>) -> Strip {
+fn balances_strip(cluster: &Cluster<'_, ChandyLamport>) -> StatePanel {
     let taken: Vec<&GlobalSnapshot> =
-        cluster.running_actors(Actor::branch).filter_map(|(_, branch)| branch.taken.as_ref()).collect();
+        cluster.running(Actor::branch).filter_map(|(_, branch)| branch.taken.as_ref()).collect();
     let running: Vec<_> =
-        cluster.running_actors(Actor::branch).filter_map(|(_, branch)| branch.running.as_ref()).collect();
+        cluster.running(Actor::branch).filter_map(|(_, branch)| branch.running.as_ref()).collect();
     let mut columns = vec!["now".to_owned()];
     columns.extend(running.iter().map(|running| format!("recording {}", running.id)));
     columns.extend(taken.iter().map(|taken| format!("snapshot {}", taken.id)));
-    let rows = cluster.running_actors(Actor::branch).map(|(id, branch)| {
+    let rows = cluster.running(Actor::branch).map(|(id, branch)| {
         let mut entries = vec![TableEntry::new(branch.account.to_string())];
         entries.extend(running.iter().map(|running| {
             let recording = branch.recordings.get(&running.id);
             let recorded = recording.map(|recording| (recording.account, recording.channels.values().sum()));
             let part = running.parts.get(&id).copied().or(recorded);
             part.map_or_else(TableEntry::default, |(account, in_flight)| {
-                recorded_state_cell(account, in_flight).with_emphasis(Emphasis::InTransition)
+                recorded_state_cell(account, in_flight).emphasised(Emphasis::InTransition)
             })
         }));
         entries.extend(taken.iter().map(|taken| {
@@ -77,7 +77,7 @@ fn balances_strip(cluster: &Cluster<'_, ChandyLamport>) -> Strip {
     });
     let legend = "Each node's balance now and in each snapshot. The number after a plus sign is money in flight to \
         that node.";
-    Strip::table("Accounts, and snapshots of them", legend, columns, rows)
+    StatePanel::table("Accounts, and snapshots of them", legend, columns, rows)
 }
 
 fn recorded_state_cell(account: u64, in_flight: u64) -> TableEntry {
@@ -90,7 +90,7 @@ fn recorded_state_cell(account: u64, in_flight: u64) -> TableEntry {
 
 /// Gauges for the money currently in accounts and in flight, and for the total of each node's latest
 /// snapshot.
-fn total_money_strip(cluster: &Cluster<'_, ChandyLamport>) -> Strip {
+fn total_money_strip(cluster: &Cluster<'_, ChandyLamport>) -> StatePanel {
     let total = cluster.settings.total_money();
     let gauge = |name: String, coins: u64, (accounts, in_flight): (u64, u64)| Gauge {
         name: name.into(),
@@ -99,12 +99,12 @@ fn total_money_strip(cluster: &Cluster<'_, ChandyLamport>) -> Strip {
         unit: "coins",
         detail: format!("{accounts} in accounts, {in_flight} in flight").into(),
     };
-    let here: u64 = cluster.running_actors(Actor::branch).map(|(_, branch)| branch.account).sum();
+    let here: u64 = cluster.running(Actor::branch).map(|(_, branch)| branch.account).sum();
     let mut gauges = vec![gauge("current balances".to_owned(), here, (here, total.saturating_sub(here)))];
-    for taken in cluster.running_actors(Actor::branch).filter_map(|(_, branch)| branch.taken.as_ref()) {
+    for taken in cluster.running(Actor::branch).filter_map(|(_, branch)| branch.taken.as_ref()) {
         let (accounts, channels) = taken.balance_and_in_flight_totals();
         gauges.push(gauge(format!("snapshot {}", taken.id), accounts + channels, (accounts, channels)));
     }
     let legend = "The money in all accounts right now, compared with the totals in the latest snapshots.";
-    Strip { title: "All money", legend, body: StripBody::Gauges(gauges) }
+    StatePanel { title: "All money", legend, body: StatePanelBody::Gauges(gauges) }
 }

@@ -3,7 +3,7 @@
 
 use super::message::SnapshotId;
 use super::{ChandyLamport, Fact};
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::prelude::drawing::*;
 
 /// How far back to look for a snapshot.
@@ -17,7 +17,7 @@ struct Transfer {
     sent_at: Time,
     received_at: Option<Time>,
     /// Whether the sender, and then the receiver, had already recorded its balance.
-    sender_and_receiver_had_recorded: [bool; 2],
+    endpoints_had_recorded: [bool; 2],
 }
 
 /// One snapshot, and the transfers around it.
@@ -25,9 +25,9 @@ struct Transfer {
 struct SnapshotCut {
     id: Option<SnapshotId>,
     /// When each branch recorded its balance, and the balance.
-    recording_times_and_balances: Vec<Option<(Time, u64)>>,
+    recorded_states: Vec<Option<(Time, u64)>>,
     /// The money that each branch recorded as in flight to it.
-    in_flight_money_by_branch: Vec<u64>,
+    in_flight_by_branch: Vec<u64>,
     completion_time_and_total: Option<(Time, u64)>,
     transfers: Vec<Transfer>,
 }
@@ -37,7 +37,7 @@ fn bank_branch_index(branch: ActorId) -> usize {
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, ChandyLamport>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let (settings, focus) = (cluster.settings, past.violation_time_or_now());
+    let (settings, focus) = (cluster.settings, past.focus_time());
     let recent = || past.recent_facts::<Fact>(SNAPSHOT_LOOKBACK_WINDOW);
     let began = |wanted: Option<SnapshotId>| {
         recent().find_map(|(at, _, fact)| match fact {
@@ -58,7 +58,7 @@ pub(super) fn draw(cluster: &Cluster<'_, ChandyLamport>, past: &TraceSoFar<'_>) 
         shown.map(|(_, id)| id),
         settings.nodes.into(),
     );
-    let last = cut.recording_times_and_balances.iter().flatten().map(|(at, _)| *at).max();
+    let last = cut.recorded_states.iter().flatten().map(|(at, _)| *at).max();
     let period = (start, last.map_or(start + margin * 6, |at| at + margin));
     Whiteboard {
         panels: vec![cut.space_time_panel(past, period), cut.recorded_state_panel(settings.total_money())],
@@ -74,27 +74,27 @@ impl SnapshotCut {
     ) -> Self {
         let mut cut = SnapshotCut {
             id,
-            recording_times_and_balances: vec![None; branch_count],
-            in_flight_money_by_branch: vec![0; branch_count],
+            recorded_states: vec![None; branch_count],
+            in_flight_by_branch: vec![0; branch_count],
             ..SnapshotCut::default()
         };
         // The transfers before this index have all arrived.
         let mut settled = 0;
         for (at, actor, fact) in past.facts::<Fact>(period).filter(|(_, actor, _)| actor.is_node()) {
             let me = bank_branch_index(actor);
-            let has_recorded = cut.recording_times_and_balances[me].is_some();
+            let has_recorded = cut.recorded_states[me].is_some();
             match *fact {
                 Fact::Records { snapshot, coins, .. } if Some(snapshot) == id => {
-                    cut.recording_times_and_balances[me] = Some((at, coins))
+                    cut.recorded_states[me] = Some((at, coins))
                 }
                 Fact::Closes { snapshot, coins, .. } if Some(snapshot) == id => {
-                    cut.in_flight_money_by_branch[me] += coins
+                    cut.in_flight_by_branch[me] += coins
                 }
                 Fact::Taken { snapshot, accounts, channels } if Some(snapshot) == id => {
                     cut.completion_time_and_total = Some((at, accounts + channels))
                 }
                 Fact::Paid { coins, to: receiver_index } => {
-                    let (receiver_index, sender_and_receiver_had_recorded) =
+                    let (receiver_index, endpoints_had_recorded) =
                         (bank_branch_index(receiver_index), [has_recorded, true]);
                     cut.transfers.push(Transfer {
                         sender_index: me,
@@ -102,7 +102,7 @@ impl SnapshotCut {
                         coins,
                         sent_at: at,
                         received_at: None,
-                        sender_and_receiver_had_recorded,
+                        endpoints_had_recorded,
                     });
                 }
                 Fact::Got { coins, from } => {
@@ -112,8 +112,7 @@ impl SnapshotCut {
                                 == (bank_branch_index(from), me, coins)
                     };
                     if let Some(transfer) = cut.transfers[settled..].iter_mut().find(matches) {
-                        (transfer.received_at, transfer.sender_and_receiver_had_recorded[1]) =
-                            (Some(at), has_recorded);
+                        (transfer.received_at, transfer.endpoints_had_recorded[1]) = (Some(at), has_recorded);
                     }
                     settled +=
                         cut.transfers[settled..].iter().take_while(|it| it.received_at.is_some()).count();
@@ -126,10 +125,10 @@ impl SnapshotCut {
 
     /// How a transfer relates to the cut: what the snapshot does with its coins, and the style for that.
     fn transfer_label_and_style(&self, transfer: &Transfer) -> (&'static str, ItemStyle) {
-        match transfer.sender_and_receiver_had_recorded {
+        match transfer.endpoints_had_recorded {
             _ if self.completion_time_and_total.is_none() => ("", ItemStyle::Plain),
             [true, false] => (" counted twice", ItemStyle::Violation),
-            [false, true] if self.in_flight_money_by_branch[transfer.receiver_index] < transfer.coins => {
+            [false, true] if self.in_flight_by_branch[transfer.receiver_index] < transfer.coins => {
                 (" not counted", ItemStyle::Violation)
             }
             [false, true] => (" in flight", ItemStyle::InTransition),
@@ -138,8 +137,8 @@ impl SnapshotCut {
     }
 
     fn space_time_panel(&self, past: &TraceSoFar<'_>, period: (Time, Time)) -> Panel {
-        let mut lanes = LaneDiagram::new(period);
-        for (number, balance) in (1..).zip(&self.recording_times_and_balances) {
+        let mut lanes = Swimlanes::new(period);
+        for (number, balance) in (1..).zip(&self.recorded_states) {
             let branch = ActorId::node(number);
             let mut lane = past.lane_with_downtime(&format!("bank branch {branch}"), branch, period);
             lane.points.extend(
@@ -149,9 +148,8 @@ impl SnapshotCut {
             );
             lanes.lanes.push(lane);
         }
-        let recorded = (0..)
-            .zip(&self.recording_times_and_balances)
-            .filter_map(|(lane, balance)| Some((lane, balance.as_ref()?.0)));
+        let recorded =
+            (0..).zip(&self.recorded_states).filter_map(|(lane, balance)| Some((lane, balance.as_ref()?.0)));
         for (from, to) in recorded.clone().zip(recorded.skip(1)) {
             lanes.arrows.push(LaneArrow {
                 from,
@@ -164,7 +162,7 @@ impl SnapshotCut {
                 (self.transfer_label_and_style(transfer), transfer.received_at.unwrap_or(past.now()));
             if style == ItemStyle::Violation || end >= period.0 && transfer.sent_at <= period.1 {
                 let item =
-                    DiagramItem::new(&format!("{}{verdict}", count_with_noun(transfer.coins, "coin")), style);
+                    DiagramItem::new(&format!("{}{verdict}", pluralize(transfer.coins, "coin")), style);
                 let (sent, end) = (transfer.sent_at.min(period.1), end.max(period.0));
                 lanes.arrows.push(LaneArrow {
                     from: (transfer.sender_index, sent),
@@ -182,18 +180,13 @@ impl SnapshotCut {
     fn recorded_state_panel(&self, expected_total: u64) -> Panel {
         let mut grid = Grid::with_columns("", ["balance", "in flight"]);
         let cell = |coins: u64, style| DiagramItem::new(&coins.to_string(), style);
-        for ((number, balance), channel) in
-            (1..).zip(&self.recording_times_and_balances).zip(&self.in_flight_money_by_branch)
-        {
+        for ((number, balance), channel) in (1..).zip(&self.recorded_states).zip(&self.in_flight_by_branch) {
             let branch = ActorId::node(number);
             let style = if *channel > 0 { ItemStyle::InTransition } else { ItemStyle::Faint };
             let cells = balance
                 .iter()
                 .flat_map(|(_, coins)| [cell(*coins, ItemStyle::Leader), cell(*channel, style)]);
-            grid.push_row(
-                DiagramItem::new(&branch.to_string(), ItemStyle::Plain).select_on_click(branch),
-                cells,
-            );
+            grid.push_row(DiagramItem::new(&branch.to_string(), ItemStyle::Plain).selecting(branch), cells);
         }
         let (note, style) = match self.completion_time_and_total {
             Some((_, total)) if total == expected_total => {
@@ -203,10 +196,7 @@ impl SnapshotCut {
                 format!("The snapshot adds up to {total} coins, but the bank has {expected_total}."),
                 ItemStyle::Violation,
             ),
-            None => (
-                format!("The bank has {} in all.", count_with_noun(expected_total, "coin")),
-                ItemStyle::Faint,
-            ),
+            None => (format!("The bank has {} in all.", pluralize(expected_total, "coin")), ItemStyle::Faint),
         };
         Panel::new("Recorded state", Diagram::Grid(grid)).with_note(&note, style)
     }

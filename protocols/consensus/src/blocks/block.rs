@@ -13,7 +13,7 @@ pub const INITIAL_DIFFICULTY: u64 = 1_000;
 /// With difficulty adjustment on, the difficulty changes after every this many blocks.
 const RETARGET_PERIOD_BLOCKS: u64 = 8;
 /// The difficulty stays within this factor of [`INITIAL_DIFFICULTY`], in both directions.
-const MAX_DIFFICULTY_DEVIATION_FACTOR: u64 = 16;
+const MAX_DIFFICULTY_FACTOR: u64 = 16;
 
 /// Identifies a block by its height (from 1) and the hash of its contents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -60,7 +60,7 @@ pub struct Reorganisation {
 impl BlockTree {
     /// Rebuilds the block tree from a persisted main chain.
     pub fn from_main_chain(main: &ChunkedVec<Arc<Block>>) -> Self {
-        let spent = main.iter().flat_map(|block| spent_coins_with_height_and_payee(block)).collect();
+        let spent = main.iter().flat_map(|block| coin_spends(block)).collect();
         Self { main: main.clone(), spends_by_coin: Arc::new(spent), ..Self::default() }
     }
 
@@ -144,10 +144,7 @@ impl BlockTree {
         let work = u128::from(last.work) * u128::from(interval.0 * RETARGET_PERIOD_BLOCKS) / elapsed;
         let (min, max) = (last.work / 4, last.work * 4);
         let scaled = u64::try_from(work).unwrap_or(max).clamp(min, max);
-        scaled.clamp(
-            INITIAL_DIFFICULTY / MAX_DIFFICULTY_DEVIATION_FACTOR,
-            INITIAL_DIFFICULTY * MAX_DIFFICULTY_DEVIATION_FACTOR,
-        )
+        scaled.clamp(INITIAL_DIFFICULTY / MAX_DIFFICULTY_FACTOR, INITIAL_DIFFICULTY * MAX_DIFFICULTY_FACTOR)
     }
 
     /// Builds a block on top of the main chain. `target_interval` is the desired time between blocks, or `None` if the
@@ -227,7 +224,7 @@ impl BlockTree {
             self.side_branches.insert(block.id, Arc::clone(block));
         }
         for block in &added {
-            spent.extend(spent_coins_with_height_and_payee(block));
+            spent.extend(coin_spends(block));
             self.side_branches.remove(&block.id);
             self.main.push(Arc::clone(block));
         }
@@ -255,7 +252,7 @@ impl BlockTree {
     }
 }
 
-fn spent_coins_with_height_and_payee(block: &Block) -> impl Iterator<Item = (Coin, (u64, ActorId))> {
+fn coin_spends(block: &Block) -> impl Iterator<Item = (Coin, (u64, ActorId))> {
     block.payments.iter().map(|payment| (payment.coin, (block.id.height, payment.to)))
 }
 

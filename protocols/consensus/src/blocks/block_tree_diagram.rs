@@ -6,7 +6,7 @@ use super::payment::{Coin, Payment};
 use super::settings::Settings;
 use super::{Actor, Fact, PaymentLedger};
 use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED};
-use sim::kit::{count_with_noun, join_with, join_with_and};
+use sim::kit::{join_and, join_with, pluralize};
 use sim::ordered::SortedSet;
 use sim::protocol::Cluster;
 use sim::whiteboard::{Diagram, DiagramItem, Graph, GraphCard, GraphLayout, ItemStyle, Panel, TraceSoFar};
@@ -64,7 +64,7 @@ struct BlockTreeDiagramBuilder<'a> {
     /// Recent reorganisations and rejected blocks, newest first.
     recent_trace_facts: Vec<(Time, ActorId, &'a Fact)>,
     /// The blocks in view, lowest first, each with its row.
-    visible_blocks_and_row_indices: Vec<(&'a Block, u16)>,
+    visible_block_rows: Vec<(&'a Block, u16)>,
     /// The payments of the reorganisation that caused a recent violation.
     payments_dropped_by_reorg: &'a [Payment],
 }
@@ -83,25 +83,21 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, PaymentLedger>, past: &Trac
     };
     let is_shown =
         |(.., fact): &(Time, ActorId, &Fact)| matches!(fact, Fact::Drops { .. } | Fact::Refuses { .. });
-    let recent_trace_facts = past
-        .facts((Time::ZERO, past.violation_time_or_now()))
-        .rev()
-        .take(MAX_FACTS_SCANNED)
-        .filter(is_shown)
-        .collect();
-    let (settings, visible_blocks_and_row_indices) = (cluster.settings, Vec::new());
+    let recent_trace_facts =
+        past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED).filter(is_shown).collect();
+    let (settings, visible_block_rows) = (cluster.settings, Vec::new());
     let mut scene = BlockTreeDiagramBuilder {
         settings,
         node_chains: &holders,
         shop_chain,
         delivered_coins,
         recent_trace_facts,
-        visible_blocks_and_row_indices,
+        visible_block_rows,
         payments_dropped_by_reorg: &[],
     };
     let fork_height = holders.iter().filter_map(|holder| holder.fork_height_with(shop_chain)).min();
     let fork = if past.shown_violation().is_some() {
-        scene.load_reorg_and_fork_height(past.violation_time_or_now()).or(fork_height)
+        scene.load_reorg_and_fork_height(past.focus_time()).or(fork_height)
     } else {
         None
     };
@@ -112,12 +108,12 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, PaymentLedger>, past: &Trac
     scene.lay_out_blocks(heights.clone());
     if fork.is_some() && scene.payments_dropped_by_reorg.is_empty() {
         // A chain split needs the room for its rival branches.
-        scene.visible_blocks_and_row_indices.retain(|(block, row)| {
+        scene.visible_block_rows.retain(|(block, row)| {
             *row < 2 || holders.iter().any(|holder| holder.is_on_main_chain(block.id))
         });
     }
     let mut graph = scene.build_graph(*heights.start());
-    graph.layout = if fork.is_some() { GraphLayout::FixedGrid } else { GraphLayout::GridClippedLeft };
+    graph.layout = if fork.is_some() { GraphLayout::FixedGrid } else { GraphLayout::GridKeepRightmost };
     let title = format!("Block tree (the top row is the chain of the shop, {})", shop_chain.id);
     let mut panel = Panel::new(&title, Diagram::Graph(graph));
     scene.add_explanatory_notes(&mut panel, past, fork_height);
@@ -147,40 +143,34 @@ impl<'a> BlockTreeDiagramBuilder<'a> {
                     found.push(block);
                 }
             }
-            let (first, beyond_shop) =
-                (self.visible_blocks_and_row_indices.len(), height > self.shop_chain.main.len());
+            let (first, beyond_shop) = (self.visible_block_rows.len(), height > self.shop_chain.main.len());
             let mut forks = Vec::new();
             for block in found {
                 let parent = self
-                    .visible_blocks_and_row_indices
+                    .visible_block_rows
                     .iter()
                     .find(|(other, _)| other.id == block.parent)
                     .map(|(_, row)| *row);
                 let is_public = !self.node_chains.iter().any(|holder| holder.is_withholding(block.id));
                 let inherited = parent.filter(|row| *row > 0 || beyond_shop && is_public);
                 match if self.shop_chain.is_on_main_chain(block.id) { Some(0) } else { inherited } {
-                    Some(row)
-                        if self.visible_blocks_and_row_indices[first..]
-                            .iter()
-                            .all(|(_, taken)| *taken != row) =>
-                    {
-                        self.visible_blocks_and_row_indices.push((block, row));
+                    Some(row) if self.visible_block_rows[first..].iter().all(|(_, taken)| *taken != row) => {
+                        self.visible_block_rows.push((block, row));
                     }
                     _ => forks.push(block),
                 }
             }
             for block in forks {
-                let is_free = |row: &u16| {
-                    self.visible_blocks_and_row_indices[first..].iter().all(|(_, taken)| taken != row)
-                };
-                self.visible_blocks_and_row_indices.push((block, (1..u16::MAX).find(is_free).unwrap_or(1)));
+                let is_free =
+                    |row: &u16| self.visible_block_rows[first..].iter().all(|(_, taken)| taken != row);
+                self.visible_block_rows.push((block, (1..u16::MAX).find(is_free).unwrap_or(1)));
             }
         }
     }
 
     fn build_graph(&self, lowest_height: u64) -> Graph {
         let mut graph = Graph::default();
-        for (block, row) in &self.visible_blocks_and_row_indices {
+        for (block, row) in &self.visible_block_rows {
             graph
                 .cards
                 .push(self.block_card(block).placed_at((block.id.height - lowest_height) as u16, *row));
@@ -188,11 +178,10 @@ impl<'a> BlockTreeDiagramBuilder<'a> {
         if lowest_height == 0 {
             graph.cards.push(GraphCard::new(DiagramItem::new("genesis block", ItemStyle::Plain)));
         }
-        for (index, (block, _)) in self.visible_blocks_and_row_indices.iter().enumerate() {
-            let parent =
-                self.visible_blocks_and_row_indices.iter().position(|(other, _)| other.id == block.parent);
-            if let Some(parent) = parent.or((lowest_height == 0 && block.id.height == 1)
-                .then_some(self.visible_blocks_and_row_indices.len()))
+        for (index, (block, _)) in self.visible_block_rows.iter().enumerate() {
+            let parent = self.visible_block_rows.iter().position(|(other, _)| other.id == block.parent);
+            if let Some(parent) = parent
+                .or((lowest_height == 0 && block.id.height == 1).then_some(self.visible_block_rows.len()))
             {
                 graph.add_edge(index, parent, DiagramItem::default());
             }
@@ -204,7 +193,7 @@ impl<'a> BlockTreeDiagramBuilder<'a> {
         let (id, miner) = (block.id, block.miner);
         let colour = ItemStyle::series_colour_for(miner.number().into());
         let (style, status) = if self.shop_chain.is_on_main_chain(id) {
-            (colour, count_with_noun(self.shop_chain.main.len() + 1 - id.height, "confirmation"))
+            (colour, pluralize(self.shop_chain.main.len() + 1 - id.height, "confirmation"))
         } else if self.node_chains.iter().any(|holder| holder.is_withholding(id)) {
             (ItemStyle::Pending, "secret".to_owned())
         } else if self.node_chains.iter().any(|holder| holder.is_on_main_chain(id)) {
@@ -221,7 +210,7 @@ impl<'a> BlockTreeDiagramBuilder<'a> {
         let mut card = GraphCard::new(
             DiagramItem::new(&format!("block {} by {miner}", id.height), style)
                 .tooltip(&detail)
-                .select_on_click(miner),
+                .selecting(miner),
         );
         self.add_payment_lines(block, &mut card.lines);
         let mut rejecters = Vec::new();
@@ -250,12 +239,9 @@ impl<'a> BlockTreeDiagramBuilder<'a> {
             .filter(|holder| holder.main.len() == id.height && holder.is_on_main_chain(id));
         let tips: Vec<ActorId> = tips.map(|holder| holder.id).collect();
         if !tips.is_empty() {
-            let who = if tips.len() > 3 {
-                count_with_noun(tips.len() as u64, "node")
-            } else {
-                join_with(&tips, ", ")
-            };
-            let detail = format!("The last block in the chain of {}.", join_with_and(&tips));
+            let who =
+                if tips.len() > 3 { pluralize(tips.len() as u64, "node") } else { join_with(&tips, ", ") };
+            let detail = format!("The last block in the chain of {}.", join_and(&tips));
             card.lines.push(DiagramItem::new(&format!("tip of {who}"), ItemStyle::Leader).tooltip(&detail));
         }
         card
@@ -263,10 +249,8 @@ impl<'a> BlockTreeDiagramBuilder<'a> {
 
     /// Whether a block belongs to the branch with which its miner overtook a payment to the shop.
     fn is_on_double_spend_branch(&self, block: &Block) -> bool {
-        let orphans = self
-            .visible_blocks_and_row_indices
-            .iter()
-            .filter(|(other, _)| !self.shop_chain.is_on_main_chain(other.id));
+        let orphans =
+            self.visible_block_rows.iter().filter(|(other, _)| !self.shop_chain.is_on_main_chain(other.id));
         let overtaken = orphans.map(|(orphan, _)| orphan.id.height + 1).max().unwrap_or(0);
         let is_root = |(root, _): &(&Block, u16)| {
             let is_theft = |payment: &Payment| {
@@ -278,7 +262,7 @@ impl<'a> BlockTreeDiagramBuilder<'a> {
         };
         self.shop_chain.is_on_main_chain(block.id)
             && block.id.height <= overtaken
-            && self.visible_blocks_and_row_indices.iter().any(is_root)
+            && self.visible_block_rows.iter().any(is_root)
     }
 
     /// The block of the shop's chain that sends a delivered coin to somebody else.
@@ -286,7 +270,7 @@ impl<'a> BlockTreeDiagramBuilder<'a> {
         let diverts =
             |block: &&Block| block.payments.iter().any(|it| it.coin == coin && it.to != self.shop_chain.id);
         let chain = self
-            .visible_blocks_and_row_indices
+            .visible_block_rows
             .iter()
             .map(|(block, _)| *block)
             .filter(|block| self.shop_chain.is_on_main_chain(block.id));
@@ -309,10 +293,10 @@ impl<'a> BlockTreeDiagramBuilder<'a> {
             _ if is_diverted => (format!("{buyer} pays itself"), ItemStyle::InTransition),
             _ if stolen.is_some() => (format!("{buyer} pays the shop"), ItemStyle::Plain),
             1 => (format!("{buyer} buys {}", payment.text), ItemStyle::Plain),
-            count => (count_with_noun(count as u64, "payment"), ItemStyle::Plain),
+            count => (pluralize(count as u64, "payment"), ItemStyle::Plain),
         };
         let style = if stolen.is_some() || is_lost { ItemStyle::Violation } else { style };
-        lines.push(DiagramItem::new(&text, style).tooltip(&join_with_and(block.payments.iter())));
+        lines.push(DiagramItem::new(&text, style).tooltip(&join_and(block.payments.iter())));
         if stolen.is_some() {
             let text =
                 if is_diverted { "double spend".to_owned() } else { format!("{} delivered", payment.text) };
@@ -322,11 +306,11 @@ impl<'a> BlockTreeDiagramBuilder<'a> {
 
     /// Describes a double spend among the visible blocks, if there is one.
     fn describe_double_spend(&self) -> Option<String> {
-        let (paid, payment, thief) = self.visible_blocks_and_row_indices.iter().find_map(|(block, _)| {
+        let (paid, payment, thief) = self.visible_block_rows.iter().find_map(|(block, _)| {
             let mut sales = block.payments.iter().filter(|payment| payment.to == self.shop_chain.id);
             sales.find_map(|payment| Some((block, payment, self.double_spending_block(payment.coin)?)))
         })?;
-        let (buyer, wait) = (payment.coin.owner, count_with_noun(self.settings.depth, "confirmation"));
+        let (buyer, wait) = (payment.coin.owner, pluralize(self.settings.depth, "confirmation"));
         Some(format!(
             "Double spend: miner {buyer} paid the shop in {}'s block {}, and the shop delivered the {} after {wait}. {buyer} then \
              published a longer branch that it had mined in secret, in which its own block {} pays the same coin back to {buyer}. \
@@ -343,7 +327,7 @@ impl<'a> BlockTreeDiagramBuilder<'a> {
         let latest = self.recent_trace_facts.iter().find(|(.., fact)| matches!(fact, Fact::Drops { .. }));
         if let Some((at, node, Fact::Drops { count, height, .. })) = latest.filter(|_| panel.notes.is_empty())
         {
-            let blocks = count_with_noun(*count, "block");
+            let blocks = pluralize(*count, "block");
             let text = format!(
                 "Last reorganisation: at {at}, {node} orphaned {blocks} after block {} and switched to another branch.",
                 height - 1
@@ -353,7 +337,7 @@ impl<'a> BlockTreeDiagramBuilder<'a> {
         if let Some(height) = fork_height {
             let others =
                 self.node_chains.iter().filter(|holder| holder.fork_height_with(self.shop_chain).is_some());
-            let others = join_with_and(others.map(|holder| holder.id));
+            let others = join_and(others.map(|holder| holder.id));
             let text = format!(
                 "Chain split: the shop's chain has diverged from that of {others} since block {height}."
             );
@@ -362,7 +346,7 @@ impl<'a> BlockTreeDiagramBuilder<'a> {
                 if past.violation().is_some() { ItemStyle::Violation } else { ItemStyle::InTransition },
             );
         }
-        let wait = count_with_noun(self.settings.depth, "confirmation");
+        let wait = pluralize(self.settings.depth, "confirmation");
         let usual = if self.settings.potholes.deliver_too_soon { ", instead of the usual six" } else { "" };
         let key = format!(
             "Each block points to its parent. Miner n1 has {} % of the hash rate. The shop delivers after {wait}{usual}.",

@@ -16,7 +16,7 @@ use std::sync::Arc;
 pub(super) const BYZANTINE_STRATEGY_IDS: &[&str] = &["selfish", "steal", "split-view"];
 
 /// A double-spender gives up when it is this many blocks behind the public chain.
-const MAX_BLOCKS_BEHIND_PUBLIC_CHAIN: u64 = 6;
+const MAX_BLOCKS_BEHIND: u64 = 6;
 
 /// A miner's strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,18 +56,14 @@ impl Miner {
     }
 
     /// Publishes all withheld blocks if the miner has stopped being Byzantine.
-    pub fn publish_if_no_longer_byzantine(&mut self, context: &mut Context<'_>) {
+    pub fn publish_if_now_honest(&mut self, context: &mut Context<'_>) {
         if self.secret.hidden > 0 && MiningStrategy::current(context) == MiningStrategy::Honest {
             self.publish_withheld_blocks(0, context);
         }
     }
 
     /// For the first block of a double spend, returns the payment that sends the coin back to the attacker.
-    pub fn double_spend_payment_to_self(
-        &self,
-        strategy: MiningStrategy,
-        context: &Context<'_>,
-    ) -> Option<Payment> {
+    pub fn double_spend_payment(&self, strategy: MiningStrategy, context: &Context<'_>) -> Option<Payment> {
         (strategy == MiningStrategy::DoubleSpend && self.secret.hidden == 0)
             .then(|| self.attacker_payment_to_shop(self.chain.height() + 1, context).with_payee(context.me()))
     }
@@ -128,7 +124,7 @@ impl Miner {
         self.secret.public_chain_height = id.height;
         let height = self.chain.height();
         match (MiningStrategy::current(context), height.checked_sub(id.height)) {
-            (MiningStrategy::DoubleSpend, _) if id.height < height + MAX_BLOCKS_BEHIND_PUBLIC_CHAIN => {
+            (MiningStrategy::DoubleSpend, _) if id.height < height + MAX_BLOCKS_BEHIND => {
                 self.try_complete_double_spend(context)
             }
             (MiningStrategy::Selfish, Some(ahead)) if ahead > 1 => {

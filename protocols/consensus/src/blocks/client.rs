@@ -3,9 +3,9 @@
 use super::message::Message;
 use super::payment::{Coin, Payment};
 use super::settings::Settings;
-use super::{Context, Fact, PaymentLedger, Timer, message::PurchaseOrderResponse};
+use super::{Context, Fact, PaymentLedger, Timer, message::OrderOutcome};
 use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, UniqueValueGenerator};
+use sim::client::{Client, OpenRequest, Requests, UniqueValues};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ const MAX_ITEM_NAME_CHARS: usize = 20;
 /// A client whose requests are item names, such as `tea`. Every generated name is unique.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Buyer {
-    item_name_generator: UniqueValueGenerator,
+    item_name_generator: UniqueValues,
 }
 
 impl Requests for Buyer {
@@ -68,12 +68,12 @@ impl Requests for Buyer {
         let told: Arc<str> = answer.trace_text().into();
         context.report_fact(Fact::Answered { text: open.request, answer: Arc::clone(&told) });
         let (outcome, output) = match answer {
-            PurchaseOrderResponse::Delivered => (OperationOutcome::Ok, None),
-            PurchaseOrderResponse::NotPaid | PurchaseOrderResponse::SplitViewDetected => {
+            OrderOutcome::Delivered => (OperationOutcome::Ok, None),
+            OrderOutcome::NotPaid | OrderOutcome::SplitViewDetected => {
                 (OperationOutcome::Failed, Some(Value::Text(told)))
             }
         };
-        client.record_response_and_finish_request(open.id, outcome, output, from, context);
+        client.complete_request(open.id, outcome, output, from, context);
     }
 }
 

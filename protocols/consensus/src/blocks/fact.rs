@@ -4,7 +4,7 @@ use super::names::NAMES;
 use super::payment::Payment;
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::names::{DisplayNames, NameKind};
 use sim::timeline_data::{Role, RoleCategory};
 use std::sync::Arc;
@@ -49,11 +49,11 @@ pub enum Fact {
     #[role(WITHHOLDING_MINER_ROLE)]
     #[matters]
     Hides { height: u64 },
-    #[says("{me} publishes {}", count_with_noun(*count, "secret block"))]
+    #[says("{me} publishes {}", pluralize(*count, "secret block"))]
     #[role(MINER_ROLE)]
     #[matters]
     Shows { count: u64 },
-    #[says("{me} abandons {}", count_with_noun(*count, "secret block"))]
+    #[says("{me} abandons {}", pluralize(*count, "secret block"))]
     #[role(MINER_ROLE)]
     #[matters]
     GivesUp { count: u64 },
@@ -91,7 +91,7 @@ pub enum Fact {
     Asked { text: Arc<str> },
     #[says("{me} retries its order for {text}")]
     Retried { text: Arc<str> },
-    #[says("{me} receives the response “{}” to its order for {text}", DisplayNames::new(NAMES).modernize_legacy_wording(answer))]
+    #[says("{me} receives the response “{}” to its order for {text}", DisplayNames::new(NAMES).current_wording(answer))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str> },
     #[says("{me} gives up on its order for {text}")]

@@ -1,13 +1,13 @@
 //! Double spending and selfish mining: measured in runs and compared with published formulas.
 
 use sim::Span;
-use sim::figure::{Axis, CurveSetup, FigureComputationMethod, ReferenceCurve, SummaryStatistic};
+use sim::figure::{Axis, CurveScenario, FigureMethod, ReferenceCurve, Statistic};
 
 /// Rosenfeld's success rates, in percent, by confirmation depth, for an attacker with 30 % of the hash rate.
-const SUCCESS_RATES_AT_30_PERCENT: &[(f64, f64)] =
+const ATTACK_SUCCESS_AT_30_PCT: &[(f64, f64)] =
     &[(1.0, 60.0), (2.0, 43.2), (3.0, 32.616), (4.0, 25.207), (5.0, 19.762), (6.0, 15.645), (10.0, 6.511)];
 /// The commands that make n1 a double-spender.
-const DOUBLE_SPEND: &[&str] = &["0s lie n1 steal"];
+const DOUBLE_SPEND_COMMANDS: &[&str] = &["0s lie n1 steal"];
 
 sim::figures! {
     /// How often a double spend succeeds, by the number of confirmations that the shop waits for. The
@@ -23,16 +23,16 @@ sim::figures! {
         y: Axis::linear("successful double spends", "%"),
         published: &[
             ReferenceCurve { name: "10 % of the power", points: &[(1.0, 20.0), (2.0, 5.6), (3.0, 1.712)] },
-            ReferenceCurve { name: "30 % of the power", points: SUCCESS_RATES_AT_30_PERCENT },
+            ReferenceCurve { name: "30 % of the power", points: ATTACK_SUCCESS_AT_30_PCT },
         ],
-        ours: FigureComputationMethod::Along {
+        ours: FigureMethod::Along {
             parameter: "depth",
             values: &["1", "2", "3", "4", "5", "6", "10"],
             measure: "stolen",
-            summary: SummaryStatistic::Mean,
+            summary: Statistic::Mean,
             settings: &[
-                CurveSetup { name: "10 % of the power", set: &["power=10", "load=off", "clients=0"], at: DOUBLE_SPEND },
-                CurveSetup { name: "30 % of the power", set: &["power=30", "load=off", "clients=0"], at: DOUBLE_SPEND },
+                CurveScenario { name: "10 % of the power", set: &["power=10", "load=off", "clients=0"], at: DOUBLE_SPEND_COMMANDS },
+                CurveScenario { name: "30 % of the power", set: &["power=30", "load=off", "clients=0"], at: DOUBLE_SPEND_COMMANDS },
             ],
             seeds: 48,
             length: Span::secs(300),
@@ -55,14 +55,14 @@ sim::figures! {
                 points: &[(10.0, 3.56), (20.0, 12.97), (30.0, 27.31), (35.0, 36.65), (40.0, 48.37)],
             },
         ],
-        ours: FigureComputationMethod::Along {
+        ours: FigureMethod::Along {
             parameter: "power",
             values: &["10", "20", "30", "35", "40"],
             measure: "first_has",
-            summary: SummaryStatistic::Mean,
+            summary: Statistic::Mean,
             settings: &[
-                CurveSetup { name: "selfish", set: &["load=off", "clients=0"], at: &["0s lie n1 selfish"] },
-                CurveSetup { name: "honest", set: &["load=off", "clients=0"], at: &[] },
+                CurveScenario { name: "selfish", set: &["load=off", "clients=0"], at: &["0s lie n1 selfish"] },
+                CurveScenario { name: "honest", set: &["load=off", "clients=0"], at: &[] },
             ],
             seeds: 48,
             length: Span::secs(300),

@@ -27,10 +27,10 @@ pub enum Invariant {
     SixBlockReorgObserved,
     /// A payment returns to the mempool because its block was abandoned and the new branch does not contain it.
     #[sometimes("a payment waits for another block")]
-    PaymentReturnToMempoolObserved,
+    ReturnToMempoolObserved,
     /// A miner misses a block that it would have mined, because it is paused.
     #[sometimes("a sleeper finds nothing")]
-    PausedMinerMissingBlockObserved,
+    PausedMinerObserved,
     /// A client retries an order, which the shop identifies by its coin.
     #[sometimes("a client asks again")]
     ClientRetryObserved,

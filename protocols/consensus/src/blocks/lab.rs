@@ -21,11 +21,8 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[LabCommandSpec::client_request(
-    "buy",
-    "buy c1 tea",
-    "The client orders an item from the shop and pays for it.",
-)];
+pub(super) const USER_COMMANDS: &[CommandSpec] =
+    &[CommandSpec::request("buy", "buy c1 tea", "The client orders an item from the shop and pays for it.")];
 
 /// The faults that these settings tolerate, from which chaos picks. When other miners are partitioned, down or paused, an
 /// attacker has more than a tenth of the remaining hash rate. Settings that tolerate a double-spender therefore allow only
@@ -67,12 +64,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
             &ToleratedFaults::standard(),
         )),
     }
-    if settings.client_and_block_timing_suffice() {
-        claims.push(GuaranteeClaim::progress_after_healing(
-            settings.recovery_time_bound(),
-            false,
-            &tolerated,
-        ));
+    if settings.timing_assumptions_hold() {
+        claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, &tolerated));
     }
     claims
 }

@@ -5,7 +5,7 @@
 //! shop asks the witnesses before it delivers.
 
 use super::merkle_log::{PaymentLog, SignedTreeHead};
-use super::message::{Message, PurchaseOrderResponse};
+use super::message::{Message, OrderOutcome};
 use super::payment::{Coin, Payment};
 use super::settings::LOG_OPERATOR;
 use super::shop::Shop;
@@ -62,7 +62,7 @@ impl SignedLogNode {
                 context.set_timer(Timer::SyncWithPeers, context.settings().status);
                 if context.me() != LOG_OPERATOR {
                     self.poll_operator_for_entries(context);
-                    self.request_witness_confirmation(context);
+                    self.query_witnesses(context);
                 }
             }
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
@@ -74,20 +74,15 @@ impl SignedLogNode {
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Order { number, payment } => {
-                let is_pending = self.shop.record_order_unless_delivered(
-                    from,
-                    number,
-                    &payment,
-                    self.unsynced_writes,
-                    context,
-                );
+                let is_pending =
+                    self.shop.try_open_order(from, number, &payment, self.unsynced_writes, context);
                 if is_pending {
                     let coin = payment.coin;
                     // Send no more payments to an operator that was caught equivocating.
                     if self.proof.is_none() {
                         context.send(LOG_OPERATOR, Message::Payment(payment));
                     }
-                    self.answer_orders_with_known_outcome(&[coin], context);
+                    self.settle_decided_orders(&[coin], context);
                 }
             }
             Message::Payment(payment) => self.append_payment(payment, context),
@@ -100,7 +95,7 @@ impl SignedLogNode {
             Message::Agree { head } if head.root_differs_from_log(&self.history) == Some(false) => {
                 let agreed = self.agreed.entry(from).or_default();
                 *agreed = head.size.max(*agreed);
-                self.answer_orders_with_known_outcome(&self.shop.open_order_coins(), context);
+                self.settle_decided_orders(&self.shop.open_order_coins(), context);
             }
             Message::Differ { heads } => {
                 if let Some(other) = heads.iter().find(|head| self.conflicts_with_own_log(head)) {
@@ -115,8 +110,7 @@ impl SignedLogNode {
 
     /// Appends a payment unless its coin is already spent, and sends it to all readers once it is durable.
     fn append_payment(&mut self, payment: Payment, context: &mut Context<'_>) {
-        if context.me() != LOG_OPERATOR || self.history.find_spend_index_and_payment(&payment.coin).is_some()
-        {
+        if context.me() != LOG_OPERATOR || self.history.find_spend(&payment.coin).is_some() {
             return;
         }
         let readers = context.settings().node_ids().skip(1);
@@ -200,8 +194,8 @@ impl SignedLogNode {
                 context.report_fact(Fact::Reads { size: head.size });
                 self.unsynced_writes
                     .write_and_sync(DiskRecord::Entries { entries: new.into(), head: Some(head) }, context);
-                self.request_witness_confirmation(context);
-                self.answer_orders_with_known_outcome(&self.shop.open_order_coins(), context);
+                self.query_witnesses(context);
+                self.settle_decided_orders(&self.shop.open_order_coins(), context);
             }
         }
     }
@@ -221,7 +215,7 @@ impl SignedLogNode {
                 )
             });
             context.report_fact(Fact::Catches { size: conflicting_head.size });
-            self.answer_orders_with_known_outcome(&self.shop.open_order_coins(), context);
+            self.settle_decided_orders(&self.shop.open_order_coins(), context);
         }
     }
 
@@ -237,7 +231,7 @@ impl SignedLogNode {
             context.rule("witness", || {
                 format!("confirms the shop's tree head of size {}, which matches its own log", head.size)
             });
-            self.unsynced_writes.send_when_durable(shop, Message::Agree { head }, context);
+            self.unsynced_writes.send_after_sync(shop, Message::Agree { head }, context);
         } else {
             self.poll_operator_for_entries(context);
         }
@@ -253,7 +247,7 @@ impl SignedLogNode {
     }
 
     /// At the shop: asks the witnesses to confirm its tree head, unless a majority already has.
-    fn request_witness_confirmation(&self, context: &mut Context<'_>) {
+    fn query_witnesses(&self, context: &mut Context<'_>) {
         let settings = context.settings();
         let (Some(head), None) = (self.head, self.proof) else { return };
         let is_open = self.witness_confirmed_log_size(settings.witness_majority_size()) < self.history.size();
@@ -263,7 +257,7 @@ impl SignedLogNode {
     }
 
     /// Settles each order for `coins` whose outcome is known: its entry is confirmed, or the operator was caught equivocating.
-    fn answer_orders_with_known_outcome(&mut self, coins: &[Coin], context: &mut Context<'_>) {
+    fn settle_decided_orders(&mut self, coins: &[Coin], context: &mut Context<'_>) {
         let (me, settings) = (context.me(), context.settings());
         let trusting = settings.potholes.nobody_compares;
         let upto = if trusting {
@@ -273,34 +267,29 @@ impl SignedLogNode {
         };
         let settled = |coin: &Coin| {
             if self.proof.is_some() {
-                return Some((*coin, 0, PurchaseOrderResponse::SplitViewDetected));
+                return Some((*coin, 0, OrderOutcome::SplitViewDetected));
             }
-            let (at, payment) =
-                self.history.find_spend_index_and_payment(coin).filter(|(at, _)| *at < upto)?;
-            let answer = if payment.to == me {
-                PurchaseOrderResponse::Delivered
-            } else {
-                PurchaseOrderResponse::NotPaid
-            };
+            let (at, payment) = self.history.find_spend(coin).filter(|(at, _)| *at < upto)?;
+            let answer = if payment.to == me { OrderOutcome::Delivered } else { OrderOutcome::NotPaid };
             Some((*coin, at + 1, answer))
         };
-        let settled: Vec<(Coin, u64, PurchaseOrderResponse)> = coins.iter().filter_map(settled).collect();
+        let settled: Vec<(Coin, u64, OrderOutcome)> = coins.iter().filter_map(settled).collect();
         for (coin, at, answer) in settled {
             context.rule("settle", || match answer {
-                PurchaseOrderResponse::Delivered if trusting => {
+                OrderOutcome::Delivered if trusting => {
                     format!("delivers for entry {at} without asking any witness")
                 }
-                PurchaseOrderResponse::Delivered => format!(
+                OrderOutcome::Delivered => format!(
                     "delivers for entry {at}, because most witnesses confirm the log up to entry {upto}"
                 ),
-                PurchaseOrderResponse::NotPaid => {
+                OrderOutcome::NotPaid => {
                     format!("refuses to deliver, because entry {at} pays the coin to another payee")
                 }
-                PurchaseOrderResponse::SplitViewDetected => {
+                OrderOutcome::SplitViewDetected => {
                     "refuses to deliver, because the operator has signed conflicting logs".to_owned()
                 }
             });
-            self.shop.deliver_or_decline_order(coin, answer, at, &mut self.unsynced_writes, context);
+            self.shop.settle_order(coin, answer, at, &mut self.unsynced_writes, context);
         }
     }
 }

@@ -30,7 +30,7 @@ fn domain_separated_hash(prefix: u8, parts: [&[u8]; 2]) -> Digest {
 #[derive(Clone, Debug, Default, Serialize)]
 struct MerkleTree {
     /// The size and root of each perfect subtree, largest first.
-    perfect_subtree_sizes_and_roots: Vec<(u64, Digest)>,
+    perfect_subtrees: Vec<(u64, Digest)>,
     /// The root after each entry.
     root_after_each_entry: ChunkedVec<Digest>,
 }
@@ -38,14 +38,12 @@ struct MerkleTree {
 impl MerkleTree {
     fn push(&mut self, entry: &[u8]) {
         let mut last = (1, domain_separated_hash(0, [entry, &[]]));
-        while let Some((size, left)) =
-            self.perfect_subtree_sizes_and_roots.pop_if(|(size, _)| *size == last.0)
-        {
+        while let Some((size, left)) = self.perfect_subtrees.pop_if(|(size, _)| *size == last.0) {
             last = (size * 2, domain_separated_hash(1, [&left.0, &last.1.0]));
         }
-        self.perfect_subtree_sizes_and_roots.push(last);
+        self.perfect_subtrees.push(last);
         let above = |right: Digest, (_, left): &(u64, Digest)| domain_separated_hash(1, [&left.0, &right.0]);
-        let root = self.perfect_subtree_sizes_and_roots.iter().rev().skip(1).fold(last.1, above);
+        let root = self.perfect_subtrees.iter().rev().skip(1).fold(last.1, above);
         self.root_after_each_entry.push(root);
     }
 }
@@ -82,7 +80,7 @@ impl PaymentLog {
     }
 
     /// The index and payment of the entry that spends `coin`.
-    pub fn find_spend_index_and_payment(&self, coin: &Coin) -> Option<(u64, &Payment)> {
+    pub fn find_spend(&self, coin: &Coin) -> Option<(u64, &Payment)> {
         let index = *self.index_by_coin.get(coin)?;
         Some((index, self.entries.get(index)?))
     }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 /// The shop's response to an order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Message)]
-pub enum PurchaseOrderResponse {
+pub enum OrderOutcome {
     #[says("delivered")]
     Delivered,
     /// The coin was spent on another payee.
@@ -21,13 +21,13 @@ pub enum PurchaseOrderResponse {
     SplitViewDetected,
 }
 
-impl PurchaseOrderResponse {
+impl OrderOutcome {
     /// The wording that traces hash and that goals match. It must never change.
     pub(super) fn trace_text(self) -> &'static str {
         match self {
-            PurchaseOrderResponse::Delivered => "delivered",
-            PurchaseOrderResponse::NotPaid => "not paid",
-            PurchaseOrderResponse::SplitViewDetected => "the log lies",
+            OrderOutcome::Delivered => "delivered",
+            OrderOutcome::NotPaid => "not paid",
+            OrderOutcome::SplitViewDetected => "the log lies",
         }
     }
 }
@@ -42,7 +42,7 @@ pub enum Message {
     Order { number: u64, payment: Payment },
     #[says("{}", answer.label())]
     #[detail("response to request {number}: {}", answer.label())]
-    Reply { number: u64, answer: PurchaseOrderResponse },
+    Reply { number: u64, answer: OrderOutcome },
     /// A payment that the shop forwards to the miners or the log operator.
     #[says("pay {}", it.text)]
     #[detail("{it}")]
@@ -122,7 +122,7 @@ fn describe_payments(payments: &[Payment]) -> String {
         [] => "no payments".to_owned(),
         [one] => format!("the payment for {}", one.text),
         many => {
-            format!("the payments for {}", sim::kit::join_with_and(many.iter().map(|payment| &payment.text)))
+            format!("the payments for {}", sim::kit::join_and(many.iter().map(|payment| &payment.text)))
         }
     }
 }

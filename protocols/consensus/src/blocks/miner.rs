@@ -5,13 +5,13 @@
 
 use super::block::{Block, BlockId, BlockTree, INITIAL_DIFFICULTY};
 use super::byzantine::{MiningStrategy, WithheldBranchState};
-use super::message::{Message, PurchaseOrderResponse};
+use super::message::{Message, OrderOutcome};
 use super::payment::{Coin, Payment};
 use super::settings::Settings;
 use super::shop::Shop;
 use super::{Context, DiskRecord, Durable, Event, Fact, Timer, fact};
 use serde::Serialize;
-use sim::kit::{UnsyncedWrites, count_with_noun};
+use sim::kit::{UnsyncedWrites, pluralize};
 use sim::ordered::SortedMap;
 use sim::timeline_data::Role;
 use sim::{ActorId, Span, Time};
@@ -33,7 +33,7 @@ pub struct Miner {
     pub pool: SortedMap<Coin, Payment>,
     pub shop: Shop,
     /// At the shop: payments for delivered goods that its chain has lost.
-    payments_to_rebroadcast: SortedMap<Coin, Payment>,
+    lost_payments: SortedMap<Coin, Payment>,
     /// The blocks that the miner is withholding, if it is Byzantine.
     pub secret: WithheldBranchState,
     /// How many blocks this node has abandoned in reorganisations.
@@ -41,7 +41,7 @@ pub struct Miner {
     /// When the next block will be mined, on the node's monotonic clock.
     next_block_mined_at: Time,
     /// The number of the peer that received the last tip announcement.
-    last_tip_recipient_number: u16,
+    last_tip_sent_to_peer: u16,
     /// The peer table, newest first. Only the `neighbours_who_call` pothole uses it.
     peer_table: Vec<ActorId>,
     pub(super) unsynced_writes: UnsyncedWrites,
@@ -63,9 +63,9 @@ impl Miner {
             .payments_in_shop_wallet
             .iter()
             .filter(|payment| chain.spend_height_and_payee(&payment.coin).is_none());
-        let payments_to_rebroadcast = lost.map(|payment| (payment.coin, payment.clone())).collect();
+        let lost_payments = lost.map(|payment| (payment.coin, payment.clone())).collect();
         let mut miner = Self {
-            payments_to_rebroadcast,
+            lost_payments,
             role,
             chain,
             pool: SortedMap::new(),
@@ -73,7 +73,7 @@ impl Miner {
             secret: WithheldBranchState::default(),
             dropped: 0,
             next_block_mined_at: Time::ZERO,
-            last_tip_recipient_number: context.me().number(),
+            last_tip_sent_to_peer: context.me().number(),
             peer_table: Vec::new(),
             unsynced_writes: UnsyncedWrites::default(),
         };
@@ -82,7 +82,7 @@ impl Miner {
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
-        self.publish_if_no_longer_byzantine(context);
+        self.publish_if_now_honest(context);
         match event {
             Event::Timer(Timer::MiningFinished) => self.mine_block(context),
             Event::Timer(Timer::SyncWithPeers) => self.announce_tip_to_next_peer(context),
@@ -95,40 +95,35 @@ impl Miner {
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Order { number, payment } => {
-                let is_pending = self.shop.record_order_unless_delivered(
-                    from,
-                    number,
-                    &payment,
-                    self.unsynced_writes,
-                    context,
-                );
+                let is_pending =
+                    self.shop.try_open_order(from, number, &payment, self.unsynced_writes, context);
                 if is_pending {
                     send_to_peers(&Message::Payment(payment.clone()), context);
                     let coin = payment.coin;
                     self.add_to_mempool(payment);
-                    self.answer_sufficiently_confirmed_orders(&[coin], context);
+                    self.settle_confirmed_orders(&[coin], context);
                 }
             }
             Message::Payment(payment) => self.add_to_mempool(payment),
             Message::RebroadcastPayments(payments) => {
                 payments.iter().for_each(|payment| self.add_to_mempool(payment.clone()));
             }
-            Message::Reply { number, answer: PurchaseOrderResponse::Delivered } => {
+            Message::Reply { number, answer: OrderOutcome::Delivered } => {
                 self.on_order_delivered(number, context)
             }
             Message::Call { names: identity_count } => {
-                self.update_peer_table_and_accept(from, identity_count, context);
+                self.admit_peer(from, identity_count, context);
             }
-            Message::Tip { tip, total } if self.update_peer_table_and_accept(from, 1, context) => {
+            Message::Tip { tip, total } if self.admit_peer(from, 1, context) => {
                 self.on_tip_announcement(from, tip, total, context)
             }
-            Message::WhichBlocks { known } if self.update_peer_table_and_accept(from, 0, context) => {
+            Message::WhichBlocks { known } if self.admit_peer(from, 0, context) => {
                 let blocks = self.chain.blocks_after_locator(&known, self.published_chain_height());
                 if !blocks.is_empty() {
                     context.send(from, Message::Blocks(blocks));
                 }
             }
-            Message::Blocks(blocks) if self.update_peer_table_and_accept(from, 0, context) => {
+            Message::Blocks(blocks) if self.admit_peer(from, 0, context) => {
                 self.on_blocks(from, &blocks, context)
             }
             _ => {}
@@ -159,7 +154,7 @@ impl Miner {
             return self.schedule_next_mined_block(context);
         }
         let strategy = MiningStrategy::current(context);
-        let own = self.double_spend_payment_to_self(strategy, context);
+        let own = self.double_spend_payment(strategy, context);
         let others = self.pool.values().filter(|one| own.as_ref().is_none_or(|own| own.coin != one.coin));
         let capacity = if limits_block_to_one_payment(context) { 1 } else { MAX_PAYMENTS_PER_BLOCK };
         let mut payments: Vec<Payment> = others.take(capacity).cloned().collect();
@@ -169,7 +164,7 @@ impl Miner {
             self.chain.build_next_block(me, clock, payments, target_block_interval(context.settings()));
         let id = block.id;
         context.rule("mine", || {
-            let (height, payments) = (id.height, count_with_noun(block.payments.len() as u64, "payment"));
+            let (height, payments) = (id.height, pluralize(block.payments.len() as u64, "payment"));
             format!("mines block {height} with {payments}, which brings its chain's work to {}", block.total)
         });
         context.report_fact(Fact::Finds { height: id.height });
@@ -190,12 +185,7 @@ impl Miner {
 
     /// Returns whether to accept a message from `from`, which is normally always true. With the `neighbours_who_call` pothole,
     /// only peers already in the table are accepted, and `from` takes `identity_count` slots from the oldest peers.
-    fn update_peer_table_and_accept(
-        &mut self,
-        from: ActorId,
-        identity_count: u8,
-        context: &mut Context<'_>,
-    ) -> bool {
+    fn admit_peer(&mut self, from: ActorId, identity_count: u8, context: &mut Context<'_>) -> bool {
         let settings = context.settings();
         if !settings.potholes.neighbours_who_call || context.me() == settings.shop_id() {
             return true;
@@ -215,28 +205,25 @@ impl Miner {
     fn announce_tip_to_next_peer(&mut self, context: &mut Context<'_>) {
         context.set_timer(Timer::SyncWithPeers, context.settings().status);
         let nodes = context.settings().nodes + 1;
-        self.last_tip_recipient_number = self.last_tip_recipient_number % nodes + 1;
-        if self.last_tip_recipient_number == context.me().number() {
-            self.last_tip_recipient_number = self.last_tip_recipient_number % nodes + 1;
+        self.last_tip_sent_to_peer = self.last_tip_sent_to_peer % nodes + 1;
+        if self.last_tip_sent_to_peer == context.me().number() {
+            self.last_tip_sent_to_peer = self.last_tip_sent_to_peer % nodes + 1;
         }
-        self.send_chain_tip(ActorId::node(self.last_tip_recipient_number), context);
-        self.rebroadcast_lost_payments(ActorId::node(self.last_tip_recipient_number), context);
+        self.send_chain_tip(ActorId::node(self.last_tip_sent_to_peer), context);
+        self.rebroadcast_lost_payments(ActorId::node(self.last_tip_sent_to_peer), context);
         self.launch_eclipse_attack(context);
     }
 
     /// Sends a miner the payments that the shop has delivered for and its chain has lost.
     fn rebroadcast_lost_payments(&self, to: ActorId, context: &mut Context<'_>) {
-        if context.settings().rebroadcast && !self.payments_to_rebroadcast.is_empty() {
+        if context.settings().rebroadcast && !self.lost_payments.is_empty() {
             context.rule("rebroadcast", || {
                 format!(
                     "resends {} to {to}",
-                    count_with_noun(self.payments_to_rebroadcast.len() as u64, "unconfirmed payment")
+                    pluralize(self.lost_payments.len() as u64, "unconfirmed payment")
                 )
             });
-            context.send(
-                to,
-                Message::RebroadcastPayments(self.payments_to_rebroadcast.values().cloned().collect()),
-            );
+            context.send(to, Message::RebroadcastPayments(self.lost_payments.values().cloned().collect()));
         }
     }
 
@@ -346,7 +333,7 @@ impl Miner {
         );
         for payment in change.added.iter().flat_map(|block| block.payments.iter()) {
             self.pool.remove(&payment.coin);
-            self.payments_to_rebroadcast.remove(&payment.coin);
+            self.lost_payments.remove(&payment.coin);
         }
         if !change.dropped.is_empty() {
             let (count, has) = (change.dropped.len() as u64, self.chain.total_work());
@@ -358,12 +345,12 @@ impl Miner {
             for payment in
                 missing.iter().filter(|it| it.to == context.me() && self.shop.delivered.contains(&it.coin))
             {
-                self.payments_to_rebroadcast.insert(payment.coin, payment.clone());
+                self.lost_payments.insert(payment.coin, payment.clone());
             }
             let forgets = context.settings().potholes.forget_undone;
             context.rule("reorganise", || {
                 let (blocks, missing) =
-                    (count_with_noun(count, "block"), count_with_noun(missing.len() as u64, "payment"));
+                    (pluralize(count, "block"), pluralize(missing.len() as u64, "payment"));
                 let (verb, fork) = (if forgets { "discards" } else { "requeues" }, change.from);
                 format!("orphans {blocks} above height {fork} and {verb} {missing} that the new branch lacks")
             });
@@ -383,7 +370,7 @@ impl Miner {
             });
         }
         self.schedule_next_mined_block(context);
-        self.answer_sufficiently_confirmed_orders(&self.shop.open_order_coins(), context);
+        self.settle_confirmed_orders(&self.shop.open_order_coins(), context);
     }
 
     // --- payments ---
@@ -396,7 +383,7 @@ impl Miner {
     }
 
     /// Settles each order for `coins` whose coin has enough confirmations (section 11).
-    fn answer_sufficiently_confirmed_orders(&mut self, coins: &[Coin], context: &mut Context<'_>) {
+    fn settle_confirmed_orders(&mut self, coins: &[Coin], context: &mut Context<'_>) {
         let (me, depth, height) = (context.me(), context.settings().depth, self.chain.height());
         let deep = |coin: &Coin| {
             let (block_height, to) = self.chain.spend_height_and_payee(coin)?;
@@ -404,22 +391,15 @@ impl Miner {
         };
         let settled: Vec<(Coin, u64, ActorId)> = coins.iter().filter_map(deep).collect();
         for (coin, block_height, to) in settled {
-            let answer =
-                if to == me { PurchaseOrderResponse::Delivered } else { PurchaseOrderResponse::NotPaid };
+            let answer = if to == me { OrderOutcome::Delivered } else { OrderOutcome::NotPaid };
             context.rule("deliver", || {
-                let confirmations = count_with_noun(height + 1 - block_height, "confirmation");
+                let confirmations = pluralize(height + 1 - block_height, "confirmation");
                 match to == me {
                     true => format!("delivers, because the payment in block {block_height} has {confirmations} and it requires {depth}"),
                     false => format!("refuses to deliver, because block {block_height}, with {confirmations}, pays the coin to {to}"),
                 }
             });
-            self.shop.deliver_or_decline_order(
-                coin,
-                answer,
-                block_height,
-                &mut self.unsynced_writes,
-                context,
-            );
+            self.shop.settle_order(coin, answer, block_height, &mut self.unsynced_writes, context);
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Checks the invariants incrementally as a run proceeds.
 
-use super::confirmation::LostPaymentReinclusionTracker;
+use super::confirmation::ReinclusionTracker;
 use super::fact::Fact;
 use super::invariants::Invariant;
 use super::miner::{MAX_PAYMENTS_PER_BLOCK, Miner};
@@ -19,16 +19,16 @@ pub struct Monitor {
     /// The total work of each running node's chain.
     total_work_by_node: SortedMap<ActorId, u64>,
     /// The total work that every chain must have by each deadline.
-    required_total_work_deadlines: DeadlineQueue<u64>,
+    chain_work_deadlines: DeadlineQueue<u64>,
     /// The coins for which the shop has delivered, with the height of each payment's block.
-    block_height_by_delivered_coin: Arc<SortedMap<Coin, u64>>,
+    height_by_delivered_coin: Arc<SortedMap<Coin, u64>>,
     /// The payments for which the shop has delivered, by index in the log.
     sold_payment_by_log_index: Arc<SortedMap<u64, Payment>>,
     /// What each reader of the log was shown.
     shown_log_by_reader: SortedMap<ActorId, ChunkedVec<Payment>>,
     /// The first payment that any reader was shown at each position of the log.
-    first_seen_payment_per_index: ChunkedVec<Payment>,
-    payment_reinclusion_tracker: LostPaymentReinclusionTracker,
+    first_payment_by_index: ChunkedVec<Payment>,
+    reinclusion_tracker: ReinclusionTracker,
     /// Whether the operator has deliberately forked its log.
     operator_equivocated: bool,
 }
@@ -38,12 +38,12 @@ impl sim::Monitor<PaymentLedger> for Monitor {
         Self {
             settings: Arc::new(settings.clone()),
             total_work_by_node: SortedMap::new(),
-            required_total_work_deadlines: DeadlineQueue::default(),
-            block_height_by_delivered_coin: Arc::default(),
+            chain_work_deadlines: DeadlineQueue::default(),
+            height_by_delivered_coin: Arc::default(),
             sold_payment_by_log_index: Arc::default(),
             shown_log_by_reader: SortedMap::new(),
-            first_seen_payment_per_index: ChunkedVec::new(),
-            payment_reinclusion_tracker: LostPaymentReinclusionTracker::default(),
+            first_payment_by_index: ChunkedVec::new(),
+            reinclusion_tracker: ReinclusionTracker::default(),
             operator_equivocated: false,
         }
     }
@@ -56,18 +56,14 @@ impl sim::Monitor<PaymentLedger> for Monitor {
         state: Option<&Actor>,
         report: &mut MonitorReport,
     ) {
-        if self.required_total_work_deadlines.is_suspended() && report.is_cluster_healthy() {
+        if self.chain_work_deadlines.is_suspended() && report.is_cluster_healthy() {
             self.on_faults_healed(at);
         }
         match (happening, state) {
             (MonitorEvent::Started, Some(Actor::Miner(miner))) => {
                 self.total_work_by_node.insert(actor, miner.chain.total_work());
-                self.payment_reinclusion_tracker.track_unconfirmed_coins(
-                    miner.shop.delivered.iter(),
-                    &miner.chain,
-                    at,
-                );
-                if !self.required_total_work_deadlines.is_suspended() {
+                self.reinclusion_tracker.track_coins(miner.shop.delivered.iter(), &miner.chain, at);
+                if !self.chain_work_deadlines.is_suspended() {
                     self.on_faults_healed(at);
                 }
             }
@@ -79,13 +75,13 @@ impl sim::Monitor<PaymentLedger> for Monitor {
             (MonitorEvent::Crashed, _) => {
                 self.total_work_by_node.remove(&actor);
                 if actor == self.settings.shop_id() {
-                    self.payment_reinclusion_tracker.clear();
+                    self.reinclusion_tracker.clear();
                 }
             }
             (MonitorEvent::Healed, _) => self.on_faults_healed(at),
             (MonitorEvent::Disturbed, _) => {
-                self.required_total_work_deadlines.suspend();
-                self.payment_reinclusion_tracker.set_cluster_healthy(false, at);
+                self.chain_work_deadlines.suspend();
+                self.reinclusion_tracker.set_cluster_healthy(false, at);
             }
             (MonitorEvent::Fact(fact), Some(Actor::Miner(miner))) => {
                 self.on_chain_fact(at, actor, fact, miner, report)
@@ -99,7 +95,7 @@ impl sim::Monitor<PaymentLedger> for Monitor {
     }
 
     fn looks_around(&self) -> bool {
-        self.required_total_work_deadlines.is_suspended()
+        self.chain_work_deadlines.is_suspended()
     }
 
     fn set(&mut self, settings: &Settings) {
@@ -107,7 +103,7 @@ impl sim::Monitor<PaymentLedger> for Monitor {
     }
 
     fn due(&self) -> Option<Time> {
-        self.required_total_work_deadlines.earliest()
+        self.chain_work_deadlines.earliest_deadline()
     }
 
     fn on_due(&mut self, at: Time, report: &mut MonitorReport) {
@@ -126,31 +122,28 @@ impl Monitor {
     ) {
         self.check_chain_convergence(at, report);
         match fact {
-            Fact::Finds { height } => self.payment_reinclusion_tracker.on_block_mined(
-                *height,
-                at,
-                self.settings.max_block_propagation_time(),
-            ),
+            Fact::Finds { height } => {
+                self.reinclusion_tracker.on_block_mined(*height, at, self.settings.max_propagation_time())
+            }
             Fact::Adds { height, total, .. } => {
                 let max_work = self.total_work_by_node.values().max().copied();
                 self.total_work_by_node.insert(node, *total);
                 if Some(*total) > max_work {
-                    self.required_total_work_deadlines
-                        .push(at + self.settings.max_block_propagation_time(), *total);
+                    self.chain_work_deadlines.push(at + self.settings.max_propagation_time(), *total);
                 }
                 if node == self.settings.shop_id() {
                     self.check_no_double_spend(*height, miner, report);
-                    self.check_overdue_payments_included(*height, miner, report);
+                    self.check_overdue_payments(*height, miner, report);
                 }
             }
             Fact::Drops { count, had, has, payments, .. } => {
-                report.report_goal_reached(Invariant::AbandonedBlockObserved);
+                report.goal_reached(Invariant::AbandonedBlockObserved);
                 let coins = payments.iter().map(|payment| &payment.coin);
                 let delivered = coins.filter(|coin| miner.shop.delivered.contains(coin));
-                self.payment_reinclusion_tracker.track_unconfirmed_coins(delivered, &miner.chain, at);
-                report.report_goal_reached_if(*count >= 6, Invariant::SixBlockReorgObserved);
-                report.report_violation_if(has < had, Invariant::ChainWorkNeverDecreases, || {
-                    let blocks = sim::kit::count_with_noun(*count, "block");
+                self.reinclusion_tracker.track_coins(delivered, &miner.chain, at);
+                report.goal_reached_if(*count >= 6, Invariant::SixBlockReorgObserved);
+                report.violation_if(has < had, Invariant::ChainWorkNeverDecreases, || {
+                    let blocks = sim::kit::pluralize(*count, "block");
                     format!(
                         "{node} abandoned {blocks} for a branch with less total work ({has} instead of {had})"
                     )
@@ -162,18 +155,16 @@ impl Monitor {
                     let sentence = format!(
                         "{node} abandoned the block in which {lost}, and did not return that payment to its mempool"
                     );
-                    report.report_violation(Invariant::PaymentsSurviveReorg, sentence);
+                    report.violation(Invariant::PaymentsSurviveReorg, sentence);
                 }
             }
-            Fact::Returns { .. } => report.report_goal_reached(Invariant::PaymentReturnToMempoolObserved),
-            Fact::MissedBlockWhilePaused => {
-                report.report_goal_reached(Invariant::PausedMinerMissingBlockObserved)
-            }
+            Fact::Returns { .. } => report.goal_reached(Invariant::ReturnToMempoolObserved),
+            Fact::MissedBlockWhilePaused => report.goal_reached(Invariant::PausedMinerObserved),
             Fact::Delivers { payment, at, .. } => {
-                Arc::make_mut(&mut self.block_height_by_delivered_coin).insert(payment.coin, *at);
+                Arc::make_mut(&mut self.height_by_delivered_coin).insert(payment.coin, *at);
                 let is_unpaid =
                     miner.chain.spend_height_and_payee(&payment.coin).is_none_or(|(_, to)| to != node);
-                report.report_violation_if(is_unpaid, Invariant::DeliveredGoodsArePaid, || {
+                report.violation_if(is_unpaid, Invariant::DeliveredGoodsArePaid, || {
                     format!(
                         "the shop, {node}, delivered {}, but its chain does not contain the payment",
                         payment.text
@@ -194,7 +185,7 @@ impl Monitor {
         let shop = self.settings.shop_id();
         let taken = payments
             .iter()
-            .find(|one| one.to != shop && self.block_height_by_delivered_coin.contains_key(&one.coin));
+            .find(|one| one.to != shop && self.height_by_delivered_coin.contains_key(&one.coin));
         if let Some(taken) = taken {
             let buyer = taken.coin.owner;
             let recipient =
@@ -203,24 +194,22 @@ impl Monitor {
                 "the shop, {shop}, delivered goods to {buyer}, but block {height} double-spends the coin that paid \
                  for them, sending it {recipient}"
             );
-            report.report_violation(Invariant::DeliveredGoodsArePaid, sentence);
+            report.violation(Invariant::DeliveredGoodsArePaid, sentence);
         }
     }
 
     /// A block that the shop follows must not leave out a payment that is overdue.
-    fn check_overdue_payments_included(&mut self, height: u64, miner: &Miner, report: &mut MonitorReport) {
+    fn check_overdue_payments(&mut self, height: u64, miner: &Miner, report: &mut MonitorReport) {
         // A miner with the old rules considers its block full after one payment.
         let capacity = if self.settings.potholes.uneven_rules { 1 } else { MAX_PAYMENTS_PER_BLOCK };
-        if let Some(coin) =
-            self.payment_reinclusion_tracker.find_coin_overdue_for_inclusion(&miner.chain, height, capacity)
-        {
+        if let Some(coin) = self.reinclusion_tracker.find_overdue_coin(&miner.chain, height, capacity) {
             let sentence = format!(
                 "the shop, {}, delivered goods to {}, but the payment dropped out of the chain \
                  and is still missing at block {height}",
                 self.settings.shop_id(),
                 coin.owner
             );
-            report.report_violation(Invariant::DeliveredGoodsArePaid, sentence);
+            report.violation(Invariant::DeliveredGoodsArePaid, sentence);
         }
     }
 
@@ -233,8 +222,8 @@ impl Monitor {
     ) {
         let known = self.shown_log_by_reader.insert(reader, entries.clone()).map_or(0, |before| before.len());
         for (index, entry) in (known..).zip(entries.range(known.min(entries.len()), entries.len())) {
-            match self.first_seen_payment_per_index.get(index) {
-                None => self.first_seen_payment_per_index.push(entry.clone()),
+            match self.first_payment_by_index.get(index) {
+                None => self.first_payment_by_index.push(entry.clone()),
                 Some(first) if first != entry && !self.operator_equivocated => {
                     let sentence = format!(
                         "an honest operator signed two conflicting logs: entry {} is “{}” in one and “{}” in the other",
@@ -242,11 +231,11 @@ impl Monitor {
                         first.text,
                         entry.text
                     );
-                    report.report_violation(Invariant::OperatorNeverEquivocates, sentence);
+                    report.violation(Invariant::OperatorNeverEquivocates, sentence);
                 }
                 Some(_) => {}
             }
-            self.check_witness_majority_backs_sale(index, report);
+            self.check_sale_witnessed(index, report);
         }
     }
 
@@ -255,22 +244,22 @@ impl Monitor {
             Fact::Delivers { payment, at, .. } => {
                 let index = at.saturating_sub(1);
                 Arc::make_mut(&mut self.sold_payment_by_log_index).insert(index, payment.clone());
-                self.check_witness_majority_backs_sale(index, report);
+                self.check_sale_witnessed(index, report);
             }
             Fact::Splits { .. } => self.operator_equivocated = true,
             Fact::Catches { size } if !self.operator_equivocated => {
                 let sentence =
                     format!("an honest operator signed two logs that differ before entry {}", size + 1);
-                report.report_violation(Invariant::OperatorNeverEquivocates, sentence);
+                report.violation(Invariant::OperatorNeverEquivocates, sentence);
             }
-            Fact::Retried { .. } => report.report_goal_reached(Invariant::ClientRetryObserved),
-            Fact::GaveUp { .. } => report.report_goal_reached(Invariant::ClientGiveUpObserved),
+            Fact::Retried { .. } => report.goal_reached(Invariant::ClientRetryObserved),
+            Fact::GaveUp { .. } => report.goal_reached(Invariant::ClientGiveUpObserved),
             _ => {}
         }
     }
 
     /// If a witness sees another payment at this position than the shop delivered for, a majority must back the shop.
-    fn check_witness_majority_backs_sale(&self, index: u64, report: &mut MonitorReport) {
+    fn check_sale_witnessed(&self, index: u64, report: &mut MonitorReport) {
         let Some(sold) = self.sold_payment_by_log_index.get(&index) else { return };
         let seen = self
             .settings
@@ -279,30 +268,30 @@ impl Monitor {
         let (same, others): (Vec<&Payment>, Vec<&Payment>) = seen.partition(|payment| *payment == sold);
         if let Some(other) = others.first().filter(|_| same.len() < self.settings.witness_majority_size()) {
             let (shop, payee) = (sold.to, other.to);
-            let witnesses = sim::kit::count_with_noun(others.len() as u64, "witness");
+            let witnesses = sim::kit::pluralize(others.len() as u64, "witness");
             let sentence = format!(
                 "the shop, {shop}, delivered the order because its log says that {sold}, but according to \
                  {witnesses}, that coin went to {payee}"
             );
-            report.report_violation(Invariant::DeliveredGoodsArePaid, sentence);
+            report.violation(Invariant::DeliveredGoodsArePaid, sentence);
         }
     }
 
     // --- convergence ---
 
     fn on_faults_healed(&mut self, at: Time) {
-        self.payment_reinclusion_tracker.set_cluster_healthy(true, at);
+        self.reinclusion_tracker.set_cluster_healthy(true, at);
         let max_work = self.total_work_by_node.values().max().copied().unwrap_or(0);
-        self.required_total_work_deadlines.restart(at + self.settings.max_block_propagation_time(), max_work);
+        self.chain_work_deadlines.resume_with_backlog(at + self.settings.max_propagation_time(), max_work);
     }
 
     fn check_chain_convergence(&mut self, at: Time, report: &mut MonitorReport) {
-        while let Some(total) = self.required_total_work_deadlines.pop_overdue(at) {
+        while let Some(total) = self.chain_work_deadlines.pop_overdue(at) {
             if let Some((node, work)) = self.total_work_by_node.iter().find(|(_, work)| **work < total) {
                 let sentence = format!(
                     "{node}'s chain still has a total work of {work}, long after a chain with {total} was mined"
                 );
-                report.report_violation(Invariant::ChainsConverge, sentence);
+                report.violation(Invariant::ChainsConverge, sentence);
             }
         }
     }

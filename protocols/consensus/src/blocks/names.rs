@@ -4,22 +4,17 @@ use sim::names::Name;
 
 pub(super) const NAMES: &[Name] = &[
     Name::setting("ledger", "Ledger type"),
-    Name::setting_choice("ledger=chain", "Proof-of-work chain"),
-    Name::setting_choice("ledger=log", "Signed log"),
+    Name::choice("ledger=chain", "Proof-of-work chain"),
+    Name::choice("ledger=log", "Signed log"),
     Name::setting("power", "n1's share of the hash rate")
         .with_alias("hash_rate")
-        .with_real_system_setting("Bitcoin paper: q"),
-    Name::setting("block_time", "Block interval").with_real_system_setting("Bitcoin Core: nPowTargetSpacing"),
+        .with_equivalent("Bitcoin paper: q"),
+    Name::setting("block_time", "Block interval").with_equivalent("Bitcoin Core: nPowTargetSpacing"),
     Name::setting("depth", "Confirmations required")
         .with_alias("confirmations")
-        .with_real_system_setting("Bitcoin paper: z in the attack calculation"),
-    Name::switch_setting(
-        "retarget",
-        "Difficulty adjustment",
-        "Fixed difficulty",
-        "With difficulty adjustment",
-    ),
-    Name::switch_setting("rebroadcast", "Payment rebroadcast", "Without rebroadcast", "With rebroadcast"),
+        .with_equivalent("Bitcoin paper: z in the attack calculation"),
+    Name::switch("retarget", "Difficulty adjustment", "Fixed difficulty", "With difficulty adjustment"),
+    Name::switch("rebroadcast", "Payment rebroadcast", "Without rebroadcast", "With rebroadcast"),
     Name::setting("status", "Announcement and polling interval").with_alias("status_interval"),
     Name::pothole("count_blocks", "Heaviest-chain rule", "Longest-chain rule"),
     Name::pothole("forget_undone", "Payments return to the mempool", "Payments are discarded")
@@ -43,13 +38,12 @@ pub(super) const NAMES: &[Name] = &[
     Name::guarantee("one-log", "Log consistency", "Operator signed conflicting logs")
         .with_alias("log-consistency"),
     Name::guarantee("convergent", "Chain convergence", "Chains did not converge"),
-    Name::coverage_goal("a block is dropped", "A reorganisation abandons a block"),
-    Name::coverage_goal("six blocks are dropped at once", "A reorganisation is six blocks deep"),
-    Name::coverage_goal("a payment waits for another block", "A payment returns to the mempool"),
-    Name::coverage_goal("a sleeper finds nothing", "A paused miner misses a block")
-        .with_alias("paused-miner"),
-    Name::coverage_goal("a client asks again", "A client retries an order").with_alias("client-retries"),
-    Name::coverage_goal("a client gives up", "A client gives up"),
+    Name::goal("a block is dropped", "A reorganisation abandons a block"),
+    Name::goal("six blocks are dropped at once", "A reorganisation is six blocks deep"),
+    Name::goal("a payment waits for another block", "A payment returns to the mempool"),
+    Name::goal("a sleeper finds nothing", "A paused miner misses a block").with_alias("paused-miner"),
+    Name::goal("a client asks again", "A client retries an order").with_alias("client-retries"),
+    Name::goal("a client gives up", "A client gives up"),
     Name::measure("blocks", "Blocks mined"),
     Name::measure("stale", "Stale block rate"),
     Name::measure("deepest", "Deepest reorganisation").with_alias("deepest_reorg"),
@@ -111,17 +105,17 @@ pub(super) const NAMES: &[Name] = &[
     Name::byzantine_behaviour("selfish", "selfish mining"),
     Name::byzantine_behaviour("steal", "double spending").with_alias("double-spend"),
     Name::byzantine_behaviour("split-view", "split-view attack"),
-    Name::lab_command("buy", "Buy", "{who} orders {1} from the shop"),
+    Name::command("buy", "Buy", "{who} orders {1} from the shop"),
     // A hashed response.
-    Name::reworded_text("the log lies", "split view found"),
+    Name::reworded("the log lies", "split view found"),
     // Columns and entries that goals can match.
-    Name::reworded_text("from", "buyer"),
-    Name::reworded_text("blocks deep", "confirmations"),
-    Name::reworded_text("shop", "status"),
-    Name::reworded_text("waits", "pending"),
+    Name::reworded("from", "buyer"),
+    Name::reworded("blocks deep", "confirmations"),
+    Name::reworded("shop", "status"),
+    Name::reworded("waits", "pending"),
     // Legends of figures and charts, which are IDs.
-    Name::reworded_text("{} % of the power", "{}% of the hash rate"),
-    Name::reworded_text("selfish", "selfish mining"),
-    Name::reworded_text("honest", "honest mining"),
-    Name::reworded_text("declined or given up", "declined or abandoned"),
+    Name::reworded("{} % of the power", "{}% of the hash rate"),
+    Name::reworded("selfish", "selfish mining"),
+    Name::reworded("honest", "honest mining"),
+    Name::reworded("declined or given up", "declined or abandoned"),
 ];

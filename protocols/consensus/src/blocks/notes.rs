@@ -2,9 +2,7 @@
 
 use super::names::NAMES;
 use super::settings::{LedgerKind, Settings};
-use crate::overrides::{
-    format_enabled_pothole_assignments, format_on_off, format_setting_if_changed, overridden_settings_note,
-};
+use crate::overrides::{format_enabled_potholes, format_if_changed, format_on_off, overrides_note};
 use sim::Parameters;
 use sim::names::DisplayNames;
 
@@ -27,7 +25,7 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let potholes = set.potholes;
     let notes = match used.ledger {
         LedgerKind::SignedLog => {
-            let cause = format_enabled_pothole_assignments(&[
+            let cause = format_enabled_potholes(&[
                 ("sign_before_fsync", potholes.sign_too_soon),
                 ("no_witnesses", potholes.nobody_compares),
             ]);
@@ -38,16 +36,13 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
             let ignored: Vec<String> =
                 ignored.iter().map(|set| DisplayNames::new(NAMES).assignment_with_aliases(set)).collect();
             vec![
-                overridden_settings_note(
-                    &cause,
-                    [(set.ledger != used.ledger).then(|| "ledger=log".to_owned())],
-                ),
+                overrides_note(&cause, [(set.ledger != used.ledger).then(|| "ledger=log".to_owned())]),
                 (!ignored.is_empty())
                     .then(|| format!("ledger=log has no blocks, so the run ignores {}.", ignored.join(", "))),
             ]
         }
         LedgerKind::Blockchain => {
-            let cause = format_enabled_pothole_assignments(&[
+            let cause = format_enabled_potholes(&[
                 ("count_blocks", potholes.count_blocks),
                 ("forget_reorged_payments", potholes.forget_undone),
                 ("inconsistent_rules", potholes.uneven_rules),
@@ -55,21 +50,18 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
                 ("unfiltered_peers", potholes.neighbours_who_call),
             ]);
             vec![
-                overridden_settings_note(
-                    &cause,
-                    [(set.ledger != used.ledger).then(|| "ledger=chain".to_owned())],
-                ),
-                overridden_settings_note(
+                overrides_note(&cause, [(set.ledger != used.ledger).then(|| "ledger=chain".to_owned())]),
+                overrides_note(
                     "count_blocks=on",
-                    [format_setting_if_changed(
+                    [format_if_changed(
                         "retarget",
                         format_on_off(set.retarget),
                         format_on_off(used.retarget),
                     )],
                 ),
-                overridden_settings_note(
+                overrides_note(
                     "deliver_too_soon=on",
-                    [format_setting_if_changed("confirmations", set.depth, used.depth)],
+                    [format_if_changed("confirmations", set.depth, used.depth)],
                 ),
             ]
         }

@@ -9,7 +9,7 @@ pub(super) fn find_violations(
     cluster: &Cluster<'_, PaymentLedger>,
 ) -> impl Iterator<Item = (Invariant, String)> {
     let shop = cluster.settings.shop_id();
-    cluster.running_actors(Actor::miner).filter(move |(id, _)| *id == shop).flat_map(move |(_, miner)| {
+    cluster.running(Actor::miner).filter(move |(id, _)| *id == shop).flat_map(move |(_, miner)| {
         miner.shop.delivered.iter().filter_map(move |coin| {
             let (height, to) = miner.chain.spend_height_and_payee(coin).filter(|(_, to)| *to != shop)?;
             let sentence = format!(

@@ -113,7 +113,7 @@ pub struct Potholes {
 
 impl Potholes {
     /// Whether a pothole is on that only a double-spending attacker can expose.
-    fn need_double_spender_to_expose(self) -> bool {
+    fn need_double_spender(self) -> bool {
         self.deliver_too_soon || self.neighbours_who_call
     }
 }
@@ -125,7 +125,7 @@ impl Settings {
         let potholes = settings.potholes;
         if potholes.sign_too_soon || potholes.nobody_compares {
             settings.ledger = LedgerKind::SignedLog;
-        } else if potholes.need_double_spender_to_expose()
+        } else if potholes.need_double_spender()
             || potholes.count_blocks
             || potholes.forget_undone
             || potholes.uneven_rules
@@ -175,7 +175,7 @@ impl Settings {
 
     /// An upper bound on the time for a block to reach every node. It holds even if the broadcast is lost, because each node
     /// announces its tip to every peer in turn.
-    pub fn max_block_propagation_time(&self) -> Span {
+    pub fn max_propagation_time(&self) -> Span {
         self.status * (2 * u64::from(self.nodes + 3)) + self.latency_max * 8 + Span::millis(50)
     }
 
@@ -186,8 +186,7 @@ impl Settings {
 
     /// An upper bound on the time for a client to get a response after all faults have healed.
     pub fn recovery_time_bound(&self) -> Span {
-        let asked =
-            self.timeout * 2 + self.think * 2 + self.max_block_propagation_time() * 2 + self.sync_max * 8;
+        let asked = self.timeout * 2 + self.think * 2 + self.max_propagation_time() * 2 + self.sync_max * 8;
         match self.ledger {
             LedgerKind::Blockchain => asked + self.time_to_mine(self.depth + 1),
             LedgerKind::SignedLog => asked + self.latency_max * 12,
@@ -195,7 +194,7 @@ impl Settings {
     }
 
     /// Whether clients wait long enough for a response, and blocks propagate much faster than they are mined.
-    pub fn client_and_block_timing_suffice(&self) -> bool {
+    pub fn timing_assumptions_hold(&self) -> bool {
         let hop_time = self.latency_max + self.work * 4;
         let takes = match self.ledger {
             LedgerKind::Blockchain if self.retarget || self.block_time < hop_time * 16 => return false,
@@ -209,13 +208,13 @@ impl Settings {
     /// tenth of the hash rate. The risk is then below one in a million.
     pub fn tolerates_double_spender(&self) -> bool {
         let max_share = self.node_ids().map(|node| self.hash_rate_basis_points(node)).max();
-        self.depth >= 12 && max_share <= Some(1_000) && self.client_and_block_timing_suffice()
+        self.depth >= 12 && max_share <= Some(1_000) && self.timing_assumptions_hold()
     }
 
     /// Whether chaos may make a node Byzantine.
     pub fn allows_byzantine_nodes(&self) -> bool {
         self.ledger == LedgerKind::SignedLog
-            || self.potholes.need_double_spender_to_expose()
+            || self.potholes.need_double_spender()
             || self.tolerates_double_spender()
     }
 }

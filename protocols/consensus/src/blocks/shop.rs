@@ -1,6 +1,6 @@
 //! The shop's orders and deliveries. Both ledger types use this code.
 
-use super::message::{Message, PurchaseOrderResponse};
+use super::message::{Message, OrderOutcome};
 use super::payment::{Coin, Payment};
 use super::settings::LedgerKind;
 use super::{Context, DiskRecord, Fact};
@@ -46,7 +46,7 @@ impl Shop {
     }
 
     /// Records an order and returns true. If the order was already delivered, repeats the response and returns false.
-    pub fn record_order_unless_delivered(
+    pub fn try_open_order(
         &mut self,
         buyer: ActorId,
         request_number: u64,
@@ -55,9 +55,9 @@ impl Shop {
         context: &mut Context<'_>,
     ) -> bool {
         if self.delivered.contains(&payment.coin) {
-            unsynced.send_when_durable(
+            unsynced.send_after_sync(
                 buyer,
-                Message::Reply { number: request_number, answer: PurchaseOrderResponse::Delivered },
+                Message::Reply { number: request_number, answer: OrderOutcome::Delivered },
                 context,
             );
             return false;
@@ -69,17 +69,17 @@ impl Shop {
 
     /// Delivers or declines the order for `coin`, and replies once that is durable. `ledger_position` is the payment's block height or log
     /// position.
-    pub fn deliver_or_decline_order(
+    pub fn settle_order(
         &mut self,
         coin: Coin,
-        answer: PurchaseOrderResponse,
+        answer: OrderOutcome,
         ledger_position: u64,
         unsynced: &mut UnsyncedWrites,
         context: &mut Context<'_>,
     ) {
         let Some(PurchaseOrder { payment, by, request_number }) = self.orders.remove(&coin) else { return };
         let text = Arc::clone(&payment.text);
-        if answer == PurchaseOrderResponse::Delivered {
+        if answer == OrderOutcome::Delivered {
             Arc::make_mut(&mut self.delivered).insert(coin);
             push_bounded(&mut self.sold, payment.clone(), MAX_REMEMBERED_RECENT_SALES);
             let write = match context.settings().ledger {
@@ -91,7 +91,7 @@ impl Shop {
         } else {
             context.report_fact(Fact::Declines { text, to: by });
         }
-        unsynced.send_when_durable(by, Message::Reply { number: request_number, answer }, context);
+        unsynced.send_after_sync(by, Message::Reply { number: request_number, answer }, context);
     }
 }
 

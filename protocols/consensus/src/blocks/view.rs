@@ -10,27 +10,27 @@ use super::shop::Shop;
 use super::{Actor, Durable, PaymentLedger, fact};
 use crate::whiteboard_helpers;
 use sim::kit::inspector::*;
-use sim::kit::{count_with_noun, join_or};
-use sim::roster::{ActorIcon, ActorRoster, client_ids, node_ids};
+use sim::kit::{join_or, pluralize};
+use sim::roster::{ActorIcon, Roster, client_ids, node_ids};
 use std::sync::Arc;
 
 /// The maximum number of cells in a row. The newest are shown.
 const MAX_CELLS_PER_ROW: u64 = 100;
 
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (shop, buyers, all) =
         ([settings.shop_id()], client_ids(settings.clients), node_ids(1, settings.nodes + 1));
     let cast = match settings.ledger {
-        LedgerKind::Blockchain => ActorRoster::default()
-            .with_actor_kind("miner", ActorIcon::Miner, &all)
-            .with_connections(&all, &all),
-        LedgerKind::SignedLog => ActorRoster::default()
-            .with_actor_kind("witness", ActorIcon::Observer, &all)
-            .with_actor_kind("log operator", ActorIcon::Log, &[LOG_OPERATOR])
+        LedgerKind::Blockchain => {
+            Roster::default().with_kind("miner", ActorIcon::Miner, &all).with_connections(&all, &all)
+        }
+        LedgerKind::SignedLog => Roster::default()
+            .with_kind("witness", ActorIcon::Observer, &all)
+            .with_kind("log operator", ActorIcon::Log, &[LOG_OPERATOR])
             .with_connections(&[LOG_OPERATOR, settings.shop_id()], &all),
     };
-    cast.with_actor_kind("shop", ActorIcon::Bank, &shop)
-        .with_actor_kind("buyer", ActorIcon::Client, &buyers)
+    cast.with_kind("shop", ActorIcon::Bank, &shop)
+        .with_kind("buyer", ActorIcon::Client, &buyers)
         .with_connections(&buyers, &shop)
 }
 
@@ -53,24 +53,24 @@ fn describe_miner(miner: &Miner, view: &mut ActorView) {
     let (height, hidden) = (miner.chain.height(), miner.secret.hidden);
     let role_name = if miner.role == fact::SHOP_ROLE { "Shop" } else { "Miner" };
     view.role = Some(if hidden > 0 { fact::WITHHOLDING_MINER_ROLE } else { miner.role });
-    view.headline = format!("{role_name} with a chain of {}", count_with_noun(height, "block"));
+    view.headline = format!("{role_name} with a chain of {}", pluralize(height, "block"));
     view.badge = format!("block {height}");
     if hidden > 0 {
-        view.subline = format!("Withholding {}", count_with_noun(hidden, "block"));
+        view.subline = format!("Withholding {}", pluralize(hidden, "block"));
     } else if miner.dropped > 0 {
-        view.subline = format!("Has abandoned {}", count_with_noun(miner.dropped, "block"));
+        view.subline = format!("Has abandoned {}", pluralize(miner.dropped, "block"));
     }
     view.add_field("height", "chain height", height, "adds");
     view.add_field("work", "total work", miner.chain.total_work(), "adds");
     view.add_field("dropped", "blocks abandoned", miner.dropped, "drops");
     view.add_field("hidden", "secret blocks", hidden, "hides");
-    view.add_field("waiting", "mempool", join_purchased_item_names(miner.pool.values()), "");
+    view.add_field("waiting", "mempool", join_item_names(miner.pool.values()), "");
     if miner.role == fact::SHOP_ROLE {
         describe_shop(&miner.shop, view);
     }
 }
 
-fn join_purchased_item_names<'a>(payments: impl Iterator<Item = &'a Payment>) -> String {
+fn join_item_names<'a>(payments: impl Iterator<Item = &'a Payment>) -> String {
     join_or(payments.map(|payment| &payment.text), ", ", "none")
 }
 
@@ -78,7 +78,7 @@ fn describe_shop(shop: &Shop, view: &mut ActorView) {
     view.add_field(
         "orders",
         "open orders",
-        join_purchased_item_names(shop.orders.values().map(|order| &order.payment)),
+        join_item_names(shop.orders.values().map(|order| &order.payment)),
         "",
     );
     view.add_field("delivered", "orders delivered", shop.delivered.len(), "delivers");
@@ -86,7 +86,7 @@ fn describe_shop(shop: &Shop, view: &mut ActorView) {
 
 fn describe_log_node(reader: &SignedLogNode, view: &mut ActorView) {
     let size = reader.history.size();
-    let log = count_with_noun(size, "entry");
+    let log = pluralize(size, "entry");
     let (what, since) = match reader.role {
         fact::LOG_OPERATOR_ROLE => ("Operator", "writes"),
         fact::SHOP_ROLE => ("Shop", "reads"),
@@ -109,7 +109,7 @@ fn describe_log_node(reader: &SignedLogNode, view: &mut ActorView) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, PaymentLedger>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, PaymentLedger>) -> Vec<StatePanel> {
     match cluster.settings.ledger {
         LedgerKind::Blockchain => vec![chains_strip(cluster), orders_strip(cluster)],
         LedgerKind::SignedLog => vec![payment_logs_strip(cluster), orders_strip(cluster)],
@@ -135,15 +135,14 @@ fn common_prefix_height(one: &BlockTree, other: &BlockTree) -> u64 {
 }
 
 /// The strip that shows each node's main chain. Blocks are coloured by branch, and the shop's branch has the first colour.
-fn chains_strip(cluster: &Cluster<'_, PaymentLedger>) -> Strip {
+fn chains_strip(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
     let settings: &Settings = cluster.settings;
     let none = BlockTree::default();
     let shop = cluster.actor_state(settings.shop_id()).and_then(Actor::miner);
-    let first = shop
-        .or_else(|| Some(cluster.running_actors(Actor::miner).next()?.1))
-        .map_or(&none, |miner| &miner.chain);
+    let first =
+        shop.or_else(|| Some(cluster.running(Actor::miner).next()?.1)).map_or(&none, |miner| &miner.chain);
     let mut branches: Vec<BlockId> = Vec::new();
-    let rows = cluster.running_actors(Actor::miner).map(|(actor, miner)| {
+    let rows = cluster.running(Actor::miner).map(|(actor, miner)| {
         let (chain, height) = (&miner.chain, miner.chain.height());
         let shared = common_prefix_height(chain, first);
         // A chain that only extends the shop's chain is not a separate branch.
@@ -171,13 +170,13 @@ fn chains_strip(cluster: &Cluster<'_, PaymentLedger>) -> Strip {
     });
     let legend = "Each block shows its payments, or else its miner. Filled blocks have enough confirmations for the \
         shop. Dashed blocks are secret.";
-    Strip::cells("Chains", legend, rows)
+    StatePanel::cells("Chains", legend, rows)
 }
 
 /// The strip that shows each node's copy of the log.
-fn payment_logs_strip(cluster: &Cluster<'_, PaymentLedger>) -> Strip {
-    let shop = cluster.running_actors(Actor::reader).last().map(|(_, reader)| reader.history.entries());
-    let rows = cluster.running_actors(Actor::reader).map(|(actor, reader)| {
+fn payment_logs_strip(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
+    let shop = cluster.running(Actor::reader).last().map(|(_, reader)| reader.history.entries());
+    let rows = cluster.running(Actor::reader).map(|(actor, reader)| {
         let (entries, size) = (reader.history.entries(), reader.history.size());
         let settled = if actor == cluster.settings.shop_id() {
             reader.witness_confirmed_log_size(cluster.settings.witness_majority_size())
@@ -195,21 +194,21 @@ fn payment_logs_strip(cluster: &Cluster<'_, PaymentLedger>) -> Strip {
     });
     let legend =
         "The payments in each node's copy of the log. Entries in another colour differ from the shop's copy.";
-    Strip::cells("Logs", legend, rows)
+    StatePanel::cells("Logs", legend, rows)
 }
 
 /// The strip that shows the shop's open orders and most recent deliveries.
-fn orders_strip(cluster: &Cluster<'_, PaymentLedger>) -> Strip {
+fn orders_strip(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
     let state = cluster.actor_state(cluster.settings.shop_id());
     let row = |payment: &Payment, delivered: bool| {
-        let spend = state.and_then(|shop| find_spend(shop, payment));
+        let spend = state.and_then(|shop| spend_position_depth_payee(shop, payment));
         let number =
             |number: Option<u64>| TableEntry::new(number.map_or_else(String::new, |it| it.to_string()));
         let status = match (delivered, spend.is_some_and(|(.., to)| to != payment.to)) {
             (true, false) => TableEntry::new("delivered"),
-            (true, true) => TableEntry::new("delivered, not paid").with_emphasis(Emphasis::Divergent),
-            (false, true) => TableEntry::new("not paid").with_emphasis(Emphasis::Divergent),
-            (false, false) => TableEntry::new("pending").with_emphasis(Emphasis::InTransition),
+            (true, true) => TableEntry::new("delivered, not paid").emphasised(Emphasis::Divergent),
+            (false, true) => TableEntry::new("not paid").emphasised(Emphasis::Divergent),
+            (false, false) => TableEntry::new("pending").emphasised(Emphasis::InTransition),
         };
         let (position, confirmations) = spend.map(|(position, depth, _)| (position, depth)).unzip();
         let buyer = payment.coin.owner;
@@ -224,18 +223,16 @@ fn orders_strip(cluster: &Cluster<'_, PaymentLedger>) -> Strip {
         rows.extend(shop.sold.iter().rev().map(|payment| row(payment, true)));
     }
     let legend = "The shop's open orders and most recent deliveries.";
-    Strip::table("Orders", legend, ["buyer", "paid in block", "confirmations", "status"], rows)
+    StatePanel::table("Orders", legend, ["buyer", "paid in block", "confirmations", "status"], rows)
 }
 
 /// Where the shop's ledger spends a payment's coin: the position, the number of confirmations and the payee.
-fn find_spend(shop: &Actor, payment: &Payment) -> Option<(u64, u64, ActorId)> {
+fn spend_position_depth_payee(shop: &Actor, payment: &Payment) -> Option<(u64, u64, ActorId)> {
     if let Some(Miner { chain, .. }) = shop.miner() {
         return chain
             .spend_height_and_payee(&payment.coin)
             .map(|(height, to)| (height, chain.height() + 1 - height, to));
     }
     let history = &shop.reader()?.history;
-    history
-        .find_spend_index_and_payment(&payment.coin)
-        .map(|(index, entry)| (index + 1, history.size() - index, entry.to))
+    history.find_spend(&payment.coin).map(|(index, entry)| (index + 1, history.size() - index, entry.to))
 }

@@ -12,14 +12,14 @@ use sim::prelude::drawing::*;
 /// The most entries shown of each copy.
 const MAX_SHOWN_LOG_ENTRIES: u64 = 10;
 /// How far back from the end of the shortest copy a conflict is looked for, in entries.
-const MAX_ENTRIES_SEARCHED_FOR_CONFLICT: u64 = 100;
+const MAX_CONFLICT_SCAN: u64 = 100;
 
 /// A node's copy of the log, read from its disk if the node is down.
-struct NodePaymentLogView<'a> {
+struct LogReplicaView<'a> {
     id: ActorId,
     row_heading: DiagramItem,
     payments: &'a ChunkedVec<Payment>,
-    running_node_and_log: Option<(&'a SignedLogNode, &'a PaymentLog)>,
+    live_node_and_log: Option<(&'a SignedLogNode, &'a PaymentLog)>,
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, PaymentLedger>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -30,25 +30,24 @@ pub(super) fn draw(cluster: &Cluster<'_, PaymentLedger>, past: &TraceSoFar<'_>) 
     let mut copies = Vec::new();
     for (id, reader, durable) in cluster.nodes_with_disks(Actor::reader) {
         let Some(reader) = reader else {
-            let row_heading =
-                DiagramItem::new(&cast.kind_name_and_id(id), ItemStyle::Down).select_on_click(id);
-            copies.push(NodePaymentLogView {
+            let row_heading = DiagramItem::new(&cast.kind_name_and_id(id), ItemStyle::Down).selecting(id);
+            copies.push(LogReplicaView {
                 id,
                 row_heading,
                 payments: &durable.entries,
-                running_node_and_log: None,
+                live_node_and_log: None,
             });
             continue;
         };
         let mut add = |name: &str, history| {
             let row_heading =
                 DiagramItem::new(name, if id == LOG_OPERATOR { ItemStyle::Leader } else { ItemStyle::Plain })
-                    .select_on_click(id);
-            copies.push(NodePaymentLogView {
+                    .selecting(id);
+            copies.push(LogReplicaView {
                 id,
                 row_heading,
                 payments: PaymentLog::entries(history),
-                running_node_and_log: Some((reader, history)),
+                live_node_and_log: Some((reader, history)),
             });
         };
         add(&cast.kind_name_and_id(id), &reader.history);
@@ -62,18 +61,16 @@ pub(super) fn draw(cluster: &Cluster<'_, PaymentLedger>, past: &TraceSoFar<'_>) 
 }
 
 /// Whether two copies have different entries at a position, counting from 1.
-fn log_copies_conflict_at(copies: &[NodePaymentLogView<'_>], position: u64) -> bool {
+fn log_copies_conflict_at(copies: &[LogReplicaView<'_>], position: u64) -> bool {
     let mut entries = copies.iter().filter_map(|copy| copy.payments.get(position - 1));
     entries.next().is_some_and(|first| entries.any(|other| other != first))
 }
 
-fn log_entries_panel(settings: &Settings, copies: &[NodePaymentLogView<'_>]) -> Panel {
+fn log_entries_panel(settings: &Settings, copies: &[LogReplicaView<'_>]) -> Panel {
     let sizes = copies.iter().map(|copy| copy.payments.len());
     let (shortest, last) = (sizes.clone().min().unwrap_or(0), sizes.max().unwrap_or(0));
-    let mut suspects = whiteboard_helpers::last_log_positions(
-        last.min(shortest + MAX_ENTRIES_SEARCHED_FOR_CONFLICT),
-        2 * MAX_ENTRIES_SEARCHED_FOR_CONFLICT,
-    );
+    let mut suspects =
+        whiteboard_helpers::last_log_positions(last.min(shortest + MAX_CONFLICT_SCAN), 2 * MAX_CONFLICT_SCAN);
     let conflict = suspects.find(|position| log_copies_conflict_at(copies, *position));
     let focus = conflict.unwrap_or(last);
     let columns = whiteboard_helpers::last_log_positions(
@@ -84,7 +81,7 @@ fn log_entries_panel(settings: &Settings, copies: &[NodePaymentLogView<'_>]) -> 
     for copy in copies {
         let cell = |position: u64| {
             let payment = copy.payments.get(position - 1)?;
-            let style = match copy.running_node_and_log {
+            let style = match copy.live_node_and_log {
                 _ if log_copies_conflict_at(copies, position) => {
                     let shown_to_shop = copies.iter().rev().find_map(|copy| copy.payments.get(position - 1));
                     if shown_to_shop == Some(payment) {
@@ -118,14 +115,14 @@ fn log_entries_panel(settings: &Settings, copies: &[NodePaymentLogView<'_>]) -> 
     }
 }
 
-fn tree_heads_panel(settings: &Settings, copies: &[NodePaymentLogView<'_>]) -> Panel {
+fn tree_heads_panel(settings: &Settings, copies: &[LogReplicaView<'_>]) -> Panel {
     let mut grid = Grid::with_columns("", ["size", "Merkle root", "status"]);
     for copy in copies {
         let size = copy.payments.len();
         let root =
-            copy.running_node_and_log.and_then(|(_, history)| history.merkle_root(size)).filter(|_| size > 0);
+            copy.live_node_and_log.and_then(|(_, history)| history.merkle_root(size)).filter(|_| size > 0);
         let root = root.map(|root| DiagramItem::new(&format!("{root:?}")[..8], ItemStyle::Plain));
-        let status = match copy.running_node_and_log {
+        let status = match copy.live_node_and_log {
             None => DiagramItem::new("down", ItemStyle::Down),
             Some((reader, _)) if reader.proof.is_some() => {
                 DiagramItem::new("saw conflict", ItemStyle::Violation)

@@ -7,7 +7,7 @@ use super::log::{Ballot, DiskRecord, Slot, SlotValue};
 use super::message::{Message, SlotVotes};
 use super::node::PaxosNode;
 use sim::ActorId;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 
 impl PaxosNode {
     /// Phase 1b. A repeated prepare request is answered again, because the first response may have been lost.
@@ -27,10 +27,10 @@ impl PaxosNode {
         let votes = self.votes_from_slot(slot);
         context.rule("promise", || {
             let how = if forgets { " in memory only" } else { "" };
-            let values = count_with_noun(votes.len() as u64, "accepted value");
+            let values = pluralize(votes.len() as u64, "accepted value");
             format!("promises ballot {ballot}{how}, because it is not below its last promise, {promised}, and reports {values}")
         });
-        self.unsynced_writes.send_when_durable(from, Message::Promise { ballot, votes }, context);
+        self.unsynced_writes.send_after_sync(from, Message::Promise { ballot, votes }, context);
     }
 
     /// Phase 2b. Accepting a value also raises the promise. Otherwise a lower ballot could overwrite the accepted value.
@@ -52,15 +52,15 @@ impl PaxosNode {
             let value = payload.quoted_label();
             format!("accepts {value} for slot {slot}, because ballot {ballot} is not below its promise, {promised}{bug}")
         });
-        self.raise_promise_without_prepare(from, ballot, context);
+        self.raise_promise_implicitly(from, ballot, context);
         context.report_fact(Fact::Accepts { payload: payload.clone(), slot, ballot });
         self.persist(DiskRecord::Accept { slot, ballot, payload }, context);
         self.observe_ballot(ballot, context);
-        self.unsynced_writes.send_when_durable(from, Message::Accepted { ballot, slot }, context);
+        self.unsynced_writes.send_after_sync(from, Message::Accepted { ballot, slot }, context);
     }
 
     /// Raises the promise to a ballot that the node accepts in or learns a value from, even without a prepare request.
-    pub(super) fn raise_promise_without_prepare(
+    pub(super) fn raise_promise_implicitly(
         &mut self,
         from: ActorId,
         ballot: Ballot,
@@ -93,7 +93,7 @@ impl PaxosNode {
         context.rule(rule, || {
             format!("rejects ballot {ballot} from {from}, because it has promised ballot {promised}")
         });
-        self.unsynced_writes.send_when_durable(from, Message::Refused { ballot, promised }, context);
+        self.unsynced_writes.send_after_sync(from, Message::Refused { ballot, promised }, context);
         true
     }
 

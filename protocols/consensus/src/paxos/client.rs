@@ -74,15 +74,15 @@ impl Requests for PaxosClient {
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
-        // A session returns `SupersededByLaterRequest` only for a request that the client has already given up on.
+        // A session returns `Superseded` only for a request that the client has already given up on.
         let Message::Reply { sequence, response } = message else { return };
-        if response == Response::SupersededByLaterRequest {
+        if response == Response::Superseded {
             return;
         }
         let Some(open) = client.take_request_if_current(sequence, context) else { return };
         let (outcome, output) = client.memory.workload.record_response(&open.request.operation, &response);
         let (text, answer) = (open.request.label(), response.trace_text().into());
         context.report_fact(Fact::Answered { text, answer, node: from });
-        client.record_response_and_finish_request(open.id, outcome, output, from, context);
+        client.complete_request(open.id, outcome, output, from, context);
     }
 }

@@ -4,7 +4,7 @@ use super::log::{Ballot, Slot, SlotValue};
 use super::names::NAMES;
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::quote_client_result;
+use sim::kit::quote_result;
 use sim::names::DisplayNames;
 use sim::timeline_data::{Role, RoleCategory};
 use std::sync::Arc;
@@ -62,7 +62,7 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId },
     #[says("{me} retries the request “{text}”, sending it to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{node} responds to {me}'s request “{text}” with {}", quote_client_result(&DisplayNames::new(NAMES).modernize_legacy_wording(answer)))]
+    #[says("{node} responds to {me}'s request “{text}” with {}", quote_result(&DisplayNames::new(NAMES).current_wording(answer)))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
     #[says("{me} gives up on the request “{text}” without knowing whether it took effect")]

@@ -2,7 +2,7 @@
 //!
 //! In these runs, messages take no time and an fsync takes 10 ms, so a client's latency consists only of disk writes.
 
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod};
+use sim::figure::{Axis, CurvePoint, FigureMethod};
 use sim::kit::Experiment;
 use sim::timeline_data::OperationRecord;
 use sim::{Span, bars};
@@ -21,13 +21,13 @@ sim::figures! {
         x: Axis::categories("", &["a leader's first proposal", "each later proposal"]),
         y: Axis::linear("sequential synchronous disk writes", ""),
         published: &[bars!(FSYNC_COUNT_CURVE_NAME => 5.0, 1.0)],
-        ours: FigureComputationMethod::Computed { names: &[FSYNC_COUNT_CURVE_NAME], parts: 1, part: fsync_count_points },
+        ours: FigureMethod::Computed { names: &[FSYNC_COUNT_CURVE_NAME], parts: 1, part: fsync_count_points },
         tolerance: "equal under a stable leader; exactly two fewer for its first value",
     }
 }
 
 /// Writes two values in turn through the same node, and returns each latency as a number of fsyncs.
-fn fsync_count_points(_: u32) -> Vec<CurveIndexAndPoint> {
+fn fsync_count_points(_: u32) -> Vec<CurvePoint> {
     let trace = Experiment::new(&super::LAB)
         .set("load=off latency_min=0s latency_max=0s work=0s sync_max=10ms sync_min=10ms")
         .commands(["100ms put c1 list=milk to n1", "500ms put c1 list=tea to n1"])

@@ -14,7 +14,7 @@ pub enum Invariant {
     /// A new leader proposes a value that some acceptors accepted from a leader that has since crashed (Paxos Made Simple,
     /// §2.2).
     #[sometimes("a dead leader's value is finished")]
-    CrashedLeaderValueAdoptionObserved,
+    ValueAdoptionObserved,
     /// A new leader finds a gap in the log and fills it with a no-op (Paxos Made Simple, §3).
     #[sometimes("a hole gets a no-op", when = Fact::Fills { .. })]
     NoOpGapFillObserved,
@@ -23,7 +23,7 @@ pub enum Invariant {
     ConcurrentLeadersObserved,
     /// A new leader learns from the acceptors' promises about a chosen value that it had missed.
     #[sometimes("a leader starts with an incomplete log")]
-    LeaderLearningMissedValueObserved,
+    LeaderCatchUpObserved,
     /// A leader steps down after it learns of a higher ballot.
     #[sometimes("a leader gives way")]
     LeaderPreemptionObserved,

@@ -20,7 +20,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "ballot",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] =
+pub(super) const USER_COMMANDS: &[CommandSpec] =
     &[PUT_COMMAND, GET_COMMAND, CAS_COMMAND, APPEND_COMMAND, PUSH_COMMAND];
 
 /// The faults that Paxos tolerates, from which chaos picks. Clocks affect only timeouts.
@@ -43,7 +43,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     if is_heard && settings.max_backoff() >= answer * 2 && settings.give_up >= answer * 2 && keeps_up {
         let within =
             settings.max_backoff() + settings.patience + settings.timeout * 2 + answer * 4 + settings.think;
-        claims.push(GuaranteeClaim::progress_after_healing(within, true, faults));
+        claims.push(GuaranteeClaim::liveness(within, true, faults));
     }
     claims
 }

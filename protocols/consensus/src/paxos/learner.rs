@@ -17,7 +17,7 @@ impl PaxosNode {
 
     pub(super) fn on_request(&mut self, command: ClientCommand, context: &mut Context<'_>) {
         let (client, sequence) = (command.client, command.sequence);
-        match self.store.cached_response_if_duplicate(client, sequence) {
+        match self.store.cached_response(client, sequence) {
             Some(response) => {
                 context.rule("request", || {
                     format!("answers {client}'s request {sequence} from its session table")
@@ -31,7 +31,7 @@ impl PaxosNode {
 
     /// Handles a request that another node has forwarded. A node that is not proposing drops it, and the sender retries.
     pub(super) fn on_forwarded_request(&mut self, command: Arc<ClientCommand>, context: &mut Context<'_>) {
-        let applied = self.store.cached_response_if_duplicate(command.client, command.sequence).is_some();
+        let applied = self.store.cached_response(command.client, command.sequence).is_some();
         if !applied && !matches!(self.role, ProposerRole::Acceptor) {
             self.add_pending_request(command, false, context);
         }
@@ -62,7 +62,7 @@ impl PaxosNode {
     /// lower ballot could overwrite a value here, and other nodes ask this node what was chosen.
     pub(super) fn on_chosen(&mut self, from: ActorId, votes: &SlotVotes, context: &mut Context<'_>) {
         let Some(ballot) = votes.iter().map(|(_, vote)| vote.ballot).max() else { return };
-        self.raise_promise_without_prepare(from, ballot, context);
+        self.raise_promise_implicitly(from, ballot, context);
         for (slot, vote) in votes.iter() {
             self.learn_chosen_value(*slot, vote.ballot, &vote.payload, false, context);
         }
@@ -108,7 +108,7 @@ impl PaxosNode {
 
     fn execute_command(&mut self, command: &ClientCommand, context: &mut Context<'_>) {
         let ClientCommand { client, sequence, .. } = *command;
-        let response = match self.store.cached_response_if_duplicate(client, sequence) {
+        let response = match self.store.cached_response(client, sequence) {
             Some(response) => {
                 context.rule("apply", || {
                     format!("skips request {sequence} from {client}, because it has already been applied")

@@ -94,7 +94,7 @@ fn describe_votes(votes: &SlotVotes) -> String {
         format!("“{}” in slot {slot} (ballot {})", vote.payload.short_label(), vote.ballot)
     };
     let all: Vec<String> = votes.iter().map(one).collect();
-    if all.is_empty() { "nothing".to_owned() } else { sim::kit::join_with_and(all) }
+    if all.is_empty() { "nothing".to_owned() } else { sim::kit::join_and(all) }
 }
 
 crate::deprecated::aliases!(paxos::message);

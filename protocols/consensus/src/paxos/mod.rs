@@ -98,8 +98,8 @@ impl Protocol for PaxosStore {
         vec![Quorum::majority_of((1..=settings.nodes).map(ActorId::node))]
     }
 
-    fn cast(settings: &Settings) -> ActorRoster {
-        ActorRoster::default().with_actor_kind("replica", ActorIcon::Server, &node_ids(1, settings.nodes))
+    fn cast(settings: &Settings) -> Roster {
+        Roster::default().with_kind("replica", ActorIcon::Server, &node_ids(1, settings.nodes))
     }
 
     fn start(durable: &Durable, recovery: RecoveryInfo, context: &mut Context<'_>) -> Actor {
@@ -115,7 +115,7 @@ impl Protocol for PaxosStore {
     /// preempted.
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
         let leaders =
-            cluster.running_actors(Actor::server).filter(|(_, paxos)| role == "leader" && paxos.is_leader());
+            cluster.running(Actor::server).filter(|(_, paxos)| role == "leader" && paxos.is_leader());
         leaders.max_by_key(|(_, paxos)| paxos.own_ballot()).map(|(id, _)| id)
     }
 }

@@ -4,7 +4,7 @@ use super::fact::Fact;
 use super::invariants::Invariant;
 use super::log::{Ballot, Slot, SlotValue};
 use super::settings::Settings;
-use super::tally::VoteTally;
+use super::tally::AcceptorVoteTally;
 use super::{Actor, PaxosStore};
 use sim::ordered::{SortedMap, SortedSet};
 use sim::protocol::MonitorReport;
@@ -15,13 +15,13 @@ pub struct Monitor {
     node_count: u16,
     /// The first value reported as chosen for each slot, starting at slot 1.
     chosen_by_slot: ChunkedVec<Option<SlotValue>>,
-    vote_tally: VoteTally,
+    vote_tally: AcceptorVoteTally,
     /// Each acceptor's highest promise that a proposer has received.
     highest_promise_by_node: SortedMap<ActorId, Ballot>,
     current_leaders: SortedSet<ActorId>,
     crashed_nodes: SortedSet<ActorId>,
     /// The latest node to become leader, and when. Values that it learns at that instant came from the acceptors' promises.
-    newest_leader_and_election_time: Option<(ActorId, Time)>,
+    latest_election: Option<(ActorId, Time)>,
 }
 
 impl sim::Monitor<PaxosStore> for Monitor {
@@ -54,30 +54,22 @@ impl sim::Monitor<PaxosStore> for Monitor {
             Fact::Chosen { payload, slot, counted, .. } => {
                 self.check_learned_value(node, *slot, payload, report);
                 self.check_majorities_agree(*slot, report);
-                report.report_goal_reached_if(
-                    !counted && self.newest_leader_and_election_time == Some((node, at)),
-                    Invariant::LeaderLearningMissedValueObserved,
+                report.goal_reached_if(
+                    !counted && self.latest_election == Some((node, at)),
+                    Invariant::LeaderCatchUpObserved,
                 );
             }
             Fact::Leads { .. } => {
-                self.newest_leader_and_election_time = Some((node, at));
+                self.latest_election = Some((node, at));
                 self.current_leaders.insert(node);
-                report.report_goal_reached_if(
-                    self.current_leaders.len() > 1,
-                    Invariant::ConcurrentLeadersObserved,
-                );
+                report.goal_reached_if(self.current_leaders.len() > 1, Invariant::ConcurrentLeadersObserved);
             }
-            Fact::GivesWay { .. } => report.report_goal_reached_if(
-                self.current_leaders.remove(&node),
-                Invariant::LeaderPreemptionObserved,
-            ),
+            Fact::GivesWay { .. } => report
+                .goal_reached_if(self.current_leaders.remove(&node), Invariant::LeaderPreemptionObserved),
             Fact::Keeps { before, slot, .. } => {
                 let was_chosen = self.chosen_by_slot.get(slot.0 - 1).is_some_and(Option::is_some);
                 let has_crashed = self.crashed_nodes.contains(&before.owner(self.node_count));
-                report.report_goal_reached_if(
-                    !was_chosen && has_crashed,
-                    Invariant::CrashedLeaderValueAdoptionObserved,
-                );
+                report.goal_reached_if(!was_chosen && has_crashed, Invariant::ValueAdoptionObserved);
             }
             _ => {}
         }
@@ -86,7 +78,7 @@ impl sim::Monitor<PaxosStore> for Monitor {
     fn on_start(&mut self, _: Time, actor: ActorId, state: Option<&Actor>, _: &mut MonitorReport) {
         self.crashed_nodes.remove(&actor);
         if let Some(Actor::Server(node)) = state {
-            self.vote_tally.withdraw_unpersisted_votes(actor, |slot| {
+            self.vote_tally.drop_unsynced_votes(actor, |slot| {
                 node.durable_state().vote_in_slot(slot).map(|vote| vote.ballot)
             });
         }
@@ -111,7 +103,7 @@ impl Monitor {
             let sentence = format!(
                 "{node} {promised_or_accepted} ballot {ballot}, although it had already promised ballot {promised}"
             );
-            report.report_violation(Invariant::PromisesNeverDecrease, sentence);
+            report.violation(Invariant::PromisesNeverDecrease, sentence);
         }
     }
 
@@ -129,7 +121,7 @@ impl Monitor {
             let sentence = format!(
                 "{first} was chosen for slot {slot}, but a majority accepted {other} in ballot {ballot}"
             );
-            report.report_violation(Invariant::OneValueChosenPerSlot, sentence);
+            report.violation(Invariant::OneValueChosenPerSlot, sentence);
         }
     }
 
@@ -145,7 +137,7 @@ impl Monitor {
             self.chosen_by_slot.set(slot.0 - 1, Some(payload.clone()));
             return;
         };
-        report.report_violation_if(known != payload, Invariant::OneValueChosenPerSlot, || {
+        report.violation_if(known != payload, Invariant::OneValueChosenPerSlot, || {
             format!(
                 "{} was chosen for slot {slot}, but {node} learned {}",
                 known.quoted_label(),

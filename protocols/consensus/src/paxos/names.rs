@@ -6,8 +6,8 @@ use sim::names::Name;
 pub(super) const NAMES: &[Name] = with_store_names![
     Name::setting("patience", "Proposer backoff").with_alias("backoff"),
     Name::setting("heartbeat", "Heartbeat interval"),
-    Name::switch_setting("thrifty", "Thrifty quorums", "Contact every acceptor", "Contact only a majority"),
-    Name::switch_setting(
+    Name::switch("thrifty", "Thrifty quorums", "Contact every acceptor", "Contact only a majority"),
+    Name::switch(
         "eager",
         "Announce chosen values immediately",
         "Announce with heartbeats",
@@ -24,12 +24,12 @@ pub(super) const NAMES: &[Name] = with_store_names![
         .with_alias("agreement"),
     Name::guarantee("promises only rise", "Acceptors keep their promises", "Acceptor broke its promise")
         .with_alias("promises-kept"),
-    Name::coverage_goal("a dead leader's value is finished", "A crashed leader's value is proposed again")
+    Name::goal("a dead leader's value is finished", "A crashed leader's value is proposed again")
         .with_alias("value-recovered"),
-    Name::coverage_goal("a hole gets a no-op", "A gap is filled with a no-op"),
-    Name::coverage_goal("two lead at once", "Two nodes act as leader at once").with_alias("two-leaders"),
-    Name::coverage_goal("a leader starts with an incomplete log", "A leader starts with an incomplete log"),
-    Name::coverage_goal("a leader gives way", "A leader is preempted").with_alias("leader-preempted"),
+    Name::goal("a hole gets a no-op", "A gap is filled with a no-op"),
+    Name::goal("two lead at once", "Two nodes act as leader at once").with_alias("two-leaders"),
+    Name::goal("a leader starts with an incomplete log", "A leader starts with an incomplete log"),
+    Name::goal("a leader gives way", "A leader is preempted").with_alias("leader-preempted"),
     Name::measure("ballots", "Ballots started"),
     Name::measure("led", "Ballots won").with_alias("ballots_won"),
     Name::measure("kept", "Values proposed again").with_alias("values_adopted"),
@@ -69,7 +69,7 @@ pub(super) const NAMES: &[Name] = with_store_names![
     Name::state_panel("Slots", "Slots"),
     Name::timer("propose", "proposer-backoff"),
     Name::timer("heartbeat", "heartbeat"),
-    Name::lab_command("push", "Add to list", "{who} sends the list append {1}"),
+    Name::command("push", "Add to list", "{who} sends the list append {1}"),
     // A hashed response.
-    Name::reworded_text("no: {}", "failed, the value is {}"),
+    Name::reworded("no: {}", "failed, the value is {}"),
 ];

@@ -73,7 +73,7 @@ pub struct PaxosNode {
     pub(super) unsynced_writes: UnsyncedWrites,
     pub(super) role: ProposerRole,
     /// The highest ballot seen from another node, and when it was last seen on the local monotonic clock.
-    pub(super) highest_peer_ballot_and_time: Option<(Ballot, Time)>,
+    pub(super) highest_peer_ballot_seen: Option<(Ballot, Time)>,
     /// The last slot applied. All slots up to it are known to be chosen.
     pub(super) last_applied_slot: Slot,
     pub(super) store: KeyValueStore,
@@ -91,13 +91,13 @@ impl PaxosNode {
             durable_state: disk.clone(),
             unsynced_writes: UnsyncedWrites::default(),
             role: ProposerRole::Acceptor,
-            highest_peer_ballot_and_time: None,
+            highest_peer_ballot_seen: None,
             last_applied_slot: Slot(0),
             store: KeyValueStore::default(),
             pending_requests: SortedMap::new(),
             failed_ballot_attempts: 0,
         };
-        context.assert_or_abort_node(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
+        context.assert_or_abort(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
         context.report_fact(Fact::Starts { promised: disk.promised });
         node.apply_chosen_values(context);
         node

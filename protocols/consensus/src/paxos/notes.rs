@@ -2,25 +2,24 @@
 
 use super::settings::Settings;
 use crate::overrides::{
-    format_enabled_pothole_assignments, format_on_off, format_setting_if_changed, format_span_if_changed,
-    overridden_settings_note,
+    format_enabled_potholes, format_if_changed, format_on_off, format_span_if_changed, overrides_note,
 };
 use sim::Parameters;
 
 pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let (set, used) = (Settings::read(parameters), Settings::of(parameters));
-    let potholes = format_enabled_pothole_assignments(&[
+    let potholes = format_enabled_potholes(&[
         ("accept_without_promise", set.potholes.last_overwrites),
         ("stale_promises", set.potholes.stale_promises),
     ]);
     let changes = [
         format_span_if_changed("backoff", set.patience, used.patience),
         format_span_if_changed("think_time", set.think, used.think),
-        format_setting_if_changed("thrifty", format_on_off(set.thrifty), format_on_off(used.thrifty)),
-        format_setting_if_changed("eager_announce", format_on_off(set.eager), format_on_off(used.eager)),
+        format_if_changed("thrifty", format_on_off(set.thrifty), format_on_off(used.thrifty)),
+        format_if_changed("eager_announce", format_on_off(set.eager), format_on_off(used.eager)),
         format_span_if_changed("heartbeat", set.heartbeat, used.heartbeat),
     ];
-    [overridden_settings_note(&potholes, changes), used.workload_mix().warning_if_shares_exceed_total()]
+    [overrides_note(&potholes, changes), used.workload_mix().excess_share_warning()]
         .into_iter()
         .flatten()
         .collect()

@@ -6,7 +6,7 @@ use super::message::{Message, SlotVotes};
 use super::node::{LeaderState, OpenProposal, PaxosNode, PendingRequest, PrepareState, ProposerRole};
 use super::{Context, Timer};
 use crate::store::ClientCommand;
-use sim::kit::join_with_and;
+use sim::kit::join_and;
 use sim::ordered::{SortedMap, SortedSet};
 use sim::{ActorId, Span};
 use std::sync::Arc;
@@ -57,7 +57,7 @@ impl PaxosNode {
 
     /// Another node that has proposed recently and to which this node may forward requests, if there is one.
     pub fn forwarding_target(&self, context: &Context<'_>) -> Option<ActorId> {
-        let (ballot, at) = self.highest_peer_ballot_and_time?;
+        let (ballot, at) = self.highest_peer_ballot_seen?;
         let (owner, settings) = (ballot.owner(context.settings().nodes), context.settings());
         let trusts = self.failed_ballot_attempts < MAX_FORWARDING_ATTEMPTS && !settings.potholes.no_waiting;
         let recent = context.monotonic_time().since(at) < settings.patience;
@@ -93,9 +93,9 @@ impl PaxosNode {
     /// Notes that another node is using `ballot`. A proposer with a lower ballot steps down, and pending requests are
     /// forwarded.
     pub(super) fn observe_ballot(&mut self, ballot: Ballot, context: &mut Context<'_>) {
-        let known = self.highest_peer_ballot_and_time.map_or(Ballot(0), |(known, _)| known);
+        let known = self.highest_peer_ballot_seen.map_or(Ballot(0), |(known, _)| known);
         if ballot >= known {
-            self.highest_peer_ballot_and_time = Some((ballot, context.monotonic_time()));
+            self.highest_peer_ballot_seen = Some((ballot, context.monotonic_time()));
         }
         if ballot <= known {
             return;
@@ -135,7 +135,7 @@ impl PaxosNode {
     /// Starts phase 1 with a ballot above all that the node has seen. The ballot is persisted before it is sent, because a
     /// reused ballot could carry two different values (PMS 2.5).
     pub(super) fn start_ballot(&mut self, context: &mut Context<'_>) {
-        let heard = self.highest_peer_ballot_and_time.map_or(Ballot(0), |(ballot, _)| ballot);
+        let heard = self.highest_peer_ballot_seen.map_or(Ballot(0), |(ballot, _)| ballot);
         let ballot = self.durable_state.promised.max(heard).next_owned_by(self.id, context.settings().nodes);
         context.rule("prepare", || {
             format!("starts ballot {ballot}, because it has no leader to rely on and the highest ballot that it has seen is {}", self.durable_state.promised.max(heard))
@@ -151,7 +151,7 @@ impl PaxosNode {
         context.report_fact(Fact::Begins { ballot });
         context.set_timer(Timer::Heartbeat, context.settings().heartbeat);
         for other in self.acceptors_to_contact_first(context) {
-            self.unsynced_writes.send_when_durable(
+            self.unsynced_writes.send_after_sync(
                 other,
                 Message::Prepare { ballot, from: self.last_applied_slot.next() },
                 context,
@@ -180,7 +180,7 @@ impl PaxosNode {
     fn resend_prepares(&self, context: &mut Context<'_>) {
         let ProposerRole::Preparing(PrepareState { ballot, from, promised, .. }) = &self.role else { return };
         for other in self.peer_ids(context).filter(|other| !promised.contains(other)) {
-            self.unsynced_writes.send_when_durable(
+            self.unsynced_writes.send_after_sync(
                 other,
                 Message::Prepare { ballot: *ballot, from: *from },
                 context,
@@ -316,7 +316,7 @@ impl PaxosNode {
         }
         let Some(OpenProposal { payload, accepted, .. }) = leading.open.remove(&slot) else { return };
         context.rule("choose", || {
-            format!("has a majority for slot {slot} in ballot {ballot}: {}", join_with_and(accepted.iter()))
+            format!("has a majority for slot {slot} in ballot {ballot}: {}", join_and(accepted.iter()))
         });
         let votes: SlotVotes =
             [(slot, AcceptedValue { ballot, payload: payload.clone(), chosen: true })].into();

@@ -9,7 +9,7 @@ use sim::prelude::*;
 
 /// The invariants that the current state violates, each with an explanation.
 pub(super) fn find_violations(cluster: &Cluster<'_, PaxosStore>) -> Vec<(Invariant, String)> {
-    let servers: Vec<(ActorId, &PaxosNode)> = cluster.running_actors(Actor::server).collect();
+    let servers: Vec<(ActorId, &PaxosNode)> = cluster.running(Actor::server).collect();
     let mut violations = Vec::new();
     for ((a, one), (b, two)) in unordered_pairs(&servers) {
         for (slot, vote) in one

@@ -16,7 +16,7 @@ struct TalliedProposal {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct VoteTally {
+pub(super) struct AcceptorVoteTally {
     /// The proposals for each slot, starting at slot 1.
     proposals_by_slot: ChunkedVec<SmallVec<[TalliedProposal; 1]>>,
     /// Each acceptor's votes since it last started. A crash can lose only these.
@@ -27,7 +27,7 @@ fn node_bit(node: ActorId) -> u32 {
     1u32.checked_shl(u32::from(node.number())).unwrap_or(0)
 }
 
-impl VoteTally {
+impl AcceptorVoteTally {
     /// Records that `acceptor` has accepted `payload` for a slot in a ballot.
     pub(super) fn record_vote(&mut self, acceptor: ActorId, slot: Slot, ballot: Ballot, payload: &SlotValue) {
         self.proposals_by_slot.pad_to(slot.0);
@@ -46,7 +46,7 @@ impl VoteTally {
 
     /// Withdraws the votes that did not reach a restarted acceptor's disk. `stored_ballot` returns the ballot of the vote that its
     /// disk holds for a slot.
-    pub(super) fn withdraw_unpersisted_votes(
+    pub(super) fn drop_unsynced_votes(
         &mut self,
         acceptor: ActorId,
         stored_ballot: impl Fn(Slot) -> Option<Ballot>,
@@ -82,11 +82,11 @@ mod tests {
     fn a_vote_lost_in_a_crash_does_not_count() {
         let (n1, n2, slot, ballot) = (ActorId::node(1), ActorId::node(2), Slot(1), Ballot(4));
         for (stored, chosen) in [(Some(Ballot(7)), 1), (Some(ballot), 1), (Some(Ballot(1)), 0), (None, 0)] {
-            let mut tally = VoteTally::default();
+            let mut tally = AcceptorVoteTally::default();
             tally.record_vote(n1, slot, ballot, &SlotValue::NoOp);
             assert_eq!(tally.majority_accepted_values(slot, 3).count(), 0);
             tally.record_vote(n2, slot, ballot, &SlotValue::NoOp);
-            tally.withdraw_unpersisted_votes(n2, |_| stored);
+            tally.drop_unsynced_votes(n2, |_| stored);
             assert_eq!(tally.majority_accepted_values(slot, 3).count(), chosen, "{stored:?}");
         }
     }

@@ -11,7 +11,7 @@ use super::node::{LeaderState, PaxosNode, PrepareState, ProposerRole};
 use super::{Actor, PaxosStore};
 use sim::Message as _;
 use sim::kit::inspector::*;
-use sim::kit::{count_with_noun, join_with};
+use sim::kit::{join_with, pluralize};
 use sim::timeline_data::Role as ShownRole;
 
 /// The maximum number of cells in a row. The newest are shown.
@@ -45,25 +45,23 @@ fn describe_server(paxos: &PaxosNode, view: &mut ActorView) {
             view.role = Some(role(RoleCategory::Candidate, PROPOSER_LABEL, *ballot));
             view.headline = format!("Proposer in ballot {ballot}");
 
-            view.subline =
-                format!("Has received {} so far", count_with_noun(promised.len() as u64, "promise"));
+            view.subline = format!("Has received {} so far", pluralize(promised.len() as u64, "promise"));
             view.add_field("promises", "acceptors that have promised", join_with(promised, ", "), "granted");
         }
         ProposerRole::Leading(LeaderState { ballot, open, .. }) => {
             view.role = Some(role(RoleCategory::Leader, LEADER_LABEL, *ballot));
             view.headline = format!("Leader of ballot {ballot}");
             if !open.is_empty() {
-                view.subline =
-                    format!("Waiting for a majority on {}", count_with_noun(open.len() as u64, "slot"));
+                view.subline = format!("Waiting for a majority on {}", pluralize(open.len() as u64, "slot"));
             }
             view.add_field("open", "slots awaiting a majority", open.len(), "proposes");
         }
     }
-    view.optional_field("ballot", "current ballot", paxos.own_ballot(), "begins");
+    view.add_field_if_some("ballot", "current ballot", paxos.own_ballot(), "begins");
     view.add_field("promised", "promised ballot", promised, "promised");
     view.add_field("applied", "last applied slot", paxos.last_applied_slot, "chosen");
     view.add_field("last", "last slot with a value", paxos.durable_state.last_slot(), "accepts");
-    if let Some((ballot, at)) = paxos.highest_peer_ballot_and_time {
+    if let Some((ballot, at)) = paxos.highest_peer_ballot_seen {
         view.add_field("hears", "last ballot seen from another node", format!("{ballot}, at {at}"), "");
     }
     if !paxos.pending_requests.is_empty() {
@@ -82,7 +80,7 @@ fn describe_server(paxos: &PaxosNode, view: &mut ActorView) {
 }
 
 /// The strip that shows each node's slots, one row per node.
-pub(super) fn state_strips(cluster: &Cluster<'_, PaxosStore>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, PaxosStore>) -> Vec<StatePanel> {
     let rows = cluster.nodes_with_disks(Actor::server).map(|(actor, server, durable)| {
         let (disk, applied) =
             server.map_or((durable, Slot(0)), |paxos| (&paxos.durable_state, paxos.last_applied_slot));
@@ -105,5 +103,5 @@ pub(super) fn state_strips(cluster: &Cluster<'_, PaxosStore>) -> Vec<Strip> {
     });
     let legend = "Number and colour show the ballot. Filled slots are known to be chosen, and marked slots have been \
         applied.";
-    vec![Strip::cells("Slots", legend, rows)]
+    vec![StatePanel::cells("Slots", legend, rows)]
 }

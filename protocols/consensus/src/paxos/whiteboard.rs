@@ -20,12 +20,12 @@ struct BallotRound<'a> {
     promised_by: Vec<ActorId>,
     accepted_by: Vec<ActorId>,
     /// Acceptors whose promise for another ballot was counted towards this one, each with that ballot.
-    miscounted_promisers_and_ballots: Vec<(ActorId, Ballot)>,
+    miscounted_promises: Vec<(ActorId, Ballot)>,
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> Whiteboard {
     let mut facts: Vec<(Time, ActorId, &Fact)> =
-        past.facts((Time::ZERO, past.violation_time_or_now())).rev().take(MAX_FACTS_SCANNED).collect();
+        past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED).collect();
     facts.reverse();
     let on_violation = past.shown_violation().is_some();
     let slot = facts.iter().rev().find_map(|(.., fact)| match fact {
@@ -34,17 +34,13 @@ pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> 
         _ => None,
     });
     let slot = slot.unwrap_or(Slot(1));
-    let mut ballots =
-        ballots_panel(cluster.settings, &recent_rounds_for_slot(&facts, slot), slot, on_violation);
+    let mut ballots = ballots_panel(cluster.settings, &recent_rounds(&facts, slot), slot, on_violation);
     whiteboard_helpers::explain_violation(&mut ballots, past);
     Whiteboard { panels: vec![ballots, slots_panel(cluster, on_violation.then_some(slot))] }
 }
 
 /// The last ballots that concern a slot, lowest first.
-fn recent_rounds_for_slot<'a>(
-    facts: &[(Time, ActorId, &'a Fact)],
-    wanted_slot: Slot,
-) -> Vec<BallotRound<'a>> {
+fn recent_rounds<'a>(facts: &[(Time, ActorId, &'a Fact)], wanted_slot: Slot) -> Vec<BallotRound<'a>> {
     let mut rounds: Vec<BallotRound<'a>> = Vec::new();
     let mut begun: Vec<(ActorId, Ballot)> = Vec::new();
     for (_, actor, fact) in facts {
@@ -75,17 +71,15 @@ fn recent_rounds_for_slot<'a>(
         };
         let index = rounds.iter().rposition(fits).unwrap_or_else(|| {
             let index = rounds.partition_point(|round| round.ballot <= ballot);
-            let (promised_by, accepted_by, miscounted_promisers_and_ballots) = Default::default();
-            rounds.insert(
-                index,
-                BallotRound { ballot, value, promised_by, accepted_by, miscounted_promisers_and_ballots },
-            );
+            let (promised_by, accepted_by, miscounted_promises) = Default::default();
+            rounds
+                .insert(index, BallotRound { ballot, value, promised_by, accepted_by, miscounted_promises });
             index
         });
         let round = &mut rounds[index];
         match fact {
             Fact::Granted { ballot: old, by } if *old != ballot => {
-                round.miscounted_promisers_and_ballots.push((*by, *old))
+                round.miscounted_promises.push((*by, *old))
             }
             Fact::Granted { .. } => {}
             _ if value.is_some() => {
@@ -125,7 +119,7 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
             None => DiagramItem::new("phase 1", ItemStyle::Pending),
         };
         let votes = settings.node_ids().map(|id| vote_cell(round, id));
-        grid.push_row(head.select_on_click(proposer), [Some(result)].into_iter().chain(votes));
+        grid.push_row(head.selecting(proposer), [Some(result)].into_iter().chain(votes));
     }
     let mut panel = Panel::new(&format!("Acceptors' votes for slot {slot}"), Diagram::Grid(grid));
     let key = match rounds {
@@ -134,7 +128,7 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
     };
     panel.add_note(key, ItemStyle::Faint);
     if let Some((round, (acceptor, old))) =
-        rounds.iter().find_map(|round| Some((round, round.miscounted_promisers_and_ballots.first()?)))
+        rounds.iter().find_map(|round| Some((round, round.miscounted_promises.first()?)))
     {
         let text =
             format!("{acceptor}'s promise for ballot {old} was counted towards ballot {}.", round.ballot);
@@ -145,7 +139,7 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
 
 /// What one acceptor did in a ballot.
 fn vote_cell(round: &BallotRound<'_>, acceptor: ActorId) -> Option<DiagramItem> {
-    let is_stale = round.miscounted_promisers_and_ballots.iter().any(|(id, _)| *id == acceptor);
+    let is_stale = round.miscounted_promises.iter().any(|(id, _)| *id == acceptor);
     match round.value.filter(|_| round.accepted_by.contains(&acceptor)) {
         Some(value) if is_stale => {
             Some(DiagramItem::new(&format!("{}\nold promise", value.short_label()), ItemStyle::Violation))
@@ -188,7 +182,7 @@ fn slots_panel(cluster: &Cluster<'_, PaxosStore>, focus: Option<Slot>) -> Panel 
             Some(DiagramItem::new(&format!("{}\nballot {}", vote.payload.short_label(), vote.ballot), style))
         };
         grid.push_row(
-            DiagramItem::new(&format!("{role} {id}\n{promise}"), style).select_on_click(id),
+            DiagramItem::new(&format!("{role} {id}\n{promise}"), style).selecting(id),
             columns.clone().map(cell),
         );
     }

@@ -19,10 +19,10 @@
 //! | `repeat` | sends a false state, with a quorum of signatures that are all its own |
 //! | `quantum` | votes in every replica's name, with Ed25519 private keys that it has derived from the public keys |
 //!
-//! PBFT tolerates an attacker with a quantum computer only if no replica accepts Ed25519 (see [`untolerated_byzantine_behaviours`]).
+//! PBFT tolerates an attacker with a quantum computer only if no replica accepts Ed25519 (see [`untolerated_behaviours`]).
 
 use super::keys::{Digest, Signature, SignatureScheme, SignedStatement, sign_uncached};
-use super::message::{Message, RetransmittedSlot};
+use super::message::{Message, ResentSlot};
 use super::settings::Settings;
 use super::signature_schemes::KeyPair;
 use super::signed_messages::{
@@ -32,7 +32,7 @@ use crate::store::{ClientCommand, DEFAULT_KEY, KeyValueStore, Operation, Respons
 use sim::ActorId;
 use std::sync::Arc;
 
-pub(super) const BYZANTINE_BEHAVIOUR_IDS: &[&str] = &[
+pub(super) const BYZANTINE_BEHAVIOURS: &[&str] = &[
     "equivocate",
     "swap",
     "skip",
@@ -48,9 +48,9 @@ pub(super) const BYZANTINE_BEHAVIOUR_IDS: &[&str] = &[
     "quantum",
 ];
 
-/// How many of the first [`BYZANTINE_BEHAVIOUR_IDS`] chaos picks from with the default signatures and no signature pothole.
-const DEFAULT_CHAOS_BEHAVIOUR_COUNT: usize = 10;
-/// How many of the first [`BYZANTINE_BEHAVIOUR_IDS`] need no quantum computer.
+/// How many of the first [`BYZANTINE_BEHAVIOURS`] chaos picks from with the default signatures and no signature pothole.
+const DEFAULT_BEHAVIOUR_COUNT: usize = 10;
+/// How many of the first [`BYZANTINE_BEHAVIOURS`] need no quantum computer.
 const NON_QUANTUM_BEHAVIOUR_COUNT: usize = 12;
 
 /// The lies that chaos picks from: those that PBFT tolerates and that can make a difference under these settings.
@@ -58,22 +58,22 @@ pub(super) fn chaos_byzantine_behaviours(settings: &Settings) -> &'static [&'sta
     let has_signature_pothole = settings.potholes.scheme_from_message || settings.potholes.count_signatures;
     match settings.signers.scheme() {
         SignatureScheme::Ed25519 if has_signature_pothole => {
-            &BYZANTINE_BEHAVIOUR_IDS[..NON_QUANTUM_BEHAVIOUR_COUNT]
+            &BYZANTINE_BEHAVIOURS[..NON_QUANTUM_BEHAVIOUR_COUNT]
         }
-        SignatureScheme::Ed25519 => &BYZANTINE_BEHAVIOUR_IDS[..DEFAULT_CHAOS_BEHAVIOUR_COUNT],
+        SignatureScheme::Ed25519 => &BYZANTINE_BEHAVIOURS[..DEFAULT_BEHAVIOUR_COUNT],
         SignatureScheme::SimulatedEd25519
             if !has_signature_pothole && !settings.potholes.old_scheme_accepted =>
         {
-            &BYZANTINE_BEHAVIOUR_IDS[..DEFAULT_CHAOS_BEHAVIOUR_COUNT]
+            &BYZANTINE_BEHAVIOURS[..DEFAULT_BEHAVIOUR_COUNT]
         }
-        _ => BYZANTINE_BEHAVIOUR_IDS,
+        _ => BYZANTINE_BEHAVIOURS,
     }
 }
 
 /// The lies that these settings do not tolerate. With Ed25519, an attacker with a quantum computer can sign for every replica.
-pub(super) fn untolerated_byzantine_behaviours(settings: &Settings) -> &'static [&'static str] {
+pub(super) fn untolerated_behaviours(settings: &Settings) -> &'static [&'static str] {
     if settings.signers.scheme() == SignatureScheme::Ed25519 {
-        &BYZANTINE_BEHAVIOUR_IDS[NON_QUANTUM_BEHAVIOUR_COUNT..]
+        &BYZANTINE_BEHAVIOURS[NON_QUANTUM_BEHAVIOUR_COUNT..]
     } else {
         &[]
     }
@@ -99,15 +99,15 @@ pub(super) fn tamper_with_message(message: &Message, lie: &str, to: ActorId, ran
     let lie = if lie == "whim" { random_byzantine_behaviour(random) } else { lie };
     match (lie, message) {
         ("equivocate", _) if !is_equivocation_target(to) => None,
-        ("equivocate" | "swap", _) => with_other_sequence_number(message, swap_adjacent_sequence_number),
+        ("equivocate" | "swap", _) => renumber_message(message, swap_with_adjacent),
         ("skip", _) => {
-            with_other_sequence_number(message, |number| SequenceNumber(number.0 + SEQUENCE_NUMBERS_TO_SKIP))
+            renumber_message(message, |number| SequenceNumber(number.0 + SEQUENCE_NUMBERS_TO_SKIP))
         }
         ("forge", Message::Vote(vote)) if vote.phase != VotePhase::Checkpoint => {
             Some(forge_votes_with_own_key(vote, to))
         }
         ("relabel", Message::Vote(vote)) if vote.phase != VotePhase::Checkpoint => {
-            Some(impersonate_all_replicas(vote, to, |by, statement| {
+            Some(impersonate_replicas(vote, to, |by, statement| {
                 sign_uncached(by, SignatureScheme::ForgeableKeyedHash, statement)
             }))
         }
@@ -115,7 +115,7 @@ pub(super) fn tamper_with_message(message: &Message, lie: &str, to: ActorId, ran
             let sign_with_derived_key = |by, statement: &SignedStatement| {
                 KeyPair::derive(by, SignatureScheme::Ed25519).sign(statement, 1)
             };
-            Some(impersonate_all_replicas(vote, to, sign_with_derived_key))
+            Some(impersonate_replicas(vote, to, sign_with_derived_key))
         }
         ("repeat", Message::Vote(vote)) if vote.phase == VotePhase::Checkpoint => {
             Some(forge_state_with_one_signer(vote))
@@ -148,7 +148,7 @@ pub(super) fn should_withhold_message(message: &Message, lie: &str, to: ActorId,
 }
 
 /// If the lie `lie` may ignore this incoming request, returns the client that sent it.
-pub(super) fn client_of_request_to_ignore(message: &Message, lie: &str) -> Option<ActorId> {
+pub(super) fn censored_client(message: &Message, lie: &str) -> Option<ActorId> {
     match message {
         Message::Request(request) if lie == "ignore" => Some(request.client),
         _ => None,
@@ -160,7 +160,7 @@ fn is_equivocation_target(to: ActorId) -> bool {
 }
 
 /// Swaps sequence numbers in pairs: 1 with 2, 3 with 4, and so on.
-fn swap_adjacent_sequence_number(number: SequenceNumber) -> SequenceNumber {
+fn swap_with_adjacent(number: SequenceNumber) -> SequenceNumber {
     if number.0 % 2 == 1 { number.next() } else { SequenceNumber(number.0.saturating_sub(1)) }
 }
 
@@ -170,7 +170,7 @@ fn with_own_signature(vote: Vote) -> Vote {
 }
 
 /// The same pre-prepare, prepare or commit for a different sequence number.
-fn with_other_sequence_number(
+fn renumber_message(
     message: &Message,
     map_number: impl Fn(SequenceNumber) -> SequenceNumber,
 ) -> Option<Message> {
@@ -187,38 +187,32 @@ fn with_other_sequence_number(
 
 /// Builds a relay that claims that every replica prepared and committed the request at the swapped sequence number. `sign`
 /// produces the signature for each claimed signer.
-fn impersonate_all_replicas(
+fn impersonate_replicas(
     vote: &Vote,
     to: ActorId,
     sign: impl Fn(ActorId, &SignedStatement) -> Signature,
 ) -> Message {
-    let number = swap_adjacent_sequence_number(vote.number);
+    let number = swap_with_adjacent(vote.number);
     // Estimate f from the node numbers of the sender and the receiver.
     let f = (vote.by.number().max(to.number()).max(2) + 1) / 3;
     let mut votes = Vec::new();
     for phase in [VotePhase::Prepare, VotePhase::Commit] {
-        let statement = Vote::build_statement_to_sign(phase, vote.view, number, vote.digest);
+        let statement = Vote::statement_to_sign(phase, vote.view, number, vote.digest);
         let claim = |by| Vote { phase, number, by, signature: sign(by, &statement), ..vote.clone() };
         votes.extend((1..=3 * f + 1).map(|by| claim(ActorId::node(by))));
     }
-    Message::Relay(
-        [RetransmittedSlot { number, pre_prepare: None, request: None, votes: votes.into() }].into(),
-    )
+    Message::Relay([ResentSlot { number, pre_prepare: None, request: None, votes: votes.into() }].into())
 }
 
 /// Impersonates all replicas using the Byzantine replica's own key, the only one that it has.
 fn forge_votes_with_own_key(vote: &Vote, to: ActorId) -> Message {
     let signed = |phase| {
-        let statement = Vote::build_statement_to_sign(
-            phase,
-            vote.view,
-            swap_adjacent_sequence_number(vote.number),
-            vote.digest,
-        );
+        let statement =
+            Vote::statement_to_sign(phase, vote.view, swap_with_adjacent(vote.number), vote.digest);
         (statement, sign_uncached(vote.by, vote.signature.scheme(), &statement))
     };
     let both = [signed(VotePhase::Prepare), signed(VotePhase::Commit)];
-    impersonate_all_replicas(vote, to, |_, statement| both[usize::from(both[0].0 != *statement)].1.clone())
+    impersonate_replicas(vote, to, |_, statement| both[usize::from(both[0].0 != *statement)].1.clone())
 }
 
 /// A false state for a future sequence number, with a quorum of different signatures that all come from one replica.
@@ -235,7 +229,7 @@ fn falsify_reply(reply: &Reply) -> Option<Message> {
     let response = match &reply.response {
         Response::Value(_) => Response::Value(Some(FABRICATED_VALUE.into())),
         Response::Mismatch(_) => Response::Done,
-        Response::Done | Response::SupersededByLaterRequest => return None,
+        Response::Done | Response::Superseded => return None,
     };
     let mut reply = Reply { response, ..reply.clone() };
     reply.signature = sign_uncached(reply.by, reply.signature.scheme(), &reply.signed_statement());
@@ -247,7 +241,7 @@ fn falsify_reply(reply: &Reply) -> Option<Message> {
 /// proof.
 fn tamper_with_view_change(change: &ViewChange, random: u64) -> Message {
     let moved = |certificate: &Arc<PreparedCertificate>| {
-        let moved = |vote: &Vote| Vote { number: swap_adjacent_sequence_number(vote.number), ..vote.clone() };
+        let moved = |vote: &Vote| Vote { number: swap_with_adjacent(vote.number), ..vote.clone() };
         let pre_prepare = moved(&certificate.pre_prepare);
         Arc::new(PreparedCertificate {
             pre_prepare,
@@ -344,7 +338,7 @@ mod tests {
         let signature = sign_uncached(
             by,
             SignatureScheme::Ed25519,
-            &Vote::build_statement_to_sign(phase, view, number, digest),
+            &Vote::statement_to_sign(phase, view, number, digest),
         );
         Vote { phase, view, number, digest, by, signature }
     }
@@ -377,8 +371,7 @@ mod tests {
 
     #[test]
     fn sequence_numbers_are_swapped_in_pairs() {
-        let pairs: Vec<u64> =
-            (1..=6).map(|number| swap_adjacent_sequence_number(SequenceNumber(number)).0).collect();
+        let pairs: Vec<u64> = (1..=6).map(|number| swap_with_adjacent(SequenceNumber(number)).0).collect();
         assert_eq!(pairs, [2, 1, 4, 3, 6, 5]);
     }
 
@@ -397,7 +390,7 @@ mod tests {
     #[test]
     fn every_lie_is_in_the_table_above() {
         let text = include_str!("byzantine.rs");
-        for lie in BYZANTINE_BEHAVIOUR_IDS {
+        for lie in BYZANTINE_BEHAVIOURS {
             assert!(text.contains(&format!("//! | `{lie}` |")), "{lie}");
         }
     }

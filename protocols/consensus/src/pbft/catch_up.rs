@@ -8,17 +8,17 @@
 use super::durable::DiskRecord;
 use super::fact::RejectionReason;
 use super::keys::Digest;
-use super::message::{Message, ReplicaStatus, RetransmittedSlot};
+use super::message::{Message, ReplicaStatus, ResentSlot};
 use super::replica::Replica;
 use super::signed_messages::{Request, SequenceNumber, Vote, VotePhase};
 use super::{Context, Timer};
 use sim::ActorId;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::ordered::SortedSet;
 use std::sync::Arc;
 
 /// The maximum number of sequence numbers in one relay message.
-const MAX_RETRANSMITTED_SLOTS: usize = 8;
+const MAX_RESENT_SLOTS: usize = 8;
 /// While a replica makes no progress, its status interval doubles, up to this multiple of the configured interval.
 const MAX_STATUS_BACKOFF_FACTOR: u64 = 4;
 
@@ -40,7 +40,7 @@ impl Replica {
         self.just_restarted
             || self.durable_state.changing
             || self.last_executed < self.stable_checkpoint()
-            || beyond(self.votes_by_sequence_number.last_key_value().map(|(number, _)| number))
+            || beyond(self.votes_by_slot.last_key_value().map(|(number, _)| number))
             || beyond(self.durable_state.accepted.last_key_value().map(|(number, _)| number))
             || self
                 .durable_state
@@ -51,12 +51,10 @@ impl Replica {
     /// Starts the status timer, with exponential backoff, if the replica is missing something.
     pub(super) fn arm_status_timer(&mut self, context: &mut Context<'_>) {
         if self.is_missing_messages() && !context.is_timer_set(Timer::ReportStatus) {
-            if self.progress_at_last_status_timer.replace(self.current_progress())
-                != Some(self.current_progress())
-            {
-                self.status_messages_sent = 0;
+            if self.last_checked_progress.replace(self.current_progress()) != Some(self.current_progress()) {
+                self.statuses_since_progress = 0;
             }
-            let backoff = (1u64 << self.status_messages_sent.min(10)).min(MAX_STATUS_BACKOFF_FACTOR);
+            let backoff = (1u64 << self.statuses_since_progress.min(10)).min(MAX_STATUS_BACKOFF_FACTOR);
             let wait = context.settings().status * backoff;
             let wait = if self.just_restarted { context.settings().latency_min } else { wait };
             context.set_timer(Timer::ReportStatus, wait);
@@ -65,12 +63,12 @@ impl Replica {
 
     /// Broadcasts the replica's status if it has made no progress since the timer was set.
     pub(super) fn on_status_timer(&mut self, context: &mut Context<'_>) {
-        let has_progressed = self.progress_at_last_status_timer != Some(self.current_progress());
+        let has_progressed = self.last_checked_progress != Some(self.current_progress());
         if !self.is_missing_messages() || (has_progressed && !self.just_restarted) {
             return;
         }
         self.just_restarted = false;
-        self.status_messages_sent += 1;
+        self.statuses_since_progress += 1;
         let status @ ReplicaStatus { changing, stable, executed, .. } = self.current_progress();
         self.broadcast(&Message::Status(status), context);
         if let Some(change) = self.view_change_by_sender.get(&self.id).filter(|_| changing).cloned() {
@@ -95,13 +93,13 @@ impl Replica {
             self.resend_checkpoints(from, stable, context);
         }
         let from_number = executed.max(self.stable_checkpoint()).next();
-        let voted = self.votes_by_sequence_number.range(from_number..).map(|(number, _)| *number);
+        let voted = self.votes_by_slot.range(from_number..).map(|(number, _)| *number);
         let accepted = self.durable_state.accepted.range(from_number..).map(|(number, _)| *number);
         let numbers: SortedSet<SequenceNumber> = voted.chain(accepted).collect();
-        let entries: Arc<[RetransmittedSlot]> = numbers
+        let entries: Arc<[ResentSlot]> = numbers
             .into_iter()
-            .take(MAX_RETRANSMITTED_SLOTS)
-            .filter_map(|number| self.build_retransmitted_slot(number))
+            .take(MAX_RESENT_SLOTS)
+            .filter_map(|number| self.build_resent_slot(number))
             .collect();
         if !entries.is_empty() {
             self.send_when_durable(from, Message::Relay(entries), context);
@@ -117,27 +115,25 @@ impl Replica {
     }
 
     /// The pre-prepare, request and votes that this replica holds for `number`, if any.
-    fn build_retransmitted_slot(&self, number: SequenceNumber) -> Option<RetransmittedSlot> {
-        let slot = self.votes_by_sequence_number.get(&number);
+    fn build_resent_slot(&self, number: SequenceNumber) -> Option<ResentSlot> {
+        let slot = self.votes_by_slot.get(&number);
         let pre_prepare = self.durable_state.accepted.get(&number).cloned();
         let digest = self.committed_digest(number).or(pre_prepare.as_ref().map(|vote| vote.digest));
         let request = digest.and_then(|digest| self.durable_state.request_with_digest(digest)).cloned();
         let votes = slot.into_iter().flat_map(|slot| slot.prepares.values().chain(slot.commits.values()));
         let votes: Arc<[Vote]> = votes.cloned().collect();
         let something = pre_prepare.is_some() || !votes.is_empty();
-        something.then_some(RetransmittedSlot { number, pre_prepare, request, votes })
+        something.then_some(ResentSlot { number, pre_prepare, request, votes })
     }
 
     /// Handles relayed messages. Each validly signed vote counts as if its signer had sent it directly.
-    pub(super) fn on_retransmitted_slots(
+    pub(super) fn on_resent_slots(
         &mut self,
         from: ActorId,
-        entries: &[RetransmittedSlot],
+        entries: &[ResentSlot],
         context: &mut Context<'_>,
     ) {
-        for RetransmittedSlot { number, pre_prepare, request, votes } in
-            entries.iter().take(MAX_RETRANSMITTED_SLOTS)
-        {
+        for ResentSlot { number, pre_prepare, request, votes } in entries.iter().take(MAX_RESENT_SLOTS) {
             if !context.settings().is_within_watermarks(self.stable_checkpoint(), *number) {
                 continue;
             }
@@ -157,17 +153,17 @@ impl Replica {
             };
             let (valid, forged): (Vec<&Vote>, Vec<&Vote>) = votes.iter().filter(about).partition(valid);
             if let Some(vote) = forged.first() {
-                self.report_invalid_message(RejectionReason::InvalidSignature, from, vote.by, context);
+                self.report_rejection(RejectionReason::InvalidSignature, from, vote.by, context);
             }
             let valid: Vec<Vote> = valid.into_iter().cloned().collect();
             if !valid.is_empty() {
                 context.rule("relay", || {
                     let how = if unsigned { "without checking" } else { "after checking" };
-                    let votes = count_with_noun(valid.len() as u64, "vote");
+                    let votes = pluralize(valid.len() as u64, "vote");
                     format!("accepts {votes} for sequence number {number} from {from} {how} each signature")
                 });
             }
-            self.record_retransmitted_votes(*number, &valid, context);
+            self.record_resent_votes(*number, &valid, context);
             if let (Some(request), Some(digest)) = (request, digest) {
                 self.store_missing_request(*number, digest, request, context);
             }
@@ -176,27 +172,18 @@ impl Replica {
 
     /// Records the votes of one relay. A set of 2f+1 matching commits replaces earlier votes by the same signers. Otherwise a
     /// conflicting vote from a Byzantine replica would block the quorum, because normally a signer's first vote wins.
-    fn record_retransmitted_votes(
-        &mut self,
-        number: SequenceNumber,
-        votes: &[Vote],
-        context: &mut Context<'_>,
-    ) {
+    fn record_resent_votes(&mut self, number: SequenceNumber, votes: &[Vote], context: &mut Context<'_>) {
         let settings = context.settings();
         let commits = || votes.iter().filter(|vote| vote.phase == VotePhase::Commit);
         let enough = |one: &&Vote| {
-            settings.count_distinct_signers(commits().filter(|vote| vote.has_same_view_number_digest(one)))
+            settings.count_distinct_signers(commits().filter(|vote| vote.matches_slot_and_digest(one)))
                 >= usize::from(settings.quorum_size())
         };
         let decided = commits().find(enough);
         for vote in votes {
             match decided {
-                Some(one) if vote.phase == VotePhase::Commit && vote.has_same_view_number_digest(one) => {
-                    self.votes_by_sequence_number
-                        .entry(number)
-                        .or_default()
-                        .commits
-                        .insert(vote.by, vote.clone());
+                Some(one) if vote.phase == VotePhase::Commit && vote.matches_slot_and_digest(one) => {
+                    self.votes_by_slot.entry(number).or_default().commits.insert(vote.by, vote.clone());
                 }
                 _ if vote.by != self.id => self.record_vote(vote.clone()),
                 _ => {}

@@ -15,7 +15,7 @@ use sim::ActorId;
 use std::sync::Arc;
 
 /// The maximum number of CHECKPOINT messages stored per sender. An honest replica never has more outstanding.
-const MAX_CHECKPOINT_VOTES_PER_SENDER: usize = 4;
+const MAX_VOTES_PER_SENDER: usize = 4;
 
 impl Replica {
     /// Persists a snapshot of the current state and broadcasts a CHECKPOINT for it.
@@ -35,7 +35,7 @@ impl Replica {
         }
         self.checkpoint_votes.entry((vote.number, vote.by)).or_insert_with(|| vote.clone());
         let from_sender = |claims: &&(SequenceNumber, ActorId)| claims.1 == vote.by;
-        if self.checkpoint_votes.keys().filter(from_sender).count() > MAX_CHECKPOINT_VOTES_PER_SENDER {
+        if self.checkpoint_votes.keys().filter(from_sender).count() > MAX_VOTES_PER_SENDER {
             let oldest = self.checkpoint_votes.keys().find(from_sender).copied();
             oldest.map(|oldest| self.checkpoint_votes.remove(&oldest));
         }
@@ -53,7 +53,7 @@ impl Replica {
     }
 
     /// Whether `proof` consists of valid CHECKPOINT messages from 2f+1 replicas for this sequence number and digest.
-    pub(super) fn is_checkpoint_proof_for_digest(
+    pub(super) fn proves_checkpoint_digest(
         &self,
         proof: &[Vote],
         number: SequenceNumber,
@@ -75,15 +75,13 @@ impl Replica {
     }
 
     /// Whether `proof` shows that some state at sequence number `number` is stable.
-    pub(super) fn proves_any_stable_checkpoint(
+    pub(super) fn is_checkpoint_proof(
         &self,
         proof: &[Vote],
         number: SequenceNumber,
         context: &Context<'_>,
     ) -> bool {
-        proof
-            .first()
-            .is_some_and(|first| self.is_checkpoint_proof_for_digest(proof, number, first.digest, context))
+        proof.first().is_some_and(|first| self.proves_checkpoint_digest(proof, number, first.digest, context))
     }
 
     /// Adopts a proven checkpoint: discards the log up to it and advances the watermarks.
@@ -94,7 +92,7 @@ impl Replica {
             return;
         };
         self.persist(DiskRecord::Stable(proof), context);
-        self.votes_by_sequence_number.retain(|other, _| *other > number);
+        self.votes_by_slot.retain(|other, _| *other > number);
         self.checkpoint_votes.retain(|(other, _), _| *other > number);
         context.report_fact(Fact::Stable { number });
         if self.last_executed < number {
@@ -116,10 +114,10 @@ impl Replica {
         if number <= self.stable_checkpoint() {
             return;
         }
-        if self.proves_any_stable_checkpoint(proof, number, context) {
+        if self.is_checkpoint_proof(proof, number, context) {
             self.adopt_stable_checkpoint(Arc::clone(proof), context);
         } else {
-            self.report_invalid_message(RejectionReason::MalformedCertificate, from, from, context);
+            self.report_rejection(RejectionReason::MalformedCertificate, from, from, context);
         }
     }
 
@@ -168,12 +166,12 @@ impl Replica {
         let snapshot = Snapshot::new(number, snapshot.store.clone());
         let digest = snapshot.digest;
         let unchecked = context.settings().potholes.unproven_state;
-        if !unchecked && !self.is_checkpoint_proof_for_digest(proof, number, digest, context) {
+        if !unchecked && !self.proves_checkpoint_digest(proof, number, digest, context) {
             context.rule("state-transfer", || {
                 format!("rejects the state at sequence number {number}, because its digest, {digest}, is not backed by \
                      2f+1 replicas")
             });
-            return self.report_invalid_message(RejectionReason::StateDigestMismatch, from, from, context);
+            return self.report_rejection(RejectionReason::StateDigestMismatch, from, from, context);
         }
         context.rule("state-transfer", || {
             let how = if unchecked { "without checking" } else { "after checking" };
@@ -184,7 +182,7 @@ impl Replica {
         self.last_executed = number;
         self.store = snapshot.store.clone();
         self.pending_requests.retain(|client, waiting| {
-            self.store.cached_response_if_duplicate(*client, waiting.request.timestamp).is_none()
+            self.store.cached_response(*client, waiting.request.timestamp).is_none()
         });
         self.persist(DiskRecord::Checkpoint(Arc::new(snapshot)), context);
         context.report_fact(Fact::Installed { number, digest, from });

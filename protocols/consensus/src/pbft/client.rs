@@ -10,7 +10,7 @@ use crate::requests::{self, StoreRequest, WorkloadGenerator};
 use crate::store::Response;
 use serde::Serialize;
 use sim::client::{Client, OpenRequest, Requests};
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::ordered::SortedMap;
 use sim::{ActorId, OperationId, Span};
 use std::sync::Arc;
@@ -27,7 +27,7 @@ pub struct PbftClient {
     /// The latest reply from each replica.
     pub replies: SortedMap<ActorId, ReceivedReply>,
     /// Whether conflicting replies have already been reported for this request.
-    has_reported_conflicting_replies: bool,
+    reported_reply_conflict: bool,
     workload: WorkloadGenerator,
 }
 
@@ -48,7 +48,7 @@ impl Default for PbftClient {
             is_direct_read: false,
             sends_to_all_replicas: false,
             replies: SortedMap::new(),
-            has_reported_conflicting_replies: false,
+            reported_reply_conflict: false,
             workload: WorkloadGenerator::default(),
         }
     }
@@ -86,7 +86,7 @@ impl PbftClient {
             timestamp: (!memory.is_direct_read).then_some(open.number),
             replies,
         });
-        client.record_response_and_finish_request(open.id, outcome, output, reply.by, context);
+        client.complete_request(open.id, outcome, output, reply.by, context);
     }
 }
 
@@ -112,7 +112,7 @@ impl Requests for PbftClient {
         self.is_direct_read = context.settings().uses_direct_reads() && request.operation.is_read();
         self.sends_to_all_replicas = self.is_direct_read && request.only.is_none();
         self.replies.clear();
-        self.has_reported_conflicting_replies = false;
+        self.reported_reply_conflict = false;
         (request.record_invocation(context), request.only.unwrap_or(context.settings().primary(self.view)))
     }
 
@@ -138,7 +138,7 @@ impl Requests for PbftClient {
         let (client, timestamp, direct) = (context.me(), open.number, self.is_direct_read);
         let operation = open.request.operation.clone();
         let digest = signed_messages::Request::digest_of(client, timestamp, &operation);
-        let statement = signed_messages::Request::build_statement_to_sign(client, timestamp, digest, direct);
+        let statement = signed_messages::Request::statement_to_sign(client, timestamp, digest, direct);
         let signature = keys::sign(&statement, context);
         let request = signed_messages::Request { client, timestamp, operation, direct, signature };
         let message = Message::Request(Arc::new(request));
@@ -175,14 +175,14 @@ impl Requests for PbftClient {
         let (response, last_write_number, view) = (reply.response.clone(), reply.written, reply.view);
         memory.replies.insert(reply.by, ReceivedReply { response, last_write_number, view });
         let matching = memory.matching_replies(&reply.response, last_write_number).count();
-        if matching < memory.replies.len() && !memory.has_reported_conflicting_replies {
-            memory.has_reported_conflicting_replies = true;
+        if matching < memory.replies.len() && !memory.reported_reply_conflict {
+            memory.reported_reply_conflict = true;
             context.report_fact(Fact::Differ { text, node: reply.by });
         }
-        // A session returns `SupersededByLaterRequest` only for a request that the client has already given up on.
-        if matching >= usize::from(needed) && reply.response != Response::SupersededByLaterRequest {
+        // A session returns `Superseded` only for a request that the client has already given up on.
+        if matching >= usize::from(needed) && reply.response != Response::Superseded {
             context.rule("client", || {
-                let replies = count_with_noun(matching as u64, "matching reply");
+                let replies = pluralize(matching as u64, "matching reply");
                 format!("accepts the result, because it has {replies} and requires {needed}")
             });
             Self::accept_result(client, &reply, u16::try_from(matching).unwrap_or(u16::MAX), context);

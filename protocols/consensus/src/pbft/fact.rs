@@ -4,7 +4,7 @@ use super::keys::Digest;
 use super::signed_messages::{SequenceNumber, View};
 use crate::store::Response;
 use serde::Serialize;
-use sim::kit::quote_client_result;
+use sim::kit::quote_result;
 use sim::timeline_data::{Role, RoleCategory};
 use sim::{ActorId, Message as _};
 use std::sync::Arc;
@@ -140,7 +140,7 @@ pub enum Fact {
     #[says("{me} times out and resends the request “{text}” to all replicas")]
     Retried { text: Arc<str> },
     /// The client accepts a result after `replies` matching replies.
-    #[says("{me} accepts {} in response to “{text}” after {}", quote_client_result(&response.detail()), match replies {
+    #[says("{me} accepts {} in response to “{text}” after {}", quote_result(&response.detail()), match replies {
         1 => "a single reply".to_owned(),
         many => format!("{many} matching replies"),
     })]
@@ -185,12 +185,11 @@ fn describe_view_entry(replica: ActorId, view: View, order: &[(SequenceNumber, D
     if order.is_empty() {
         return format!("{replica} enters view {view}, with no requests to carry over");
     }
-    let requests =
-        sim::kit::join_with_and(order.iter().enumerate().map(|(position, (number, digest, text))| {
-            let request = describe_request(text, *digest);
-            let noun = if position == 0 { "sequence number " } else { "" };
-            format!("{request} at {noun}{number}")
-        }));
+    let requests = sim::kit::join_and(order.iter().enumerate().map(|(position, (number, digest, text))| {
+        let request = describe_request(text, *digest);
+        let noun = if position == 0 { "sequence number " } else { "" };
+        format!("{request} at {noun}{number}")
+    }));
     format!("{replica} enters view {view}, carrying over {requests}")
 }
 

@@ -6,7 +6,7 @@ use super::fact::Fact;
 use super::replica::Replica;
 use super::signed_messages::SequenceNumber;
 use super::{Actor, Pbft, raft_comparison};
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod, PlottedQuantity, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureMethod, PlottedQuantity, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::lab::Running;
 use sim::ordered::SortedMap;
@@ -28,8 +28,7 @@ sim::plots! {
 
 const NAMES: &[&str] = &["f = 1", "f = 2", "f = 3"];
 
-const MESSAGE_COUNT_FIGURE_LABELS: &[&str] =
-    &["request", "pre-prepare", "prepare", "commit", "reply", "total"];
+const MESSAGE_COUNT_LABELS: &[&str] = &["request", "pre-prepare", "prepare", "commit", "reply", "total"];
 
 const QUORUM_FIGURE_LABELS: &[&str] = &[
     "replicas",
@@ -48,14 +47,14 @@ sim::figures! {
     "messages": "Messages per request" {
         source: "Castro and Liskov, OSDI 1999, counted from the protocol description in sections 4.1 and 4.2",
         provenance: DerivedFromPublishedFormula,
-        x: Axis::categories("message", MESSAGE_COUNT_FIGURE_LABELS),
+        x: Axis::categories("message", MESSAGE_COUNT_LABELS),
         y: Axis::linear("messages", ""),
         published: &[
             bars!("f = 1" => 1.0, 3.0, 9.0, 12.0, 4.0, 29.0),
             bars!("f = 2" => 1.0, 6.0, 36.0, 42.0, 7.0, 92.0),
             bars!("f = 3" => 1.0, 9.0, 81.0, 90.0, 10.0, 191.0),
         ],
-        ours: FigureComputationMethod::Computed { names: NAMES, parts: 3, part: message_count_points },
+        ours: FigureMethod::Computed { names: NAMES, parts: 3, part: message_count_points },
         tolerance: "equal",
     }
 
@@ -73,7 +72,7 @@ sim::figures! {
             bars!("f = 2" => 7.0, 4.0, 5.0, 3.0, 5.0, 5.0, 3.0),
             bars!("f = 3" => 10.0, 6.0, 7.0, 4.0, 7.0, 7.0, 4.0),
         ],
-        ours: FigureComputationMethod::Computed { names: NAMES, parts: 3, part: quorum_size_points },
+        ours: FigureMethod::Computed { names: NAMES, parts: 3, part: quorum_size_points },
         tolerance: "equal",
     }
 
@@ -88,7 +87,7 @@ sim::figures! {
         published: &[
             ReferenceCurve { name: "n7", points: &[(2.0, 1.0), (3.0, 2.0), (4.0, 4.0), (5.0, 8.0), (6.0, 16.0)] },
         ],
-        ours: FigureComputationMethod::Computed { names: &["n7"], parts: 1, part: view_change_wait_points },
+        ours: FigureMethod::Computed { names: &["n7"], parts: 1, part: view_change_wait_points },
         tolerance: "within 5 %: the view-change messages take time to reach 2f+1 replicas",
     }
 
@@ -102,10 +101,10 @@ sim::figures! {
         x: Axis::categories("signature scheme", SIGNATURE_SCHEME_NAMES),
         y: Axis::linear("total traffic", "kB"),
         published: &[bars!("one request" => 4.096, 79.488, 107.936, 253.44)],
-        ours: FigureComputationMethod::Computed {
+        ours: FigureMethod::Computed {
             names: &["one request"],
             parts: SIGNATURE_SCHEME_NAMES.len() as u32,
-            part: bytes_per_request,
+            part: kilobytes_per_write_points,
         },
         tolerance: "equal",
     }
@@ -125,7 +124,7 @@ sim::figures! {
             bars!(raft_comparison::PBFT_DIVERGENCE_CURVE_NAME => 0.0, 0.0, 0.0, 0.0, 0.0),
             bars!(raft_comparison::NAMES[0] => 0.0, 0.0, 100.0, 100.0),
         ],
-        ours: FigureComputationMethod::Computed { names: &raft_comparison::NAMES, parts: raft_comparison::COMPARISON_CASE_COUNT, part: raft_comparison::raft_pbft_comparison_points },
+        ours: FigureMethod::Computed { names: &raft_comparison::NAMES, parts: raft_comparison::COMPARISON_CASE_COUNT, part: raft_comparison::raft_pbft_comparison_points },
         tolerance: "equal: PBFT never diverges, and Raft always does when its leader sends false entries",
     }
 }
@@ -149,7 +148,7 @@ fn run_to_world_and_trace(experiment: Experiment, seconds: u64) -> (World<Pbft>,
 }
 
 /// The total size in kB of the messages for one write, with signature scheme number `part`.
-fn bytes_per_request(part: u32) -> Vec<CurveIndexAndPoint> {
+fn kilobytes_per_write_points(part: u32) -> Vec<CurvePoint> {
     let Some(scheme) = SIGNATURE_SCHEME_NAMES.get(part as usize) else { return Vec::new() };
     let experiment = idle_cluster_experiment(1).set(&format!("signatures={scheme}")).command(PUT_COMMAND);
     let mut world = World::<Pbft>::new(experiment.into_setup(Span::millis(400)));
@@ -168,7 +167,7 @@ fn bytes_per_request(part: u32) -> Vec<CurveIndexAndPoint> {
 }
 
 /// Counts the messages of each kind that one write causes, for f = `part` + 1.
-fn message_count_points(part: u32) -> Vec<CurveIndexAndPoint> {
+fn message_count_points(part: u32) -> Vec<CurvePoint> {
     let trace = idle_cluster_experiment(part + 1).command(PUT_COMMAND).run(Span::secs(2));
     let count = |kind| match kind {
         "total" => trace.story.arrows.len() as f64,
@@ -176,7 +175,7 @@ fn message_count_points(part: u32) -> Vec<CurveIndexAndPoint> {
         kind => trace.count_messages(&[kind]),
     };
     (0u32..)
-        .zip(MESSAGE_COUNT_FIGURE_LABELS)
+        .zip(MESSAGE_COUNT_LABELS)
         .map(|(index, kind)| (part as usize, f64::from(index), count(*kind)))
         .collect()
 }
@@ -186,7 +185,7 @@ fn replica_state(world: &World<Pbft>, number: u16) -> Option<&Replica> {
 }
 
 /// Measures each quorum size in runs with f = `part` + 1.
-fn quorum_size_points(part: u32) -> Vec<CurveIndexAndPoint> {
+fn quorum_size_points(part: u32) -> Vec<CurvePoint> {
     let f = part + 1;
     let (first, trace) = run_to_world_and_trace(idle_cluster_experiment(f).command(PUT_COMMAND), 2);
     let (stable, _) =
@@ -233,7 +232,7 @@ fn commit_messages_received(trace: &Trace) -> Option<usize> {
 }
 
 /// Measures how long n7, the last replica to become primary, waits for each view when every NEW-VIEW is lost. The unit is T.
-fn view_change_wait_points(_part: u32) -> Vec<CurveIndexAndPoint> {
+fn view_change_wait_points(_part: u32) -> Vec<CurvePoint> {
     // n1 is silent, and no later primary's NEW-VIEW arrives.
     let trace = idle_cluster_experiment(2)
         .set("patience=1s patience_max=600s status=100ms give_up=600s")
@@ -253,8 +252,8 @@ mod tests {
     use sim::figure::Figure;
 
     /// Computes a figure's measured points, as the app does.
-    fn ours(figure: &Figure) -> Vec<CurveIndexAndPoint> {
-        let FigureComputationMethod::Computed { parts, part, .. } = figure.ours else {
+    fn ours(figure: &Figure) -> Vec<CurvePoint> {
+        let FigureMethod::Computed { parts, part, .. } = figure.ours else {
             panic!("{} is not computed", figure.id)
         };
         (0..parts).flat_map(part).collect()

@@ -13,14 +13,14 @@ pub enum Invariant {
     OnePreparedRequestPerSlot,
     /// A new view carries over every request that was executed since the last stable checkpoint (Castro and Liskov, §4.4).
     #[always("a new view keeps what was executed")]
-    NewViewKeepsExecutedRequests,
+    NewViewKeepsExecuted,
     /// All checkpoints at the same sequence number have the same state (Castro and Liskov, §4.3).
     #[always("states after the same number are the same")]
     CheckpointStatesMatch,
     /// A client accepts only a result that a replica really computed or, for a direct read, stored (Castro and Liskov,
     /// §4.1).
     #[always("what a client believes was executed")]
-    AcceptedResultsComeFromExecution,
+    AcceptedResultsWereExecuted,
     /// Every message that a replica relies on was really signed by the replica that it names (Castro and Liskov, §2).
     #[always("nobody speaks for another")]
     VotesAreAuthentic,
@@ -32,7 +32,7 @@ pub enum Invariant {
     ViewChangeObserved,
     /// Requests that were prepared in an earlier view keep their sequence numbers in the new view.
     #[sometimes("a new view takes over an order")]
-    PreparedRequestCarryOverObserved,
+    PreparedCarryOverObserved,
     /// A new primary fills an unused sequence number with a null request (§4.4).
     #[sometimes("a null request fills a gap")]
     NullRequestGapFillObserved,
@@ -53,16 +53,16 @@ pub enum Invariant {
     EquivocationDetected,
     /// A replica rejects a message that was sent in another replica's name.
     #[sometimes("a forged signature is refused", when = Fact::Refused { what: RejectionReason::InvalidSignature, .. })]
-    ForgedSignatureRejectionObserved,
+    ForgedSignatureObserved,
     /// A replica rejects an invalid proof that a request was prepared or that a checkpoint is stable.
     #[sometimes("a false certificate is refused", when = Fact::Refused { what: RejectionReason::MalformedCertificate, .. })]
-    InvalidCertificateRejectionObserved,
+    InvalidCertificateObserved,
     /// A replica rejects a NEW-VIEW message that does not follow from the certificates it contains.
     #[sometimes("a false new view is refused", when = Fact::Refused { what: RejectionReason::InvalidNewView, .. })]
-    InvalidNewViewRejectionObserved,
+    InvalidNewViewObserved,
     /// A replica rejects a transferred state whose digest is not backed by 2f+1 replicas.
     #[sometimes("a false state is refused", when = Fact::Refused { what: RejectionReason::StateDigestMismatch, .. })]
-    UnprovenStateRejectionObserved,
+    UnprovenStateObserved,
     /// A client receives different replies to the same request.
     #[sometimes("a client hears replies that differ", when = Fact::Differ { .. })]
     ClientSawConflictingReplies,
@@ -74,7 +74,7 @@ pub enum Invariant {
     RequestOrderedTwiceObserved,
     /// A replica restarts from an older state and executes committed requests again.
     #[sometimes("a replica recovers with less than it had executed")]
-    RecoveryFromOlderStateObserved,
+    StaleStateRestartObserved,
     /// A client gives up on a request without knowing whether it took effect.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
     ClientGiveUpObserved,

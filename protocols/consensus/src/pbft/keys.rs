@@ -25,7 +25,7 @@ use std::fmt;
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The approximate size limit of the signature cache, in bytes. A full cache is cleared.
-const MAX_SIGNATURE_CACHE_BYTES: usize = 8_000_000;
+const MAX_CACHE_BYTES: usize = 8_000_000;
 
 /// The digest of a request, a state or a set of messages. The protocol's safety depends on collision resistance.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -133,7 +133,7 @@ struct SignatureCache {
     /// Signatures that their owners created through this cache.
     created_signatures: SortedMap<SignerAndStatement, Signature>,
     /// Other signatures that were presented, and whether each is valid.
-    verification_results: SortedMap<SignerAndStatement, SmallVec<[(Signature, bool); 1]>>,
+    verifications: SortedMap<SignerAndStatement, SmallVec<[(Signature, bool); 1]>>,
 }
 
 impl SignatureCache {
@@ -143,11 +143,9 @@ impl SignatureCache {
 
     fn clear_if_full(&mut self, scheme: SignatureScheme) {
         let each = 300 + scheme.signature_bytes() as usize;
-        if (self.created_signatures.len() + self.verification_results.len()) * each
-            >= MAX_SIGNATURE_CACHE_BYTES
-        {
+        if (self.created_signatures.len() + self.verifications.len()) * each >= MAX_CACHE_BYTES {
             self.created_signatures.clear();
-            self.verification_results.clear();
+            self.verifications.clear();
         }
     }
 }
@@ -217,16 +215,11 @@ impl Keyring {
             || (named == SignatureScheme::Ed25519 && self.accepts_ed25519)
             // Actors that still sign with Ed25519 can already verify its successor.
             || (named == SignatureScheme::MlDsa44 && self.scheme == SignatureScheme::Ed25519);
-        accepted && self.is_cryptographically_valid(signer, statement, signature)
+        accepted && self.verify_signature(signer, statement, signature)
     }
 
     /// Whether `signature` is valid under `signer`'s key for the scheme that it names. Results are cached.
-    fn is_cryptographically_valid(
-        &self,
-        signer: ActorId,
-        statement: &SignedStatement,
-        signature: &Signature,
-    ) -> bool {
+    fn verify_signature(&self, signer: ActorId, statement: &SignedStatement, signature: &Signature) -> bool {
         if let Signature::Tag(_) | Signature::Played(..) = signature {
             return KeyPair::derive(signer, signature.scheme()).verify(statement, signature);
         }
@@ -235,16 +228,14 @@ impl Keyring {
             if cache.created_signatures.get(&claim) == Some(signature) {
                 return true;
             }
-            let known = cache
-                .verification_results
-                .get(&claim)
-                .and_then(|all| all.iter().find(|(it, _)| it == signature));
+            let known =
+                cache.verifications.get(&claim).and_then(|all| all.iter().find(|(it, _)| it == signature));
             if let Some((_, genuine)) = known {
                 return *genuine;
             }
             let genuine = cache.key_pair(signer, signature.scheme()).verify(statement, signature);
             cache.clear_if_full(self.scheme);
-            cache.verification_results.entry(claim).or_default().push((signature.clone(), genuine));
+            cache.verifications.entry(claim).or_default().push((signature.clone(), genuine));
             genuine
         })
     }
@@ -266,7 +257,7 @@ impl Keyring {
             SignatureScheme::Ed25519 => {
                 *signature == sign_uncached(signer, SignatureScheme::Ed25519, statement)
             }
-            _ => self.is_cryptographically_valid(signer, statement, signature),
+            _ => self.verify_signature(signer, statement, signature),
         }
     }
 }
@@ -358,11 +349,11 @@ mod tests {
         let statement = SignedStatement([9; 8]);
         let signature = keys.sign(N1, &statement);
         keys.with_cache(|cache| {
-            for n in 0..MAX_SIGNATURE_CACHE_BYTES as u64 / 300 {
+            for n in 0..MAX_CACHE_BYTES as u64 / 300 {
                 cache.clear_if_full(SignatureScheme::Ed25519);
                 cache.created_signatures.insert((N2, SignedStatement([n; 8])), Signature::Tag(n));
             }
-            assert!(cache.created_signatures.len() <= MAX_SIGNATURE_CACHE_BYTES / 300);
+            assert!(cache.created_signatures.len() <= MAX_CACHE_BYTES / 300);
             assert!(!cache.created_signatures.contains_key(&(N1, statement)));
         });
         assert!(keys.accepts_signature(N1, &statement, &signature));

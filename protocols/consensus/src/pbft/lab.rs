@@ -20,8 +20,8 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "view",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request(
         "put",
         "put c1 list=milk [to n1]",
         "The client writes a value. With “to n1”, it sends the request to that replica only.",
@@ -29,7 +29,7 @@ pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
     GET_COMMAND,
     CAS_COMMAND,
     APPEND_COMMAND,
-    LabCommandSpec::operator_command(
+    CommandSpec::operator(
         "suspect",
         "suspect n2",
         "The replica suspects the primary and starts a view change.",
@@ -75,7 +75,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let heard = settings.give_up >= settings.timeout + step * 6 + queue;
     if heard && settings.patience_max >= step * 10 + settings.status * 2 {
         let partial_heal = settings.f == 1 && !settings.uses_direct_reads();
-        claims.push(GuaranteeClaim::progress_after_healing(within, partial_heal, &tolerated));
+        claims.push(GuaranteeClaim::liveness(within, partial_heal, &tolerated));
     }
     claims
 }

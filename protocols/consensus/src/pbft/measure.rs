@@ -6,7 +6,7 @@ use sim::{Trace, count_facts, sample_facts};
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::of_definite_responses(trace, end);
+    let answers = ResponseStats::from_definite_responses(trace, end);
     let executed = sample_facts!(trace, Fact::Executed { number, .. } => number.0 as f64);
 
     /// The highest view in which a primary took over.

@@ -19,7 +19,7 @@ pub struct ReplicaStatus {
 
 /// Everything that a replica holds for one sequence number, retransmitted to a lagging replica.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct RetransmittedSlot {
+pub struct ResentSlot {
     pub number: SequenceNumber,
     /// The pre-prepare that the sender has accepted.
     pub pre_prepare: Option<Vote>,
@@ -78,12 +78,12 @@ pub enum Message {
         1 => format!("sequence number {}", describe_sequence_range(it)),
         _ => format!("sequence numbers {}", describe_sequence_range(it)),
     })]
-    Relay(Arc<[RetransmittedSlot]>),
+    Relay(Arc<[ResentSlot]>),
     /// The CHECKPOINT messages that prove a checkpoint stable.
     #[says("stable {}", it.first().map_or(SequenceNumber(0), |vote| vote.number))]
     #[detail("{}", match it.first() {
         Some(vote) => format!("proof that the checkpoint at sequence \
-             number {} is stable, with {}", vote.number, sim::kit::count_with_noun(it.len() as u64, "signature")),
+             number {} is stable, with {}", vote.number, sim::kit::pluralize(it.len() as u64, "signature")),
         None => "an empty checkpoint proof".to_owned(),
     })]
     Proof(Arc<[Vote]>),
@@ -145,7 +145,7 @@ fn pre_prepare_label(number: SequenceNumber, request: &str) -> String {
     }
 }
 
-fn describe_sequence_range(entries: &[RetransmittedSlot]) -> String {
+fn describe_sequence_range(entries: &[ResentSlot]) -> String {
     match (entries.first(), entries.last()) {
         (Some(first), Some(last)) if first.number < last.number => {
             format!("{} to {}", first.number, last.number)

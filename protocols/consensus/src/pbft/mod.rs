@@ -97,15 +97,15 @@ pub enum Timer {
     without(arrangement),
     nodes = settings.node_count(),
     plots = figures::PLOTS,
-    lies = byzantine::BYZANTINE_BEHAVIOUR_IDS,
+    lies = byzantine::BYZANTINE_BEHAVIOURS,
     roles = ["primary"],
     quick = ["signatures=tags"],
     lies_drawn = byzantine::chaos_byzantine_behaviours,
-    lies_beyond = byzantine::untolerated_byzantine_behaviours,
+    lies_beyond = byzantine::untolerated_behaviours,
     by_hand = crate::requests::to_user_command,
     bend = byzantine::tamper_with_message,
     withholds = byzantine::should_withhold_message,
-    overlooked = byzantine::client_of_request_to_ignore
+    overlooked = byzantine::censored_client
 )]
 impl Protocol for Pbft {
     type Durable = Durable;
@@ -118,12 +118,8 @@ impl Protocol for Pbft {
         }]
     }
 
-    fn cast(settings: &Settings) -> ActorRoster {
-        ActorRoster::default().with_actor_kind(
-            "replica",
-            ActorIcon::Server,
-            &node_ids(1, settings.node_count()),
-        )
+    fn cast(settings: &Settings) -> Roster {
+        Roster::default().with_kind("replica", ActorIcon::Server, &node_ids(1, settings.node_count()))
     }
 
     fn network(settings: &Settings) -> Network {
@@ -145,7 +141,7 @@ impl Protocol for Pbft {
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
         let leads = |replica: &Replica| matches!(replica.role(), Role::Primary(_));
         let primaries =
-            cluster.running_actors(Actor::replica).filter(|(_, replica)| role == "primary" && leads(replica));
+            cluster.running(Actor::replica).filter(|(_, replica)| role == "primary" && leads(replica));
         primaries.max_by_key(|(_, replica)| replica.view()).map(|(id, _)| id)
     }
 

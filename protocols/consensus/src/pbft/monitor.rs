@@ -15,7 +15,7 @@ use super::signed_messages::{SequenceNumber, View, Vote};
 use super::{Actor, Pbft};
 use crate::store::{Operation, Response};
 use sim::kit::monitor::keep_highest_keys;
-use sim::kit::quote_client_result;
+use sim::kit::quote_result;
 use sim::ordered::{SortedMap, SortedSet};
 use sim::protocol::MonitorReport;
 use sim::{ActorId, ChunkedVec, Message as _, Parameters, Time};
@@ -32,9 +32,9 @@ pub struct Monitor {
     /// The first request prepared in each view at each sequence number.
     first_prepared_by_slot: Arc<SortedMap<(View, SequenceNumber), FirstPreparedRequest>>,
     /// The first state digest reported at each checkpoint, and the replica that reported it.
-    digest_and_replica_by_checkpoint: Arc<SortedMap<SequenceNumber, (Digest, ActorId)>>,
+    first_checkpoint_digests: Arc<SortedMap<SequenceNumber, (Digest, ActorId)>>,
     /// The result of each recent request, by client and timestamp.
-    result_by_client_and_timestamp: Arc<SortedMap<(ActorId, u64), Response>>,
+    result_by_request: Arc<SortedMap<(ActorId, u64), Response>>,
     /// Hashes of the key-value pairs that any replica has stored. A direct read must return one of them.
     stored_value_hashes: Arc<SortedSet<u64>>,
     /// The last sequence number that each replica executed, for comparison after it recovers.
@@ -82,7 +82,7 @@ impl sim::Monitor<Pbft> for Monitor {
             if let Fact::Executed { .. } | Fact::Installed { .. } = fact {
                 self.record_stored_values(replica);
             }
-            self.check_quorum_votes_authentic(fact, replica, report);
+            self.check_quorum_authentic(fact, replica, report);
         }
     }
 
@@ -127,12 +127,12 @@ impl Monitor {
                     "{actor} accepted “{}” as the result of its request “{request_label}”, but no replica has stored that value",
                     response.detail()
                 );
-                report.report_violation(Invariant::AcceptedResultsComeFromExecution, sentence);
+                report.violation(Invariant::AcceptedResultsWereExecuted, sentence);
             }
             Fact::Recovered { number, .. }
                 if self.last_executed_by_replica.get(&actor).is_some_and(|reached| number < reached) =>
             {
-                report.report_goal_reached(Invariant::RecoveryFromOlderStateObserved);
+                report.goal_reached(Invariant::StaleStateRestartObserved);
             }
             _ => {}
         }
@@ -148,7 +148,7 @@ impl Monitor {
     }
 
     /// Checks the votes on which a replica relied when it prepared, committed or made a checkpoint stable.
-    fn check_quorum_votes_authentic(&self, fact: &Fact, replica: &Replica, report: &mut MonitorReport) {
+    fn check_quorum_authentic(&self, fact: &Fact, replica: &Replica, report: &mut MonitorReport) {
         match fact {
             Fact::Prepared { number, .. } => {
                 if let Some(certificate) = replica.durable_state().prepared.get(number) {
@@ -157,11 +157,8 @@ impl Monitor {
                 }
             }
             Fact::Committed { number, digest, .. } => {
-                let commits = replica
-                    .votes_by_sequence_number()
-                    .get(number)
-                    .into_iter()
-                    .flat_map(|slot| slot.commits.values());
+                let commits =
+                    replica.votes_by_slot().get(number).into_iter().flat_map(|slot| slot.commits.values());
                 self.check_signers(commits.filter(|vote| vote.digest == *digest), replica, report);
             }
             Fact::Stable { .. } => self.check_signers(replica.durable_state().proof.iter(), replica, report),
@@ -181,11 +178,11 @@ impl Monitor {
             let (id, signer) = (replica.id(), vote.by);
             if !heard.insert(vote.by) {
                 let sentence = format!("{id} relied on a {vote}, but it had already counted {signer}'s vote");
-                return report.report_violation(Invariant::OneVotePerReplica, sentence);
+                return report.violation(Invariant::OneVotePerReplica, sentence);
             }
             if !self.keyring.was_signed_by_owner(vote.by, &vote.signed_statement(), &vote.signature) {
                 let sentence = format!("{id} relied on a {vote}, but {signer} never signed that message");
-                return report.report_violation(Invariant::VotesAreAuthentic, sentence);
+                return report.violation(Invariant::VotesAreAuthentic, sentence);
             }
         }
     }
@@ -215,7 +212,7 @@ impl Monitor {
                     execution.replica,
                     describe_request(&request_label, first)
                 );
-                report.report_violation(Invariant::Agreement, sentence);
+                report.violation(Invariant::Agreement, sentence);
             }
             Some(FirstExecution { digest: Some(_), .. }) => {}
             _ => {
@@ -225,7 +222,7 @@ impl Monitor {
     }
 
     fn record_result(&mut self, done: &ExecutionResult) {
-        let results = Arc::make_mut(&mut self.result_by_client_and_timestamp);
+        let results = Arc::make_mut(&mut self.result_by_request);
         if !done.again {
             results.entry((done.client, done.timestamp)).or_insert_with(|| done.response.clone());
         }
@@ -253,7 +250,7 @@ impl Monitor {
                 describe_request(text, digest),
                 describe_request(before, *first)
             );
-            report.report_violation(Invariant::OnePreparedRequestPerSlot, sentence);
+            report.violation(Invariant::OnePreparedRequestPerSlot, sentence);
         }
         keep_highest_keys(prepared, MAX_TRACKED_MAP_ENTRIES);
     }
@@ -267,13 +264,13 @@ impl Monitor {
         order: &[(SequenceNumber, Digest, Arc<str>)],
         report: &mut MonitorReport,
     ) {
-        report.report_goal_reached_if(
+        report.goal_reached_if(
             order.iter().any(|(_, digest, _)| *digest == Digest::NULL),
             Invariant::NullRequestGapFillObserved,
         );
-        report.report_goal_reached_if(
+        report.goal_reached_if(
             order.iter().any(|(_, digest, _)| *digest != Digest::NULL),
-            Invariant::PreparedRequestCarryOverObserved,
+            Invariant::PreparedCarryOverObserved,
         );
         let order: SortedMap<SequenceNumber, (Digest, &str)> =
             order.iter().map(|(n, digest, request_label)| (*n, (*digest, &**request_label))).collect();
@@ -296,7 +293,7 @@ impl Monitor {
                      at that number",
                     describe_request(&request_label, digest)
                 );
-                return report.report_violation(Invariant::NewViewKeepsExecutedRequests, sentence);
+                return report.violation(Invariant::NewViewKeepsExecuted, sentence);
             }
         }
     }
@@ -308,9 +305,9 @@ impl Monitor {
         digest: Digest,
         report: &mut MonitorReport,
     ) {
-        let states = Arc::make_mut(&mut self.digest_and_replica_by_checkpoint);
+        let states = Arc::make_mut(&mut self.first_checkpoint_digests);
         let (first, at) = *states.entry(number).or_insert((digest, actor));
-        report.report_violation_if(first != digest, Invariant::CheckpointStatesMatch, || {
+        report.violation_if(first != digest, Invariant::CheckpointStatesMatch, || {
 format!(
                 "at sequence number {number}, {actor}'s state has digest {digest}, but {at}'s has digest {first}"
             )
@@ -326,13 +323,13 @@ format!(
         response: &Response,
         report: &mut MonitorReport,
     ) {
-        let problem = match self.result_by_client_and_timestamp.get(&(client, timestamp)) {
+        let problem = match self.result_by_request.get(&(client, timestamp)) {
             Some(result) if result == response => return,
-            Some(result) => format!("the correct response was {}", quote_client_result(&result.detail())),
+            Some(result) => format!("the correct response was {}", quote_result(&result.detail())),
             None => "no replica has executed that request".to_owned(),
         };
-        let accepted = quote_client_result(&response.detail());
+        let accepted = quote_result(&response.detail());
         let sentence = format!("{client} accepted {accepted} in response to “{text}”, but {problem}");
-        report.report_violation(Invariant::AcceptedResultsComeFromExecution, sentence);
+        report.violation(Invariant::AcceptedResultsWereExecuted, sentence);
     }
 }

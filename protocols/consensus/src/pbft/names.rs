@@ -4,24 +4,24 @@ use crate::names::with_store_names;
 use sim::names::Name;
 
 pub(super) const NAMES: &[Name] = with_store_names![
-    Name::setting("f", "Faults tolerated (f)").with_real_system_setting("PBFT paper: f"),
+    Name::setting("f", "Faults tolerated (f)").with_equivalent("PBFT paper: f"),
     Name::setting("patience", "View-change timeout")
         .with_alias("view_change_timeout")
-        .with_real_system_setting("PBFT paper: T"),
+        .with_equivalent("PBFT paper: T"),
     Name::setting("patience_max", "Maximum view-change timeout").with_alias("view_change_timeout_max"),
     Name::setting("status", "Status message interval").with_alias("status_interval"),
     Name::setting("checkpoint_every", "Checkpoint interval"),
-    Name::setting("window", "Watermark window").with_real_system_setting("PBFT paper: k in H = h + k"),
+    Name::setting("window", "Watermark window").with_equivalent("PBFT paper: k in H = h + k"),
     Name::setting("signatures", "Signature scheme"),
-    Name::setting_choice("signatures=ed25519", "Ed25519"),
-    Name::setting_choice("signatures=tags", "Fast simulated signatures"),
-    Name::setting_choice("signatures=ml-dsa-44", "ML-DSA-44"),
-    Name::setting_choice("signatures=ml-dsa-65", "ML-DSA-65"),
-    Name::setting_choice("signatures=slh-dsa-128s", "SLH-DSA-128s"),
+    Name::choice("signatures=ed25519", "Ed25519"),
+    Name::choice("signatures=tags", "Fast simulated signatures"),
+    Name::choice("signatures=ml-dsa-44", "ML-DSA-44"),
+    Name::choice("signatures=ml-dsa-65", "ML-DSA-65"),
+    Name::choice("signatures=slh-dsa-128s", "SLH-DSA-128s"),
     Name::setting("bandwidth", "Link bandwidth"),
     Name::setting("reads", "Read mode"),
-    Name::setting_choice("reads=ordered", "Ordered like writes"),
-    Name::setting_choice("reads=direct", "Direct (read-only optimisation)"),
+    Name::choice("reads=ordered", "Ordered like writes"),
+    Name::choice("reads=direct", "Direct (read-only optimisation)"),
     Name::pothole("weak_quorums", "Quorums of 2f+1", "Quorums of f+1"),
     Name::pothole("three_f", "With 3f+1 replicas", "With 3f replicas"),
     Name::pothole("unsigned_relay", "Relayed votes verified", "Relayed votes not verified"),
@@ -78,29 +78,25 @@ pub(super) const NAMES: &[Name] = with_store_names![
         .with_alias("authenticity"),
     Name::guarantee("one vote each", "One vote per replica", "Vote counted twice")
         .with_alias("one-vote-per-replica"),
-    Name::coverage_goal("a view is changed", "A view change completes"),
-    Name::coverage_goal("a new view takes over an order", "A new view carries over prepared requests")
+    Name::goal("a view is changed", "A view change completes"),
+    Name::goal("a new view takes over an order", "A new view carries over prepared requests")
         .with_alias("requests-carried-over"),
-    Name::coverage_goal("a null request fills a gap", "A null request fills a gap"),
-    Name::coverage_goal("a view is joined", "A replica joins a view change"),
-    Name::coverage_goal("a view is waited for in vain", "A view change times out")
-        .with_alias("view-change-timeout"),
-    Name::coverage_goal("a checkpoint becomes stable", "A checkpoint becomes stable"),
-    Name::coverage_goal("a state is taken over", "A replica catches up by state transfer")
+    Name::goal("a null request fills a gap", "A null request fills a gap"),
+    Name::goal("a view is joined", "A replica joins a view change"),
+    Name::goal("a view is waited for in vain", "A view change times out").with_alias("view-change-timeout"),
+    Name::goal("a checkpoint becomes stable", "A checkpoint becomes stable"),
+    Name::goal("a state is taken over", "A replica catches up by state transfer")
         .with_alias("state-transfer"),
-    Name::coverage_goal("a liar contradicts itself", "The primary is caught equivocating")
+    Name::goal("a liar contradicts itself", "The primary is caught equivocating")
         .with_alias("equivocation-detected"),
-    Name::coverage_goal("a forged signature is refused", "A forged signature is rejected"),
-    Name::coverage_goal("a false certificate is refused", "An invalid certificate is rejected"),
-    Name::coverage_goal("a false new view is refused", "An invalid NEW-VIEW is rejected"),
-    Name::coverage_goal("a false state is refused", "An invalid state transfer is rejected"),
-    Name::coverage_goal("a client hears replies that differ", "A client receives conflicting replies")
+    Name::goal("a forged signature is refused", "A forged signature is rejected"),
+    Name::goal("a false certificate is refused", "An invalid certificate is rejected"),
+    Name::goal("a false new view is refused", "An invalid NEW-VIEW is rejected"),
+    Name::goal("a false state is refused", "An invalid state transfer is rejected"),
+    Name::goal("a client hears replies that differ", "A client receives conflicting replies")
         .with_alias("conflicting-replies"),
-    Name::coverage_goal("a request has two numbers", "A request gets two sequence numbers"),
-    Name::coverage_goal(
-        "a replica recovers with less than it had executed",
-        "A replica recovers from an older state"
-    ),
+    Name::goal("a request has two numbers", "A request gets two sequence numbers"),
+    Name::goal("a replica recovers with less than it had executed", "A replica recovers from an older state"),
     Name::measure("views", "Highest view"),
     Name::measure("view_change", "Longest view change"),
     Name::measure("executed", "Execution rate").higher_is_better(),
@@ -163,14 +159,10 @@ pub(super) const NAMES: &[Name] = with_store_names![
     Name::byzantine_behaviour("relabel", "signature algorithm confusion").with_alias("algorithm-confusion"),
     Name::byzantine_behaviour("repeat", "duplicate signatures").with_alias("repeat-signatures"),
     Name::byzantine_behaviour("quantum", "quantum signature forgery"),
-    Name::lab_command(
-        "suspect",
-        "Start a view change",
-        "{who} suspects the primary and starts a view change"
-    ),
+    Name::command("suspect", "Start a view change", "{who} suspects the primary and starts a view change"),
     // The names of a figure's curves, which are IDs.
-    Name::reworded_text("Raft differs", "Raft: runs that diverge"),
-    Name::reworded_text("Raft answers", "Raft: requests answered"),
-    Name::reworded_text("PBFT differs", "PBFT: runs that diverge"),
-    Name::reworded_text("PBFT answers", "PBFT: requests answered"),
+    Name::reworded("Raft differs", "Raft: runs that diverge"),
+    Name::reworded("Raft answers", "Raft: requests answered"),
+    Name::reworded("PBFT differs", "PBFT: runs that diverge"),
+    Name::reworded("PBFT answers", "PBFT: requests answered"),
 ];

@@ -14,7 +14,7 @@ use super::signed_messages::{PreparedCertificate, Reply, Request, SequenceNumber
 use super::{Context, Timer};
 use crate::store::{ClientCommand, Response};
 use sim::ActorId;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use std::sync::Arc;
 
 impl Replica {
@@ -29,8 +29,8 @@ impl Replica {
         if direct {
             return self.serve_direct_read(&request, context);
         }
-        match self.store.cached_response_if_duplicate(client, timestamp) {
-            Some(Response::SupersededByLaterRequest) => {
+        match self.store.cached_response(client, timestamp) {
+            Some(Response::Superseded) => {
                 context.rule("request", || {
                     format!(
                         "ignores request {timestamp} from {client}, \
@@ -56,12 +56,12 @@ impl Replica {
     ) -> Option<Digest> {
         let Request { client, timestamp, direct, signature, .. } = request;
         let digest = request.digest();
-        let statement = Request::build_statement_to_sign(*client, *timestamp, digest, *direct);
+        let statement = Request::statement_to_sign(*client, *timestamp, digest, *direct);
         let is_valid = client.is_client()
             && (!direct || request.operation.is_read())
             && context.settings().signers.accepts_signature(*client, &statement, signature);
         if !is_valid {
-            self.report_invalid_message(RejectionReason::InvalidSignature, from, *client, context);
+            self.report_rejection(RejectionReason::InvalidSignature, from, *client, context);
         }
         is_valid.then_some(digest)
     }
@@ -94,7 +94,7 @@ impl Replica {
     }
 
     fn enqueue_request(&mut self, request: &Arc<Request>) {
-        if self.store.cached_response_if_duplicate(request.client, request.timestamp).is_some() {
+        if self.store.cached_response(request.client, request.timestamp).is_some() {
             return;
         }
         let place = self.next_queue_position;
@@ -221,16 +221,11 @@ impl Replica {
             });
             return;
         }
-        if !self.verify_vote_or_reject(from, &vote, context) {
+        if !self.verify_or_reject_vote(from, &vote, context) {
             return;
         }
         if vote.phase != VotePhase::PrePrepare || vote.by != context.settings().primary(view) {
-            return self.report_invalid_message(
-                RejectionReason::MalformedCertificate,
-                from,
-                vote.by,
-                context,
-            );
+            return self.report_rejection(RejectionReason::MalformedCertificate, from, vote.by, context);
         }
         match self.durable_state.accepted.get(&vote.number) {
             Some(known) if known.digest == vote.digest => return,
@@ -287,7 +282,7 @@ impl Replica {
         let view = self.view();
         let sooner = |(kept, _): &(Vote, Arc<Request>)| kept.view >= view && kept.view <= vote.view;
         if !self.early_pre_prepares.get(&vote.number).is_some_and(sooner)
-            && self.verify_vote_or_reject(from, &vote, context)
+            && self.verify_or_reject_vote(from, &vote, context)
         {
             context.rule("prepare", || format!("buffers a {vote} until that view starts"));
             self.early_pre_prepares.insert(vote.number, (vote, Arc::clone(request)));
@@ -295,7 +290,7 @@ impl Replica {
     }
 
     /// Handles the buffered pre-prepares after entering a view.
-    pub(super) fn process_buffered_pre_prepares(&mut self, context: &mut Context<'_>) {
+    pub(super) fn replay_pre_prepares(&mut self, context: &mut Context<'_>) {
         for (vote, request) in std::mem::take(&mut self.early_pre_prepares).into_values() {
             self.on_pre_prepare(vote.by, vote, Some(&request), context);
         }
@@ -312,7 +307,7 @@ impl Replica {
             }
             _ => settings.is_within_watermarks(self.stable_checkpoint(), vote.number),
         };
-        if !in_range || vote.by == self.id || !self.verify_vote_or_reject(from, &vote, context) {
+        if !in_range || vote.by == self.id || !self.verify_or_reject_vote(from, &vote, context) {
             return;
         }
         match vote.phase {
@@ -323,7 +318,7 @@ impl Replica {
                 self.try_commit_and_execute(number, context);
             }
             VotePhase::PrePrepare => {
-                self.report_invalid_message(RejectionReason::MalformedCertificate, from, vote.by, context)
+                self.report_rejection(RejectionReason::MalformedCertificate, from, vote.by, context)
             }
         }
     }
@@ -333,12 +328,12 @@ impl Replica {
         self.try_become_prepared(number, context);
         if self.committed_digest(number).is_none()
             && let Some((view, digest)) = self.find_commit_quorum(number, context)
-            && let Some(slot) = self.votes_by_sequence_number.get_mut(&number)
+            && let Some(slot) = self.votes_by_slot.get_mut(&number)
         {
             context.rule("execute", || {
                 let matching =
                     slot.commits.values().filter(|vote| (vote.view, vote.digest) == (view, digest));
-                let commits = count_with_noun(matching.count() as u64, "matching commit");
+                let commits = pluralize(matching.count() as u64, "matching commit");
                 format!("treats sequence number {number} as committed after {commits}")
             });
             slot.committed = Some((view, digest));
@@ -362,15 +357,13 @@ impl Replica {
             .durable_state
             .prepared
             .get(&number)
-            .is_some_and(|known| known.pre_prepare.has_same_view_number_digest(&order))
+            .is_some_and(|known| known.pre_prepare.matches_slot_and_digest(&order))
         {
             return;
         }
-        let Some(slot) = self.votes_by_sequence_number.get(&number) else { return };
-        let matching = slot
-            .prepares
-            .values()
-            .filter(|vote| vote.has_same_view_number_digest(&order) && vote.by != order.by);
+        let Some(slot) = self.votes_by_slot.get(&number) else { return };
+        let matching =
+            slot.prepares.values().filter(|vote| vote.matches_slot_and_digest(&order) && vote.by != order.by);
         let needed = usize::from(context.settings().required_prepares());
         let prepares: Arc<[Vote]> = matching.take(needed).cloned().collect();
         if prepares.len() < needed {
@@ -378,7 +371,7 @@ impl Replica {
         }
         let Vote { view, digest, .. } = order;
         context.rule("commit", || {
-            let prepares = count_with_noun(needed as u64, "matching prepare");
+            let prepares = pluralize(needed as u64, "matching prepare");
             format!("is prepared at sequence number {number}, because it has the pre-prepare and {prepares}")
         });
         self.persist(
@@ -398,15 +391,14 @@ impl Replica {
     /// therefore accept them from any sender and for any view.
     fn find_commit_quorum(&self, number: SequenceNumber, context: &Context<'_>) -> Option<(View, Digest)> {
         let settings = context.settings();
-        let slot = self.votes_by_sequence_number.get(&number)?;
+        let slot = self.votes_by_slot.get(&number)?;
         if settings.potholes.execute_on_prepare
             && let Some(certificate) = self.durable_state.prepared.get(&number)
         {
             return Some((certificate.pre_prepare.view, certificate.pre_prepare.digest));
         }
         let enough = |vote: &&Vote| {
-            let matching =
-                slot.commits.values().filter(|other| other.has_same_view_number_digest(vote)).count();
+            let matching = slot.commits.values().filter(|other| other.matches_slot_and_digest(vote)).count();
             matching >= usize::from(settings.quorum_size())
         };
         slot.commits.values().find(enough).map(|vote| (vote.view, vote.digest))
@@ -418,7 +410,7 @@ impl Replica {
     pub(super) fn execute_committed_requests(&mut self, context: &mut Context<'_>) {
         loop {
             let number = self.last_executed.next();
-            let committed = self.votes_by_sequence_number.get(&number).and_then(|slot| slot.committed);
+            let committed = self.votes_by_slot.get(&number).and_then(|slot| slot.committed);
             let Some((view, digest)) = committed.filter(|(_, digest)| self.has_request(*digest)) else {
                 return;
             };
@@ -433,17 +425,17 @@ impl Replica {
             }
             context.report_fact(Fact::Executed { number, view, digest, done: done.clone() });
             if let Some(ExecutionResult { client, timestamp, response, .. }) = done
-                && response != Response::SupersededByLaterRequest
+                && response != Response::Superseded
             {
                 self.send_reply(client, timestamp, response, None, context);
             }
             if context.settings().potholes.any_progress_calms {
-                if self.timed_request_queue_position.is_some() {
+                if self.timed_queue_position.is_some() {
                     context.rule("timer", || {
                         "restarts its view-change timer, whichever request it was waiting for".to_owned()
                     });
                 }
-                self.timed_request_queue_position = None;
+                self.timed_queue_position = None;
             }
             self.arm_view_change_timer(context);
             if context.settings().is_checkpoint_number(number) {
@@ -455,7 +447,7 @@ impl Replica {
     /// Applies a request to the store. It takes effect only once, even if it has several sequence numbers.
     fn apply_request(&mut self, request: &Request, context: &Context<'_>) -> ExecutionResult {
         let Request { client, timestamp, .. } = *request;
-        let seen = self.store.cached_response_if_duplicate(client, timestamp);
+        let seen = self.store.cached_response(client, timestamp);
         let again = seen.is_some();
         let response = seen.unwrap_or_else(|| {
             let operation = request.operation.clone();
@@ -486,10 +478,10 @@ impl Replica {
         }
         let first = self.oldest_pending_request().map(|waiting| waiting.place);
         if first.is_none() || matches!(self.role, Role::Primary(_)) {
-            self.timed_request_queue_position = None;
+            self.timed_queue_position = None;
             context.cancel_timer(Timer::ViewChange);
-        } else if first != self.timed_request_queue_position || !context.is_timer_set(Timer::ViewChange) {
-            self.timed_request_queue_position = first;
+        } else if first != self.timed_queue_position || !context.is_timer_set(Timer::ViewChange) {
+            self.timed_queue_position = first;
             context.set_timer(Timer::ViewChange, self.view_change_timeout);
         }
     }

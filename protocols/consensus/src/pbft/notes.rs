@@ -1,16 +1,13 @@
 //! Notes on settings that other settings override.
 
 use super::settings::Settings;
-use crate::overrides::{
-    format_enabled_pothole_assignments, format_setting_if_changed, format_span_if_changed,
-    overridden_settings_note,
-};
+use crate::overrides::{format_enabled_potholes, format_if_changed, format_span_if_changed, overrides_note};
 use sim::Parameters;
 
 pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let (set, used) = (Settings::read(parameters), Settings::of(parameters));
     let potholes = set.potholes;
-    let busy_clients = format_enabled_pothole_assignments(&[
+    let busy_clients = format_enabled_potholes(&[
         ("weak_reads", potholes.weak_reads),
         ("timer_reset_by_any_request", potholes.any_progress_calms),
     ]);
@@ -19,14 +16,14 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let signatures = (set.signatures != used.signatures).then(|| "signatures=ml-dsa-44".to_owned());
     let for_busy_clients = [
         (set.reads != used.reads).then(|| "reads=direct".to_owned()),
-        format_setting_if_changed("reads_share", set.reads_share, used.reads_share),
+        format_if_changed("reads_share", set.reads_share, used.reads_share),
         format_span_if_changed("think_time", set.think, used.think),
     ];
     let notes = [
-        overridden_settings_note("the increased view_change_timeout setting", [max_timeout]),
-        overridden_settings_note("the increased checkpoint_every setting", [format_setting_if_changed("window", set.window, used.window)]),
-        overridden_settings_note("old_scheme_accepted=on", [signatures]),
-        overridden_settings_note(&busy_clients, for_busy_clients),
+        overrides_note("the increased view_change_timeout setting", [max_timeout]),
+        overrides_note("the increased checkpoint_every setting", [format_if_changed("window", set.window, used.window)]),
+        overrides_note("old_scheme_accepted=on", [signatures]),
+        overrides_note(&busy_clients, for_busy_clients),
         (set.bandwidth == 0 && used.link > 0).then(|| {
             format!(
                 "Because of timers_for_small_messages=on, bandwidth=0 is not unlimited. Links carry {} bytes per \
@@ -38,7 +35,7 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
             format!("With only 3f replicas (three_f=on), n{} takes no part in the \
                  protocol and ignores the “suspect” command.", set.node_count())
         }),
-        used.workload_mix().warning_if_shares_exceed_total(),
+        used.workload_mix().excess_share_warning(),
     ];
     notes.into_iter().flatten().collect()
 }

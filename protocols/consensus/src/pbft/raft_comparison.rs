@@ -6,7 +6,7 @@
 
 use super::invariants::Invariant;
 use crate::raft::invariants::Invariant as RaftInvariant;
-use sim::figure::CurveIndexAndPoint;
+use sim::figure::CurvePoint;
 use sim::kit::{Experiment, percent};
 use sim::timeline_data::OperationOutcome;
 use sim::{Lab, Span, Time};
@@ -44,16 +44,16 @@ const BYZANTINE_START_TIME: Time = Time::millis(2_000);
 const SHARED_RAFT_PBFT_SETTINGS: &str = "clients=3 latency_min=10ms latency_max=30ms think=100ms give_up=3s";
 
 /// Each lab, with the setting that only it needs and its name for the leader's role.
-const RAFT_LAB_SETTING_AND_ROLE: (&dyn Lab, &str, &str) = (&crate::raft::LAB, "nodes=5", "leader");
-const PBFT_LAB_SETTING_AND_ROLE: (&dyn Lab, &str, &str) = (&super::LAB, "signatures=tags", "primary");
+const RAFT_COMPARISON_SETUP: (&dyn Lab, &str, &str) = (&crate::raft::LAB, "nodes=5", "leader");
+const PBFT_COMPARISON_SETUP: (&dyn Lab, &str, &str) = (&super::LAB, "signatures=tags", "primary");
 
 /// Computes the divergence and response rates for one combination of lab and behaviour.
-pub(super) fn raft_pbft_comparison_points(part: u32) -> Vec<CurveIndexAndPoint> {
+pub(super) fn raft_pbft_comparison_points(part: u32) -> Vec<CurvePoint> {
     let (behaviour_index, is_pbft) = (part as usize / 2 % BYZANTINE_LEADER_BEHAVIOURS.len(), part % 2 == 1);
     let ((lab, own_setting, _), same) = if is_pbft {
-        (PBFT_LAB_SETTING_AND_ROLE, Invariant::Agreement.name())
+        (PBFT_COMPARISON_SETUP, Invariant::Agreement.name())
     } else {
-        (RAFT_LAB_SETTING_AND_ROLE, RaftInvariant::StateMachineSafety.name())
+        (RAFT_COMPARISON_SETUP, RaftInvariant::StateMachineSafety.name())
     };
     let experiment = Experiment::new(lab)
         .set(SHARED_RAFT_PBFT_SETTINGS)
@@ -84,7 +84,7 @@ pub(super) fn raft_pbft_comparison_points(part: u32) -> Vec<CurveIndexAndPoint> 
 fn byzantine_leader_command(is_pbft: bool, behaviour_index: usize) -> Option<String> {
     let (raft, pbft) = BYZANTINE_LEADER_BEHAVIOURS[behaviour_index].1?;
     let (leads, lie) =
-        if is_pbft { (PBFT_LAB_SETTING_AND_ROLE.2, pbft) } else { (RAFT_LAB_SETTING_AND_ROLE.2, raft) };
+        if is_pbft { (PBFT_COMPARISON_SETUP.2, pbft) } else { (RAFT_COMPARISON_SETUP.2, raft) };
     Some(format!("2s lie @{leads} {lie}"))
 }
 
@@ -95,7 +95,7 @@ mod tests {
 
     #[test]
     fn pbft_tolerates_the_lies_that_break_raft() {
-        let ours: Vec<CurveIndexAndPoint> =
+        let ours: Vec<CurvePoint> =
             (0..COMPARISON_CASE_COUNT).flat_map(raft_pbft_comparison_points).collect();
         let value = |curve: usize, row: usize| {
             let found = ours.iter().find(|(at, x, _)| (*at, *x) == (curve, row as f64));
@@ -112,9 +112,7 @@ mod tests {
 
     #[test]
     fn the_settings_and_commands_are_valid() {
-        for (is_pbft, (lab, own, _)) in
-            [(false, RAFT_LAB_SETTING_AND_ROLE), (true, PBFT_LAB_SETTING_AND_ROLE)]
-        {
+        for (is_pbft, (lab, own, _)) in [(false, RAFT_COMPARISON_SETUP), (true, PBFT_COMPARISON_SETUP)] {
             let mut parameters = Parameters::defaults(lab.parameters());
             for assignment in SHARED_RAFT_PBFT_SETTINGS.split_whitespace().chain([own]) {
                 parameters.assign(assignment).unwrap();

@@ -67,7 +67,7 @@ pub struct Replica {
     pub(super) id: ActorId,
     pub(super) durable_state: Durable,
     pub(super) role: Role,
-    pub(super) votes_by_sequence_number: SortedMap<SequenceNumber, SlotVotes>,
+    pub(super) votes_by_slot: SortedMap<SequenceNumber, SlotVotes>,
     pub(super) last_executed: SequenceNumber,
     /// The state that results from the executed requests.
     pub(super) store: KeyValueStore,
@@ -80,7 +80,7 @@ pub struct Replica {
     /// The queue position for the next pending request.
     pub(super) next_queue_position: u64,
     /// The queue position of the request for which the view-change timer is running.
-    pub(super) timed_request_queue_position: Option<u64>,
+    pub(super) timed_queue_position: Option<u64>,
     /// The latest VIEW-CHANGE from each replica.
     pub(super) view_change_by_sender: SortedMap<ActorId, Arc<ViewChange>>,
     /// The current view-change timeout: T, doubled after each view that made no progress.
@@ -90,9 +90,9 @@ pub struct Replica {
     /// A round-robin counter that picks the replica to ask for a state transfer.
     pub(super) next_state_transfer_peer: u16,
     /// The replica's progress when it last set the status timer. If that changes in time, it needs no retransmission.
-    pub(super) progress_at_last_status_timer: Option<ReplicaStatus>,
+    pub(super) last_checked_progress: Option<ReplicaStatus>,
     /// How many status messages the replica has sent since it last made progress.
-    pub(super) status_messages_sent: u32,
+    pub(super) statuses_since_progress: u32,
     /// Whether the replica has just restarted, and so does not know what it missed.
     pub(super) just_restarted: bool,
     /// Whether the `three_f` pothole excludes this node from the replica group.
@@ -109,27 +109,27 @@ impl Replica {
         let mut replica = Self {
             id: context.me(),
             role: Role::Changing,
-            votes_by_sequence_number: SortedMap::new(),
+            votes_by_slot: SortedMap::new(),
             last_executed: newest.map_or(SequenceNumber(0), |snapshot| snapshot.number),
             store: newest.map(|snapshot| snapshot.store.clone()).unwrap_or_default(),
             checkpoint_votes: SortedMap::new(),
             early_pre_prepares: SortedMap::new(),
             pending_requests: SortedMap::new(),
             next_queue_position: 0,
-            timed_request_queue_position: None,
+            timed_queue_position: None,
             view_change_by_sender: SortedMap::new(),
             view_change_timeout: context.settings().patience,
             executed_since_view_change: true,
             next_state_transfer_peer: 0,
-            progress_at_last_status_timer: None,
-            status_messages_sent: 0,
+            last_checked_progress: None,
+            statuses_since_progress: 0,
             just_restarted: recovery.starts > 0,
             durable_state: disk.clone(),
             is_excluded_from_group: !context.settings().is_member(context.me()),
             pending_syncs: VecDeque::new(),
             has_unsynced_writes: false,
         };
-        context.assert_or_abort_node(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
+        context.assert_or_abort(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
         if recovery.starts > 0 {
             context.report_fact(Fact::Recovered { number: replica.last_executed, torn: recovery.torn });
         }
@@ -195,7 +195,7 @@ impl Replica {
             Message::ViewChange(change) => self.on_view_change(from, change, context),
             Message::NewView(new) => self.on_new_view(from, &new, context),
             Message::Status(status) => self.on_status(from, status, context),
-            Message::Relay(all) => self.on_retransmitted_slots(from, &all, context),
+            Message::Relay(all) => self.on_resent_slots(from, &all, context),
             Message::Proof(proof) => self.on_checkpoint_proof(from, &proof, context),
             Message::Fetch(number) => self.on_state_request(from, number, context),
             Message::State { proof, snapshot } => self.on_state_transfer(from, &proof, &snapshot, context),
@@ -237,7 +237,7 @@ impl Replica {
     // --- incoming votes ---
 
     /// Whether the vote was signed by the replica that it names. An invalid signature is reported.
-    pub(super) fn verify_vote_or_reject(
+    pub(super) fn verify_or_reject_vote(
         &self,
         from: ActorId,
         vote: &Vote,
@@ -245,12 +245,12 @@ impl Replica {
     ) -> bool {
         let genuine = context.settings().is_signed_by_member(vote);
         if !genuine {
-            self.report_invalid_message(RejectionReason::InvalidSignature, from, vote.by, context);
+            self.report_rejection(RejectionReason::InvalidSignature, from, vote.by, context);
         }
         genuine
     }
 
-    pub(super) fn report_invalid_message(
+    pub(super) fn report_rejection(
         &self,
         reason: RejectionReason,
         from: ActorId,
@@ -269,7 +269,7 @@ impl Replica {
 
     /// Stores a prepare or commit. For each replica, the first vote in the highest view wins.
     pub(super) fn record_vote(&mut self, vote: Vote) {
-        let slot = self.votes_by_sequence_number.entry(vote.number).or_default();
+        let slot = self.votes_by_slot.entry(vote.number).or_default();
         let votes = match vote.phase {
             VotePhase::Prepare => &mut slot.prepares,
             VotePhase::Commit => &mut slot.commits,
@@ -291,7 +291,7 @@ impl Replica {
         context: &Context<'_>,
     ) -> Vote {
         let view = if phase == VotePhase::Checkpoint { View(0) } else { self.view() };
-        let signature = keys::sign(&Vote::build_statement_to_sign(phase, view, number, digest), context);
+        let signature = keys::sign(&Vote::statement_to_sign(phase, view, number, digest), context);
         Vote { phase, view, number, digest, by: self.id, signature }
     }
 
@@ -385,8 +385,8 @@ impl Replica {
     }
 
     /// The votes received for each sequence number above the stable checkpoint.
-    pub fn votes_by_sequence_number(&self) -> &SortedMap<SequenceNumber, SlotVotes> {
-        &self.votes_by_sequence_number
+    pub fn votes_by_slot(&self) -> &SortedMap<SequenceNumber, SlotVotes> {
+        &self.votes_by_slot
     }
 
     /// The last sequence number executed.
@@ -421,7 +421,7 @@ impl Replica {
 
     /// The digest of the request committed at `number`, if known.
     pub fn committed_digest(&self, number: SequenceNumber) -> Option<Digest> {
-        self.votes_by_sequence_number.get(&number)?.committed.map(|(_, digest)| digest)
+        self.votes_by_slot.get(&number)?.committed.map(|(_, digest)| digest)
     }
 
     /// Whether the replica has the request with this digest. It always has the null request.

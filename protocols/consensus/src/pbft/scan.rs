@@ -11,7 +11,7 @@ type Violations = Vec<(Invariant, String)>;
 
 /// The invariants that the current state violates, each with an explanation.
 pub(super) fn find_violations(cluster: &Cluster<'_, Pbft>) -> Violations {
-    let replicas: Vec<(ActorId, &Replica)> = cluster.running_actors(Actor::replica).collect();
+    let replicas: Vec<(ActorId, &Replica)> = cluster.running(Actor::replica).collect();
     let mut violations = Vec::new();
     for ((a, replica_a), (b, replica_b)) in unordered_pairs(&replicas) {
         check_executions_agree(*a, replica_a, *b, replica_b, &mut violations);
@@ -30,7 +30,7 @@ fn check_executions_agree(
     violations: &mut Violations,
 ) {
     let upto = replica_a.last_executed().min(replica_b.last_executed());
-    for number in replica_a.votes_by_sequence_number().keys().filter(|number| **number <= upto) {
+    for number in replica_a.votes_by_slot().keys().filter(|number| **number <= upto) {
         if let (Some(x), Some(y)) = (replica_a.committed_digest(*number), replica_b.committed_digest(*number))
             && x != y
         {

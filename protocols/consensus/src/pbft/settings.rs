@@ -102,9 +102,9 @@ pub struct Potholes {
         "linearizable",
         Invariant::Agreement,
         Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecutedRequests,
+        Invariant::NewViewKeepsExecuted,
         Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsComeFromExecution
+        Invariant::AcceptedResultsWereExecuted
     )]
     pub weak_quorums: bool,
     /// The last replica is excluded, so only 3f replicas try to tolerate f faults, with quorums of 2f.
@@ -114,9 +114,9 @@ pub struct Potholes {
         "progress",
         Invariant::Agreement,
         Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecutedRequests,
+        Invariant::NewViewKeepsExecuted,
         Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsComeFromExecution
+        Invariant::AcceptedResultsWereExecuted
     )]
     pub three_f: bool,
     /// Replicas do not verify the signatures on relayed votes, so one Byzantine replica can vote for all the others.
@@ -126,9 +126,9 @@ pub struct Potholes {
         "progress",
         Invariant::Agreement,
         Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecutedRequests,
+        Invariant::NewViewKeepsExecuted,
         Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsComeFromExecution,
+        Invariant::AcceptedResultsWereExecuted,
         Invariant::VotesAreAuthentic
     )]
     pub unsigned_relay: bool,
@@ -137,9 +137,9 @@ pub struct Potholes {
         "No commit phase",
         "linearizable",
         Invariant::Agreement,
-        Invariant::NewViewKeepsExecutedRequests,
+        Invariant::NewViewKeepsExecuted,
         Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsComeFromExecution
+        Invariant::AcceptedResultsWereExecuted
     )]
     pub execute_on_prepare: bool,
     /// Backups accept a NEW-VIEW message without checking that its pre-prepares follow from its certificates.
@@ -148,9 +148,9 @@ pub struct Potholes {
         "linearizable",
         Invariant::Agreement,
         Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecutedRequests,
+        Invariant::NewViewKeepsExecuted,
         Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsComeFromExecution
+        Invariant::AcceptedResultsWereExecuted
     )]
     pub unchecked_new_view: bool,
     /// A lagging replica installs another replica's state without a proof from 2f+1 replicas.
@@ -159,11 +159,11 @@ pub struct Potholes {
         "linearizable",
         "progress",
         Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsComeFromExecution
+        Invariant::AcceptedResultsWereExecuted
     )]
     pub unproven_state: bool,
     /// A client accepts the first reply instead of waiting for f+1 matching replies.
-    #[breaks("Client trusts the first reply", "linearizable", Invariant::AcceptedResultsComeFromExecution)]
+    #[breaks("Client trusts the first reply", "linearizable", Invariant::AcceptedResultsWereExecuted)]
     pub first_reply: bool,
     /// Replicas keep their votes only in memory, so they forget them in a crash.
     #[breaks(
@@ -171,9 +171,9 @@ pub struct Potholes {
         "linearizable",
         Invariant::Agreement,
         Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecutedRequests,
+        Invariant::NewViewKeepsExecuted,
         Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsComeFromExecution
+        Invariant::AcceptedResultsWereExecuted
     )]
     pub votes_not_persisted: bool,
     /// Clients accept f+1 matching replies to a direct read instead of 2f+1. To expose the bug, clients read often.
@@ -195,9 +195,9 @@ pub struct Potholes {
         "progress",
         Invariant::Agreement,
         Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecutedRequests,
+        Invariant::NewViewKeepsExecuted,
         Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsComeFromExecution,
+        Invariant::AcceptedResultsWereExecuted,
         Invariant::VotesAreAuthentic
     )]
     pub old_scheme_accepted: bool,
@@ -209,9 +209,9 @@ pub struct Potholes {
         "progress",
         Invariant::Agreement,
         Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecutedRequests,
+        Invariant::NewViewKeepsExecuted,
         Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsComeFromExecution,
+        Invariant::AcceptedResultsWereExecuted,
         Invariant::VotesAreAuthentic
     )]
     pub scheme_from_message: bool,
@@ -222,7 +222,7 @@ pub struct Potholes {
         "linearizable",
         "progress",
         Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsComeFromExecution,
+        Invariant::AcceptedResultsWereExecuted,
         Invariant::OneVotePerReplica
     )]
     pub count_signatures: bool,
@@ -230,7 +230,7 @@ pub struct Potholes {
 
 /// A link's capacity in votes per second with [`Potholes::timers_for_small_messages`], if no bandwidth is set. It corresponds
 /// to 125 kB/s with ML-DSA-44.
-const SLOW_LINK_VOTES_PER_SECOND: u64 = 50;
+const SLOW_LINK_VOTES_PER_SEC: u64 = 50;
 
 impl Settings {
     /// Reads the settings, fills in the derived values, and overrides any setting that an enabled pothole needs to take effect.
@@ -246,13 +246,11 @@ impl Settings {
         // A window smaller than the checkpoint interval would stall the protocol forever.
         settings.window = settings.window.max(settings.checkpoint_every);
         settings.link = match settings.bandwidth {
-            0 if potholes.timers_for_small_messages => {
-                SLOW_LINK_VOTES_PER_SECOND * settings.vote_size_bytes()
-            }
+            0 if potholes.timers_for_small_messages => SLOW_LINK_VOTES_PER_SEC * settings.vote_size_bytes(),
             kilobytes => kilobytes * 1_000,
         };
         // A status message may be answered with a NEW-VIEW, so the interval must allow for transmitting one.
-        let (change, all) = settings.view_change_and_total_transfer_times();
+        let (change, all) = settings.view_change_send_times();
         settings.patience = settings.patience + change * 2;
         settings.patience_max = settings.patience_max + all * 3;
         settings.status = settings.status + all;
@@ -284,7 +282,7 @@ impl Settings {
     /// The time for a link to transmit the largest VIEW-CHANGE, and the time for that plus the largest NEW-VIEW. A VIEW-CHANGE
     /// has a checkpoint proof and a certificate for each sequence number in the window. A NEW-VIEW has 2f+1 of those and its
     /// pre-prepares.
-    fn view_change_and_total_transfer_times(&self) -> (Span, Span) {
+    fn view_change_send_times(&self) -> (Span, Span) {
         let quorum = u64::from(self.quorum_size());
         let change = quorum * (1 + self.window);
         let all = change * (1 + quorum) + self.window;

@@ -88,7 +88,7 @@ pub struct Vote {
 }
 
 impl Vote {
-    pub fn build_statement_to_sign(
+    pub fn statement_to_sign(
         phase: VotePhase,
         view: View,
         number: SequenceNumber,
@@ -100,7 +100,7 @@ impl Vote {
 
     /// The statement that the signature covers.
     pub fn signed_statement(&self) -> SignedStatement {
-        Self::build_statement_to_sign(self.phase, self.view, self.number, self.digest)
+        Self::statement_to_sign(self.phase, self.view, self.number, self.digest)
     }
 
     /// Whether the signature is valid for the replica that the vote names.
@@ -109,7 +109,7 @@ impl Vote {
     }
 
     /// Whether both votes have the same view, sequence number and digest.
-    pub fn has_same_view_number_digest(&self, other: &Vote) -> bool {
+    pub fn matches_slot_and_digest(&self, other: &Vote) -> bool {
         (self.view, self.number, self.digest) == (other.view, other.number, other.digest)
     }
 
@@ -171,7 +171,7 @@ impl Request {
     }
 
     /// The statement that the client signs.
-    pub fn build_statement_to_sign(
+    pub fn statement_to_sign(
         client: ActorId,
         timestamp: u64,
         digest: Digest,
@@ -241,7 +241,7 @@ fn hash_response(response: &Response, hasher: &mut DigestBuilder) {
         Response::Done => (0, None),
         Response::Value(value) => (1, value.as_deref()),
         Response::Mismatch(value) => (2, value.as_deref()),
-        Response::SupersededByLaterRequest => (3, None),
+        Response::Superseded => (3, None),
     };
     hasher.update_u64s(&[kind, u64::from(value.is_some())]);
     hasher.update_text(value.unwrap_or_default());
@@ -308,7 +308,7 @@ pub struct ViewChange {
 
 impl ViewChange {
     /// Builds the statement to sign from the message's fields.
-    pub fn build_statement_to_sign(
+    pub fn statement_to_sign(
         view: View,
         stable: SequenceNumber,
         proof: &[Vote],
@@ -333,7 +333,7 @@ impl ViewChange {
 
     /// The statement that the signature covers.
     pub fn signed_statement(&self) -> SignedStatement {
-        Self::build_statement_to_sign(self.view, self.stable, &self.proof, &self.prepared)
+        Self::statement_to_sign(self.view, self.stable, &self.proof, &self.prepared)
     }
 }
 
@@ -352,11 +352,7 @@ pub struct NewView {
 
 impl NewView {
     /// Builds the statement to sign from the message's fields.
-    pub fn build_statement_to_sign(
-        view: View,
-        changes: &[Arc<ViewChange>],
-        proposals: &[Vote],
-    ) -> SignedStatement {
+    pub fn statement_to_sign(view: View, changes: &[Arc<ViewChange>], proposals: &[Vote]) -> SignedStatement {
         let mut hasher = DigestBuilder::new(kind::NEW_VIEW_DOMAIN_TAG);
         for change in changes {
             hasher.update_u64(u64::from(change.by.raw()));
@@ -376,7 +372,7 @@ impl NewView {
 
     /// The statement that the signature covers.
     pub fn signed_statement(&self) -> SignedStatement {
-        Self::build_statement_to_sign(self.view, &self.changes, &self.proposals)
+        Self::statement_to_sign(self.view, &self.changes, &self.proposals)
     }
 }
 
@@ -408,7 +404,7 @@ impl fmt::Display for NewView {
 
 /// The items as a list in prose, or `fallback` if there are no items.
 fn join_or_fallback(items: impl Iterator<Item = String>, fallback: &str) -> String {
-    let list = sim::kit::join_with_and(items);
+    let list = sim::kit::join_and(items);
     if list.is_empty() { fallback.to_owned() } else { list }
 }
 

@@ -63,7 +63,7 @@ fn describe_replica(replica: &Replica, view: &mut ActorView) {
     };
     view.add_field("view", "view", number, "entered");
     view.add_field("executed", "last executed sequence number", replica.last_executed(), "executed");
-    let last = replica.votes_by_sequence_number().iter().rev().find(|(_, slot)| slot.committed.is_some());
+    let last = replica.votes_by_slot().iter().rev().find(|(_, slot)| slot.committed.is_some());
     let last = last.map_or(replica.last_executed(), |(number, _)| *number).max(replica.last_executed());
     view.add_field("committed", "last committed sequence number", last, "committed");
     view.add_field(
@@ -147,7 +147,7 @@ impl RequestLabels {
     }
 }
 
-pub(super) fn state_strips(cluster: &Cluster<'_, Pbft>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, Pbft>) -> Vec<StatePanel> {
     let labels = RequestLabels::from_cluster(cluster);
     let members = cluster.nodes_with_disks(Actor::replica).filter(|(id, ..)| cluster.settings.is_member(*id));
     let rows = members.map(|(id, replica, durable)| {
@@ -155,18 +155,22 @@ pub(super) fn state_strips(cluster: &Cluster<'_, Pbft>) -> Vec<Strip> {
     });
     let legend = "Number and colour show the view. Thin outline: pre-prepared. Outline: prepared. Filled: committed. \
         Marked: executed.";
-    let requests = Strip::cells("Requests", legend, rows);
+    let requests = StatePanel::cells("Requests", legend, rows);
     let legend = "Each row shows what one replica has received from each sender for a sequence number. Outlined votes \
         differ from the majority.";
-    let said =
-        Strip::table("Who says what", legend, cluster.settings.replica_ids(), vote_rows(cluster, &labels));
+    let said = StatePanel::table(
+        "Who says what",
+        legend,
+        cluster.settings.replica_ids(),
+        vote_rows(cluster, &labels),
+    );
     let waits =
         (cluster.settings.link > 0 || !cluster.backlog.is_empty()).then(|| send_queues_strip(cluster));
     waits.into_iter().chain([requests, said]).collect()
 }
 
 /// The strip that shows the bytes queued on each link between replicas.
-fn send_queues_strip(cluster: &Cluster<'_, Pbft>) -> Strip {
+fn send_queues_strip(cluster: &Cluster<'_, Pbft>) -> StatePanel {
     let members = || cluster.settings.replica_ids();
     let links =
         members().flat_map(|from| members().map(move |to| (from, to))).filter(|(from, to)| from != to);
@@ -181,10 +185,10 @@ fn send_queues_strip(cluster: &Cluster<'_, Pbft>) -> Strip {
             detail: format!("{bytes} bytes are queued at {from} for the link to {to}").into(),
         }
     };
-    Strip {
+    StatePanel {
         title: "Waiting to leave",
         legend: "The data that is waiting to be sent on each link.",
-        body: StripBody::Bars(BarChart { unit: "kB", bars: links.map(bar).collect(), line: None }),
+        body: StatePanelBody::Bars(BarChart { unit: "kB", bars: links.map(bar).collect(), line: None }),
     }
 }
 
@@ -202,8 +206,8 @@ fn request_row(
         let state = if executed < stable { LogCellState::Volatile } else { LogCellState::Snapshot };
         cells.push(LogCell { column: stable.0, version: durable.view().0, text: "checkpoint".into(), state });
     }
-    let committed = |number: SequenceNumber| replica?.votes_by_sequence_number().get(&number)?.committed;
-    let known = replica.into_iter().flat_map(|replica| replica.votes_by_sequence_number().keys());
+    let committed = |number: SequenceNumber| replica?.votes_by_slot().get(&number)?.committed;
+    let known = replica.into_iter().flat_map(|replica| replica.votes_by_slot().keys());
     let numbers: SortedSet<SequenceNumber> = known.chain(durable.accepted.keys()).copied().collect();
     for number in numbers.into_iter().filter(|number| *number > stable) {
         let accepted = durable.accepted.get(&number);
@@ -211,7 +215,7 @@ fn request_row(
         let (view, digest, state) = match (committed(number), accepted) {
             (Some((view, digest)), _) if number <= executed => (view, digest, LogCellState::Applied),
             (Some((view, digest)), _) => (view, digest, LogCellState::Committed),
-            (None, Some(order)) if proof.is_some_and(|proof| proof.has_same_view_number_digest(order)) => {
+            (None, Some(order)) if proof.is_some_and(|proof| proof.matches_slot_and_digest(order)) => {
                 (order.view, order.digest, LogCellState::Durable)
             }
             (None, Some(order)) => (order.view, order.digest, LogCellState::Written),
@@ -225,12 +229,11 @@ fn request_row(
 /// The sequence number whose votes are shown: the lowest that has votes but that not every replica has executed, or else the
 /// highest.
 fn sequence_number_in_focus(replicas: &[(ActorId, &Replica)]) -> Option<SequenceNumber> {
-    let last =
-        replicas.iter().filter_map(|(_, it)| it.votes_by_sequence_number().keys().next_back()).max()?;
+    let last = replicas.iter().filter_map(|(_, it)| it.votes_by_slot().keys().next_back()).max()?;
     let behind = replicas.iter().map(|(_, it)| it.last_executed()).min()?;
     let heard = replicas
         .iter()
-        .flat_map(|(_, it)| it.votes_by_sequence_number().range(behind.next()..))
+        .flat_map(|(_, it)| it.votes_by_slot().range(behind.next()..))
         .map(|(number, _)| *number);
     Some(heard.min().unwrap_or(*last))
 }
@@ -238,10 +241,10 @@ fn sequence_number_in_focus(replicas: &[(ActorId, &Replica)]) -> Option<Sequence
 /// The rows of the vote table for that sequence number: for each replica, the latest vote that it has from each sender.
 fn vote_rows(cluster: &Cluster<'_, Pbft>, texts: &RequestLabels) -> Vec<TableRow> {
     let replicas: Vec<_> =
-        cluster.running_actors(Actor::replica).filter(|(id, _)| cluster.settings.is_member(*id)).collect();
+        cluster.running(Actor::replica).filter(|(id, _)| cluster.settings.is_member(*id)).collect();
     let Some(number) = sequence_number_in_focus(&replicas) else { return Vec::new() };
     let heard = |replica: &Replica, of: ActorId| {
-        let slot = replica.votes_by_sequence_number().get(&number);
+        let slot = replica.votes_by_slot().get(&number);
         let commit = slot.and_then(|slot| slot.commits.get(&of)).map(|vote| (vote.view, vote.digest));
         let prepare = slot.and_then(|slot| slot.prepares.get(&of)).map(|vote| (vote.view, vote.digest));
         let order = replica.durable_state().accepted.get(&number).filter(|order| order.by == of);
@@ -269,7 +272,7 @@ fn vote_rows(cluster: &Cluster<'_, Pbft>, texts: &RequestLabels) -> Vec<TableRow
             let detail = format!(
                 "{id} has a {vote} from {of} for “{text}” at sequence number {number} (digest {digest})"
             );
-            TableEntry::new(format!("{text}, {phase}")).with_emphasis(tone).with_tooltip(detail)
+            TableEntry::new(format!("{text}, {phase}")).emphasised(tone).with_tooltip(detail)
         });
         TableRow { actor: Some(*id), name: format!("{id}, seq {number}").into(), entries: entries.collect() }
     });

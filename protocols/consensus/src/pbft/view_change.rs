@@ -21,14 +21,14 @@ use super::signed_messages::{
 };
 use super::{Context, Timer};
 use sim::ActorId;
-use sim::kit::join_with_and;
+use sim::kit::join_and;
 use sim::ordered::{SortedMap, SortedSet};
 use std::sync::Arc;
 
 /// Computes a new view's starting point from 2f+1 VIEW-CHANGE messages. Returns the latest stable checkpoint (min-s) and a
 /// request for each later sequence number up to the last one that prepared anywhere (max-s). That request is the one with the
 /// newest certificate, or the null request.
-pub(super) fn compute_new_view_assignments(
+pub(super) fn new_view_assignments(
     changes: &[Arc<ViewChange>],
 ) -> (SequenceNumber, Vec<(SequenceNumber, Digest)>) {
     let stable = changes.iter().map(|change| change.stable).max().unwrap_or_default();
@@ -97,8 +97,7 @@ impl Replica {
             (self.view(), self.stable_checkpoint(), Arc::clone(&self.durable_state.proof));
         let prepared: Arc<[Arc<PreparedCertificate>]> =
             self.durable_state.prepared.values().cloned().collect();
-        let signature =
-            keys::sign(&ViewChange::build_statement_to_sign(view, stable, &proof, &prepared), context);
+        let signature = keys::sign(&ViewChange::statement_to_sign(view, stable, &proof, &prepared), context);
         ViewChange { view, stable, proof, prepared, by: self.id, signature }
     }
 
@@ -122,7 +121,7 @@ impl Replica {
         }
         if let Err((what, reason)) = self.check_view_change(&change, context) {
             context.rule("join", || format!("rejects {by}'s VIEW-CHANGE, because {reason}"));
-            return self.report_invalid_message(what, from, by, context);
+            return self.report_rejection(what, from, by, context);
         }
         self.view_change_by_sender.insert(by, change);
         self.advance_view_change(context);
@@ -160,7 +159,7 @@ impl Replica {
             self.view_change_by_sender.values().filter(|change| change.view == view).cloned().collect();
         if primary == self.id && here.len() >= quorum {
             context.rule("new-view", || {
-                let senders = join_with_and(here.iter().map(|change| change.by));
+                let senders = join_and(here.iter().map(|change| change.by));
                 format!("starts view {view} with VIEW-CHANGE messages from {senders}")
             });
             self.start_view_as_primary(here, context);
@@ -170,12 +169,12 @@ impl Replica {
     /// As the new primary, broadcasts a NEW-VIEW with the 2f+1 VIEW-CHANGE messages and the pre-prepares that follow from them.
     fn start_view_as_primary(&mut self, changes: Arc<[Arc<ViewChange>]>, context: &mut Context<'_>) {
         let view = self.view();
-        let (_, order) = compute_new_view_assignments(&changes);
+        let (_, order) = new_view_assignments(&changes);
         let vote = |(number, digest): &(SequenceNumber, Digest)| {
             self.sign_vote(VotePhase::PrePrepare, *number, *digest, context)
         };
         let proposals: Arc<[Vote]> = order.iter().map(vote).collect();
-        let signature = keys::sign(&NewView::build_statement_to_sign(view, &changes, &proposals), context);
+        let signature = keys::sign(&NewView::statement_to_sign(view, &changes, &proposals), context);
         let new_view = Arc::new(NewView { view, changes, proposals, by: self.id, signature });
         self.enter_view(&new_view, context);
         self.broadcast(&Message::NewView(new_view), context);
@@ -197,19 +196,14 @@ impl Replica {
                 &new_view.signature,
             );
         if !signed {
-            return self.report_invalid_message(
-                RejectionReason::InvalidSignature,
-                from,
-                new_view.by,
-                context,
-            );
+            return self.report_rejection(RejectionReason::InvalidSignature, from, new_view.by, context);
         }
         let unchecked = context.settings().potholes.unchecked_new_view;
         if !unchecked && let Err((what, reason)) = self.check_new_view(new_view, context) {
             context.rule("enter-view", || {
                 format!("rejects the NEW-VIEW for view {view} from {}, because {reason}", new_view.by)
             });
-            return self.report_invalid_message(what, from, new_view.by, context);
+            return self.report_rejection(what, from, new_view.by, context);
         }
 
         context.rule("enter-view", || {
@@ -225,7 +219,7 @@ impl Replica {
             let prepare = self.sign_vote(VotePhase::Prepare, order.number, order.digest, context);
             self.broadcast_vote(prepare, context);
         }
-        self.process_buffered_pre_prepares(context);
+        self.replay_pre_prepares(context);
     }
 
     /// Enters a new view. Its pre-prepares replace those that the replica accepted in earlier views.
@@ -233,14 +227,14 @@ impl Replica {
         self.persist(DiskRecord::Enter(Arc::clone(new_view)), context);
         self.view_change_by_sender.retain(|_, change| change.view > new_view.view);
         context.cancel_timer(Timer::ViewChange);
-        let (from, _) = compute_new_view_assignments(&new_view.changes);
+        let (from, _) = new_view_assignments(&new_view.changes);
         let named = |vote: &Vote| (vote.number, vote.digest, self.durable_state.request_label(vote.digest));
         let order = new_view.proposals.iter().map(named).collect();
         context.report_fact(Fact::Entered { view: new_view.view, from, order });
         self.assume_role_for_view(context);
         let newest = new_view.changes.iter().max_by_key(|change| change.stable);
         if let Some(change) = newest.filter(|change| change.stable > self.stable_checkpoint())
-            && self.proves_any_stable_checkpoint(&change.proof, change.stable, context)
+            && self.is_checkpoint_proof(&change.proof, change.stable, context)
         {
             self.adopt_stable_checkpoint(Arc::clone(&change.proof), context);
         }
@@ -276,7 +270,7 @@ impl Replica {
         }
         let malformed = |reason: String| Err((RejectionReason::MalformedCertificate, reason));
         let stable = change.stable;
-        if stable > SequenceNumber(0) && !self.proves_any_stable_checkpoint(&change.proof, stable, context) {
+        if stable > SequenceNumber(0) && !self.is_checkpoint_proof(&change.proof, stable, context) {
             return malformed(format!("the checkpoint at sequence number {stable} has no valid proof"));
         }
         let mut last = stable;
@@ -318,7 +312,7 @@ impl Replica {
             }
             self.check_view_change(change, context)?;
         }
-        let (_, order) = compute_new_view_assignments(&new_view.changes);
+        let (_, order) = new_view_assignments(&new_view.changes);
         let claimed: Vec<(SequenceNumber, Digest)> =
             new_view.proposals.iter().map(|v| (v.number, v.digest)).collect();
         if claimed != order {
@@ -346,7 +340,7 @@ fn is_valid_certificate(certificate: &PreparedCertificate, settings: &Settings) 
 
     let good = |vote: &&Vote| {
         vote.phase == VotePhase::Prepare
-            && vote.has_same_view_number_digest(order)
+            && vote.matches_slot_and_digest(order)
             && vote.by != order.by
             && settings.is_signed_by_member(vote)
     };
@@ -431,7 +425,7 @@ mod tests {
                 (1..).zip(said).map(|(by, (stable, prepared))| change(by, stable, prepared)).collect();
             let order: Vec<(SequenceNumber, Digest)> =
                 order.iter().map(|(n, r)| (SequenceNumber(*n), d(*r))).collect();
-            assert_eq!(compute_new_view_assignments(&changes), (SequenceNumber(stable), order), "{what}");
+            assert_eq!(new_view_assignments(&changes), (SequenceNumber(stable), order), "{what}");
         }
     }
 
@@ -464,7 +458,7 @@ mod tests {
             };
             let quorum: Vec<u16> = shuffle.into_iter().filter(|by| *by < count).take(usize::from(2 * f + 1)).collect();
             let changes: Vec<Arc<ViewChange>> = quorum.into_iter().map(change_of).collect();
-            let (_, order) = compute_new_view_assignments(&changes);
+            let (_, order) = new_view_assignments(&changes);
             prop_assert_eq!(order, vec![(SequenceNumber(1), d(committed))]);
         }
     }

@@ -10,11 +10,11 @@ use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED};
 use sim::command::{ActorSelector, Command, parse_timed_command};
 use sim::ids::EventId;
 use sim::prelude::drawing::*;
-use sim::timeline_data::{ActorTimelineState, MessageOutcome, RoleCategory};
+use sim::timeline_data::{MessageOutcome, RoleCategory, TimelineState};
 use sim::trace::EventKind;
 
 /// The maximum number of sequence numbers shown.
-const MAX_SHOWN_SEQUENCE_NUMBERS: u64 = 8;
+const MAX_SHOWN_SLOTS: u64 = 8;
 /// The phases, in order. Each is the ID of a kind of message, except the first.
 const PHASE_NAMES: [&str; 7] =
     ["request", "pre-prepare", "prepare", "commit", "reply", "view-change", "new-view"];
@@ -31,16 +31,16 @@ enum RequestStage {
 
 /// A replica reaching one stage for the request at a sequence number.
 #[derive(Clone, Copy)]
-struct ReplicaSlotProgress<'a> {
+struct SlotProgress<'a> {
     replica: ActorId,
-    number: SequenceNumber,
+    sequence_number: SequenceNumber,
     stage: RequestStage,
     view: View,
     digest: Option<Digest>,
     request_label: &'a str,
 }
 
-impl ReplicaSlotProgress<'_> {
+impl SlotProgress<'_> {
     /// Whether the other step has a different request at a sequence number that this step has already fixed.
     fn conflicts_with(&self, other: &Self) -> bool {
         let binds = match self.stage {
@@ -48,13 +48,16 @@ impl ReplicaSlotProgress<'_> {
             RequestStage::Prepared => other.stage == RequestStage::Prepared && other.view == self.view,
             RequestStage::PrePrepared => false,
         };
-        binds && self.number == other.number && other.digest.is_some() && other.digest != self.digest
+        binds
+            && self.sequence_number == other.sequence_number
+            && other.digest.is_some()
+            && other.digest != self.digest
     }
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, Pbft>, past: &TraceSoFar<'_>) -> Whiteboard {
     let facts: Vec<(Time, ActorId, &Fact)> =
-        past.facts((Time::ZERO, past.violation_time_or_now())).rev().take(MAX_FACTS_SCANNED).collect();
+        past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED).collect();
     let mut phases = phases_panel(cluster.settings, past, &facts);
     let queued: u64 = cluster.backlog.iter().map(|(.., bytes)| bytes).sum();
     if cluster.settings.link > 0 && queued > cluster.settings.link {
@@ -73,14 +76,14 @@ pub(super) fn draw(cluster: &Cluster<'_, Pbft>, past: &TraceSoFar<'_>) -> Whiteb
 /// Whether a command has recently made this replica Byzantine.
 fn is_byzantine(past: &TraceSoFar<'_>, replica: ActorId) -> bool {
     let marks = &past.trace().story.marks;
-    let earlier = &marks[..marks
-        .partition_point(|mark| mark.event < past.event_count() && mark.at <= past.violation_time_or_now())];
+    let earlier = &marks
+        [..marks.partition_point(|mark| mark.event < past.event_count() && mark.at <= past.focus_time())];
     let recent = earlier.iter().rev().take(100).take_while(|mark| &*mark.text != "heal");
     let mut lies = recent.filter(|mark| &*mark.word == "lie");
     let is_lying =
         lies.find_map(|mark| match parse_timed_command(&format!("0s {}", mark.text)).ok()?.command {
             Command::Lie { who: ActorSelector::Actor(who), how, span, .. } if who == replica => {
-                Some(&*how != "off" && span.is_none_or(|span| past.violation_time_or_now() <= mark.at + span))
+                Some(&*how != "off" && span.is_none_or(|span| past.focus_time() <= mark.at + span))
             }
             _ => None,
         });
@@ -89,37 +92,36 @@ fn is_byzantine(past: &TraceSoFar<'_>, replica: ActorId) -> bool {
 
 /// A replica's role and view at the time that the picture is about.
 fn replica_heading(past: &TraceSoFar<'_>, id: ActorId) -> DiagramItem {
-    let (role, state, style) =
-        match past.actor_states(id, (past.violation_time_or_now(), past.violation_time_or_now())).last() {
-            Some((.., ActorTimelineState::Role(role))) => match role.rank {
-                RoleCategory::Leader => ("primary", format!("view {}", role.version), ItemStyle::Leader),
-                RoleCategory::Candidate => {
-                    ("replica", format!("changing to view {}", role.version), ItemStyle::InTransition)
-                }
-                _ => ("backup", format!("view {}", role.version), ItemStyle::Plain),
-            },
-            Some((.., ActorTimelineState::Paused)) => ("replica", "paused".to_owned(), ItemStyle::Down),
-            Some((.., ActorTimelineState::Down)) => ("replica", "down".to_owned(), ItemStyle::Down),
-            _ => ("replica", "starting".to_owned(), ItemStyle::Plain),
-        };
+    let (role, state, style) = match past.actor_states(id, (past.focus_time(), past.focus_time())).last() {
+        Some((.., TimelineState::Role(role))) => match role.rank {
+            RoleCategory::Leader => ("primary", format!("view {}", role.version), ItemStyle::Leader),
+            RoleCategory::Candidate => {
+                ("replica", format!("changing to view {}", role.version), ItemStyle::InTransition)
+            }
+            _ => ("backup", format!("view {}", role.version), ItemStyle::Plain),
+        },
+        Some((.., TimelineState::Paused)) => ("replica", "paused".to_owned(), ItemStyle::Down),
+        Some((.., TimelineState::Down)) => ("replica", "down".to_owned(), ItemStyle::Down),
+        _ => ("replica", "starting".to_owned(), ItemStyle::Plain),
+    };
     let text = if is_byzantine(past, id) {
         format!("Byzantine {id}\n{role}, {state}")
     } else {
         format!("{role} {id}\n{state}")
     };
-    DiagramItem::new(&text, style).select_on_click(id)
+    DiagramItem::new(&text, style).selecting(id)
 }
 
 /// The steps that replicas have taken with sequence numbers, newest first.
-fn replica_slot_progress<'a>(facts: &RecentFacts<'a>) -> Vec<ReplicaSlotProgress<'a>> {
+fn replica_slot_progress<'a>(facts: &RecentFacts<'a>) -> Vec<SlotProgress<'a>> {
     let mut entries = Vec::new();
     for (_, replica, fact) in facts {
         let mut add =
             |number: &SequenceNumber, stage, view: &View, digest: Option<&Digest>, request_label: &'a str| {
                 let digest = digest.copied();
-                entries.push(ReplicaSlotProgress {
+                entries.push(SlotProgress {
                     replica: *replica,
-                    number: *number,
+                    sequence_number: *number,
                     stage,
                     view: *view,
                     digest,
@@ -138,9 +140,7 @@ fn replica_slot_progress<'a>(facts: &RecentFacts<'a>) -> Vec<ReplicaSlotProgress
                 add(number, RequestStage::Executed, view, Some(digest), request_label);
             }
             Fact::Entered { view, order, .. } => {
-                for (number, digest, request_label) in
-                    order.iter().rev().take(4 * MAX_SHOWN_SEQUENCE_NUMBERS as usize)
-                {
+                for (number, digest, request_label) in order.iter().rev().take(4 * MAX_SHOWN_SLOTS as usize) {
                     add(number, RequestStage::PrePrepared, view, Some(digest), request_label);
                 }
             }
@@ -152,24 +152,21 @@ fn replica_slot_progress<'a>(facts: &RecentFacts<'a>) -> Vec<ReplicaSlotProgress
 
 fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &RecentFacts<'_>) -> Panel {
     let mut entries = replica_slot_progress(facts);
-    let last = entries.iter().map(|entry| entry.number.0).max().unwrap_or(0);
+    let last = entries.iter().map(|entry| entry.sequence_number.0).max().unwrap_or(0);
     let on_violation = past.shown_violation().is_some();
-    let suspects =
-        entries.iter().take(if on_violation { 4 * MAX_SHOWN_SEQUENCE_NUMBERS as usize } else { 0 });
+    let suspects = entries.iter().take(if on_violation { 4 * MAX_SHOWN_SLOTS as usize } else { 0 });
     let mut conflicts =
         suspects.filter_map(|new| Some([*entries.iter().find(|old| old.conflicts_with(new))?, *new]));
     let conflict = conflicts.next();
-    let focus = conflict.map_or(last, |[entry, _]| entry.number.0);
-    let columns = whiteboard_helpers::last_log_positions(
-        last.min(focus + MAX_SHOWN_SEQUENCE_NUMBERS / 3),
-        MAX_SHOWN_SEQUENCE_NUMBERS,
-    );
+    let focus = conflict.map_or(last, |[entry, _]| entry.sequence_number.0);
+    let columns =
+        whiteboard_helpers::last_log_positions(last.min(focus + MAX_SHOWN_SLOTS / 3), MAX_SHOWN_SLOTS);
     let mut grid = whiteboard_helpers::empty_log_grid("sequence no.", &columns, focus);
-    entries.retain(|entry| columns.contains(&entry.number.0));
+    entries.retain(|entry| columns.contains(&entry.sequence_number.0));
     for replica in settings.replica_ids() {
         let cell = |number: u64| {
             let is_here =
-                |entry: &&ReplicaSlotProgress<'_>| (entry.replica, entry.number.0) == (replica, number);
+                |entry: &&SlotProgress<'_>| (entry.replica, entry.sequence_number.0) == (replica, number);
             let wrong = conflict.iter().flatten().rfind(is_here);
             let executed =
                 || entries.iter().filter(is_here).find(|entry| entry.stage == RequestStage::Executed);
@@ -185,10 +182,10 @@ fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &Recen
         };
         grid.push_row(replica_heading(past, replica), columns.clone().map(cell));
     }
-    let when = if on_violation { format!(" at {}", past.violation_time_or_now()) } else { String::new() };
+    let when = if on_violation { format!(" at {}", past.focus_time()) } else { String::new() };
     let mut panel = Panel::new(&format!("Order of requests{when}"), Diagram::Grid(grid));
     let (replicas, f, quorum) = (settings.replica_count(), settings.f, settings.quorum_size());
-    let faults = sim::kit::count_with_noun(f.into(), "Byzantine fault");
+    let faults = sim::kit::pluralize(f.into(), "Byzantine fault");
     panel.add_note(
         &format!("{replicas} replicas use quorums of {quorum} to tolerate {faults}."),
         ItemStyle::Faint,
@@ -223,11 +220,11 @@ fn message_lanes(
     past: &TraceSoFar<'_>,
     period: (Time, Time),
     request: Option<(Time, SequenceNumber)>,
-) -> LaneDiagram {
-    let mut lanes = LaneDiagram::new(period);
+) -> Swimlanes {
+    let mut lanes = Swimlanes::new(period);
     let mut actors: Vec<ActorId> = settings.replica_ids().collect();
     let mut starts = [None; PHASE_NAMES.len()];
-    let cause_of = |(at, actor, fact)| Some((at, actor, message_kind_for_fact(fact, request?.1)?));
+    let cause_of = |(at, actor, fact)| Some((at, actor, sent_message_kind(fact, request?.1)?));
     let causes: Vec<(Time, ActorId, &str)> = past.facts(period).filter_map(cause_of).collect();
     for (message, kind) in past.messages(period) {
         let phase =
@@ -278,7 +275,7 @@ fn send_decision_time(past: &TraceSoFar<'_>, event: EventId) -> Option<Time> {
 
 /// The kind of message about a sequence number that a replica sends when it reports this fact. A pre-prepare counts as the
 /// primary's prepare.
-fn message_kind_for_fact(fact: &Fact, wanted_number: SequenceNumber) -> Option<&'static str> {
+fn sent_message_kind(fact: &Fact, wanted_number: SequenceNumber) -> Option<&'static str> {
     match fact {
         Fact::PrePrepared { number, .. } if *number == wanted_number => Some("prepare"),
         Fact::Prepared { number, .. } if *number == wanted_number => Some("commit"),

@@ -5,13 +5,13 @@
 //! majorities of the two new configurations might not overlap.
 
 use super::configuration::Configuration;
-use super::fact::{BecameFollowerReason, Fact, describe_refusal};
+use super::fact::{Fact, FollowerReason, describe_refusal};
 use super::log::{EntryPayload, LogIndex};
 use super::message::{AdminCommand, MessageBody};
 use super::node::{JoiningServer, LeadershipTransfer, RaftNode, Role};
 use super::{Context, Timer};
 use sim::ActorId;
-use sim::kit::join_with_and;
+use sim::kit::join_and;
 use std::sync::Arc;
 
 /// The maximum number of catch-up rounds before the leader gives up on a new server.
@@ -121,7 +121,7 @@ impl RaftNode {
         context.rule("membership", || {
             let is_proven = self.durable_state.log.term_at(self.commit_index) == Some(self.term());
             let state = if is_proven { "having" } else { "without having" };
-            let (voters, term) = (join_with_and(members.voters()), self.term());
+            let (voters, term) = (join_and(members.voters()), self.term());
             format!("changes the membership to {voters}, {state} committed an entry in term {term}")
         });
         self.propose(EntryPayload::Members(members), context);
@@ -170,7 +170,7 @@ impl RaftNode {
     }
 
     /// Abandons the addition of a new server that has stopped responding.
-    pub(super) fn abandon_unresponsive_joining_server(&mut self, context: &mut Context<'_>) {
+    pub(super) fn abandon_stalled_join(&mut self, context: &mut Context<'_>) {
         let (now, timeout) =
             (context.monotonic_time(), context.settings().election_max * u64::from(MAX_CATCH_UP_ROUNDS));
         let Role::Leader(leader) = &mut self.role else { return };
@@ -186,11 +186,7 @@ impl RaftNode {
 
     /// Reacts to a configuration that was committed after index `previous_commit_index`. The leader stops replicating to removed servers, and
     /// steps down if it was removed itself (§4.2.2).
-    pub(super) fn on_configuration_committed(
-        &mut self,
-        previous_commit_index: LogIndex,
-        context: &mut Context<'_>,
-    ) {
+    pub(super) fn on_config_committed(&mut self, previous_commit_index: LogIndex, context: &mut Context<'_>) {
         let Some((index, now)) =
             self.durable_state.latest_configuration().map(|(index, members)| (index, members.clone()))
         else {
@@ -213,7 +209,7 @@ impl RaftNode {
             leader.progress.retain(|node, _| !gone.contains(node));
         }
         if !now.is_voter(self.id) {
-            self.become_follower(self.term(), BecameFollowerReason::RemovedFromCluster, context);
+            self.become_follower(self.term(), FollowerReason::RemovedFromCluster, context);
         }
     }
 

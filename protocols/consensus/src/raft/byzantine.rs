@@ -18,7 +18,7 @@ use crate::store::{ClientCommand, Operation};
 use sim::ActorId;
 use std::sync::Arc;
 
-pub(super) const BYZANTINE_BEHAVIOUR_IDS: &[&str] =
+pub(super) const BYZANTINE_BEHAVIOURS: &[&str] =
     &["equivocate", "swap", "vote-twice", "higher-term", "silent"];
 
 /// How much the `higher-term` lie adds to the term.

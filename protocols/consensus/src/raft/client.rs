@@ -90,7 +90,7 @@ impl Requests for RaftClient {
                 format!("retries request {} at {node}, because it has no result yet", open.number)
             });
             context.report_fact(Fact::Retried { text, node });
-        } else if !self.leader_search.is_redirected() {
+        } else if !self.leader_search.was_redirected() {
             context.report_fact(Fact::Asked { text, node });
         }
         let operation = open.request.operation.clone();
@@ -109,8 +109,8 @@ impl Requests for RaftClient {
             ClientResponse::NotLeader { leader } => {
                 return Self::on_redirect(client, from, sequence, leader, context);
             }
-            // A session returns `SupersededByLaterRequest` only for a request that the client has already given up on.
-            ClientResponse::Response(Response::SupersededByLaterRequest) => return,
+            // A session returns `Superseded` only for a request that the client has already given up on.
+            ClientResponse::Response(Response::Superseded) => return,
             ClientResponse::Response(response) => response,
         };
         let Some(open) = client.take_request_if_current(sequence, context) else { return };
@@ -119,12 +119,12 @@ impl Requests for RaftClient {
             client.memory.leader = Some(from);
         }
         let answer = match response {
-            Response::Done | Response::SupersededByLaterRequest => "ok".into(),
+            Response::Done | Response::Superseded => "ok".into(),
             Response::Value(seen) => format_optional_value(&seen).into(),
             Response::Mismatch(seen) => format!("no, it holds {}", format_optional_value(&seen)).into(),
         };
         context.report_fact(Fact::Answered { text: open.request.label(), answer, node: from });
-        client.record_response_and_finish_request(open.id, outcome, output, from, context);
+        client.complete_request(open.id, outcome, output, from, context);
     }
 }
 

@@ -26,7 +26,7 @@ impl Configuration {
         Self { voters: sorted.into_iter().collect() }
     }
 
-    pub fn with_first_n_nodes(count: u16) -> Self {
+    pub fn with_first_nodes(count: u16) -> Self {
         Self::new((1..=count).map(ActorId::node))
     }
 
@@ -59,10 +59,7 @@ impl Configuration {
 
     /// The highest value that a majority of the voters has reached, where `value_of` gives each voter's value. `None` if there are no
     /// voters.
-    pub fn highest_value_reached_by_majority<T: Ord + Copy>(
-        &self,
-        value_of: impl Fn(ActorId) -> T,
-    ) -> Option<T> {
+    pub fn majority_value<T: Ord + Copy>(&self, value_of: impl Fn(ActorId) -> T) -> Option<T> {
         let mut values: SmallVec<[T; 9]> = self.voters.iter().map(|voter| value_of(*voter)).collect();
         values.sort();
         let index = values.len().checked_sub(self.majority_size())?;
@@ -80,26 +77,26 @@ mod tests {
     fn the_quorum_value_is_the_median() {
         let values = [5u64, 9, 1, 7, 3];
         let of = |who: ActorId| values[usize::from(who.number()) - 1];
-        assert_eq!(Configuration::with_first_n_nodes(5).highest_value_reached_by_majority(of), Some(5));
-        assert_eq!(Configuration::with_first_n_nodes(4).highest_value_reached_by_majority(of), Some(5));
-        assert_eq!(Configuration::with_first_n_nodes(3).highest_value_reached_by_majority(of), Some(5));
-        assert_eq!(Configuration::with_first_n_nodes(2).highest_value_reached_by_majority(of), Some(5));
-        assert_eq!(Configuration::with_first_n_nodes(1).highest_value_reached_by_majority(of), Some(5));
-        assert_eq!(Configuration::default().highest_value_reached_by_majority(of), None);
+        assert_eq!(Configuration::with_first_nodes(5).majority_value(of), Some(5));
+        assert_eq!(Configuration::with_first_nodes(4).majority_value(of), Some(5));
+        assert_eq!(Configuration::with_first_nodes(3).majority_value(of), Some(5));
+        assert_eq!(Configuration::with_first_nodes(2).majority_value(of), Some(5));
+        assert_eq!(Configuration::with_first_nodes(1).majority_value(of), Some(5));
+        assert_eq!(Configuration::default().majority_value(of), None);
     }
 
     #[test]
     fn majorities_before_and_after_one_change_share_a_server() {
         for size in 1..=8u16 {
             let (old, new) = (
-                Configuration::with_first_n_nodes(size),
-                Configuration::with_first_n_nodes(size).with_voter(ActorId::node(size + 1)),
+                Configuration::with_first_nodes(size),
+                Configuration::with_first_nodes(size).with_voter(ActorId::node(size + 1)),
             );
             assert!(old.majority_size() + new.majority_size() > usize::from(size) + 1);
         }
         assert!(
-            !Configuration::with_first_n_nodes(3).has_majority(&[ActorId::node(1), ActorId::node(9)].into())
+            !Configuration::with_first_nodes(3).has_majority(&[ActorId::node(1), ActorId::node(9)].into())
         );
-        assert_eq!(Configuration::with_first_n_nodes(3).without_voter(ActorId::node(2)).to_string(), "n1 n3");
+        assert_eq!(Configuration::with_first_nodes(3).without_voter(ActorId::node(2)).to_string(), "n1 n3");
     }
 }

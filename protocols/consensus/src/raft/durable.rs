@@ -47,7 +47,7 @@ pub struct Durable {
     pub log: Log,
     pub snapshot: Option<Arc<Snapshot>>,
     /// Configurations in the log, oldest first.
-    configurations_with_log_index: SmallVec<[(LogIndex, Configuration); 2]>,
+    configurations_by_index: SmallVec<[(LogIndex, Configuration); 2]>,
 }
 
 impl Durable {
@@ -59,14 +59,14 @@ impl Durable {
                 let first = self.log.last_entry_id().index;
                 for (at, entry) in (1..).zip(entries.iter()) {
                     if let EntryPayload::Members(members) = &entry.payload {
-                        self.configurations_with_log_index.push((first.plus(at), members.clone()));
+                        self.configurations_by_index.push((first.plus(at), members.clone()));
                     }
                 }
                 self.log.append(entries);
             }
             DiskRecord::Truncate(from) => {
                 self.log.truncate(*from);
-                self.configurations_with_log_index.retain(|(index, _)| *index < *from);
+                self.configurations_by_index.retain(|(index, _)| *index < *from);
             }
             DiskRecord::Snapshot(snapshot) => self.install_snapshot(snapshot, snapshot.last),
             DiskRecord::SnapshotAfter(snapshot, base) => self.install_snapshot(snapshot, *base),
@@ -76,7 +76,7 @@ impl Durable {
     /// Stores a snapshot and discards the entries up to `base`, which it must cover.
     fn install_snapshot(&mut self, snapshot: &Arc<Snapshot>, base: EntryId) {
         let keeps_suffix = self.log.contains(snapshot.last);
-        self.configurations_with_log_index.retain(|(index, _)| keeps_suffix && *index > snapshot.last.index);
+        self.configurations_by_index.retain(|(index, _)| keeps_suffix && *index > snapshot.last.index);
         self.log.compact_up_to(base);
         self.snapshot = Some(Arc::clone(snapshot));
     }
@@ -89,13 +89,13 @@ impl Durable {
     /// The current configuration and its index: the latest in the log, committed or not, or else the snapshot's. Returns `None`
     /// if neither has one.
     pub fn latest_configuration(&self) -> Option<(LogIndex, &Configuration)> {
-        let newest = self.configurations_with_log_index.last().map(|(index, members)| (*index, members));
+        let newest = self.configurations_by_index.last().map(|(index, members)| (*index, members));
         newest.or_else(|| self.snapshot.as_ref().map(|s| (s.last.index, &s.members)))
     }
 
     pub fn configuration_at(&self, index: LogIndex) -> Option<&Configuration> {
         let newest = self
-            .configurations_with_log_index
+            .configurations_by_index
             .iter()
             .rev()
             .find(|(at, _)| *at <= index)
@@ -114,7 +114,7 @@ mod tests {
     fn a_truncated_configuration_rolls_back() {
         let entry = |payload| Entry { term: Term(1), payload };
         let mut disk = Durable::default();
-        let (five, six) = (Configuration::with_first_n_nodes(5), Configuration::with_first_n_nodes(6));
+        let (five, six) = (Configuration::with_first_nodes(5), Configuration::with_first_nodes(6));
         let entries =
             [EntryPayload::NoOp, EntryPayload::Members(five.clone()), EntryPayload::Members(six.clone())]
                 .map(entry);
@@ -133,7 +133,7 @@ mod tests {
     #[test]
     fn trailing_entries_are_kept_without_affecting_the_configuration() {
         let entry = |payload| Entry { term: Term(1), payload };
-        let (five, four) = (Configuration::with_first_n_nodes(5), Configuration::with_first_n_nodes(4));
+        let (five, four) = (Configuration::with_first_nodes(5), Configuration::with_first_nodes(4));
         let changes = [
             EntryPayload::NoOp,
             EntryPayload::Members(four.clone()),

@@ -8,7 +8,7 @@ use super::node::{RaftNode, Role};
 use super::phrases::describe_log_end;
 use super::settings::ReadMode;
 use super::{Context, Timer};
-use sim::kit::join_with_and;
+use sim::kit::join_and;
 use sim::{ActorId, Span};
 
 impl RaftNode {
@@ -115,12 +115,7 @@ impl RaftNode {
     /// Whether to deny a vote without adopting its term, because this node has recently heard from a leader (§6, disruptive
     /// servers). This applies even if a late response has already moved the node to that term, because the leader's lease
     /// relies on it.
-    pub(super) fn should_deny_disruptive_vote(
-        &self,
-        from: ActorId,
-        term: Term,
-        context: &mut Context<'_>,
-    ) -> bool {
+    pub(super) fn should_deny_vote(&self, from: ActorId, term: Term, context: &mut Context<'_>) -> bool {
         let protects =
             context.settings().sticky && term >= self.term() && self.has_recent_leader_contact(context);
         if protects {
@@ -166,7 +161,7 @@ impl RaftNode {
             }
             _ => format!(
                 "grants the pre-vote, because {}",
-                explain_log_up_to_date(from, last_entry, own_last_entry)
+                explain_up_to_date(from, last_entry, own_last_entry)
             ),
         });
         self.send(from, MessageBody::PreVoteReply { about: term.next(), granted }, context);
@@ -191,7 +186,7 @@ impl RaftNode {
             return self.deny_vote(from, term, context);
         }
         context.rule("vote", || {
-            let log = explain_log_up_to_date(from, last_entry, own_last_entry);
+            let log = explain_up_to_date(from, last_entry, own_last_entry);
             format!("grants its vote to {from}, because it has voted for no other candidate in term {term} and {log}")
         });
         if self.durable_state.vote.is_none() {
@@ -267,7 +262,7 @@ impl RaftNode {
         } else if self.configuration().has_majority(&votes.granted) {
             context.rule("win", || {
                 let (term, count, voters) =
-                    (self.term(), votes.granted.len(), join_with_and(votes.granted.iter()));
+                    (self.term(), votes.granted.len(), join_and(votes.granted.iter()));
                 format!("wins the election for term {term} with {count} of {of} votes, from {voters}")
             });
             self.become_leader(context);
@@ -286,7 +281,7 @@ impl RaftNode {
 }
 
 /// Explains that a candidate's log is up to date (§5.4.1).
-fn explain_log_up_to_date(candidate: ActorId, last_entry: EntryId, own_last_entry: EntryId) -> String {
+fn explain_up_to_date(candidate: ActorId, last_entry: EntryId, own_last_entry: EntryId) -> String {
     let (candidate_end, own_end) = (describe_log_end(last_entry), describe_log_end(own_last_entry));
     if last_entry == own_last_entry {
         format!("{candidate}'s log, which {candidate_end}, is as up to date as its own")

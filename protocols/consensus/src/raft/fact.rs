@@ -6,14 +6,14 @@ use super::names::NAMES;
 use super::phrases::describe_entry_range;
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::quote_client_result;
+use sim::kit::quote_result;
 use sim::names::DisplayNames;
 use sim::timeline_data::{Role, RoleCategory};
 use std::sync::Arc;
 
 /// Why a node became a follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub enum BecameFollowerReason {
+pub enum FollowerReason {
     NodeStarted,
     /// A message from this node carried a higher term.
     NewerTerm(ActorId),
@@ -41,11 +41,11 @@ pub enum ReadConfirmation {
 /// An event at a node or client. Fields with `serde(skip)` are left out of the trace's hash, because they follow from the rest.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
-    #[says("{}", describe_becoming_follower(me, *term, *why, *led))]
+    #[says("{}", describe_became_follower(me, *term, *why, *led))]
     #[values(term)]
     #[role(Role::new(RoleCategory::Follower, "follower", term.0))]
     #[matters(*led)]
-    Follower { term: Term, why: BecameFollowerReason, led: bool },
+    Follower { term: Term, why: FollowerReason, led: bool },
     #[says("{me} times out waiting for a leader and starts a pre-vote for term {}", term.next())]
     #[role(Role::new(RoleCategory::Candidate, "pre-candidate", term.0))]
     #[named("precandidate")]
@@ -111,7 +111,7 @@ pub enum Fact {
     #[values(last.index, leader)]
     #[matters]
     Installed { last: EntryId, leader: ActorId },
-    #[says("{me} switches to the configuration at index {index}, which consists of {}", sim::kit::join_with_and(members.voters()))]
+    #[says("{me} switches to the configuration at index {index}, which consists of {}", sim::kit::join_and(members.voters()))]
     #[values(index, members)]
     Members { members: Configuration, index: LogIndex },
     /// The configuration that adds the node is committed.
@@ -160,7 +160,7 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId },
     #[says("{me} retries the request “{text}”, sending it to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{node} responds to {me}'s request “{text}” with {}", quote_client_result(&DisplayNames::new(NAMES).modernize_legacy_wording(answer)))]
+    #[says("{node} responds to {me}'s request “{text}” with {}", quote_result(&DisplayNames::new(NAMES).current_wording(answer)))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
     /// `node` is not the leader. `leader` is its hint, if it has one.
@@ -182,13 +182,13 @@ pub enum Fact {
 
 /// Describes a refused command, given the hashed reason: "cannot add n5, because …".
 pub(super) fn describe_refusal(reason: &str) -> String {
-    DisplayNames::new(NAMES).modernize_legacy_wording(reason).into_owned()
+    DisplayNames::new(NAMES).current_wording(reason).into_owned()
 }
 
 /// Describes the response to a read, given the hashed text `REQUEST: VALUE`.
 fn describe_read_response(client: ActorId, text: &str) -> String {
     let (request, value) = text.split_once(": ").unwrap_or(("read", text));
-    format!("responds to {client}'s request “{request}” with {}", quote_client_result(value))
+    format!("responds to {client}'s request “{request}” with {}", quote_result(value))
 }
 
 fn describe_truncation_reason(from: EntryId, matched_leader: bool) -> String {
@@ -216,28 +216,23 @@ fn describe_commit(
     }
 }
 
-fn describe_becoming_follower(
-    me: ActorId,
-    term: Term,
-    reason: BecameFollowerReason,
-    was_leader: bool,
-) -> String {
+fn describe_became_follower(me: ActorId, term: Term, reason: FollowerReason, was_leader: bool) -> String {
     let stepped = if was_leader { "steps down" } else { "becomes a follower" };
     match reason {
-        BecameFollowerReason::NodeStarted => format!("{me} starts as a follower in term {term}"),
-        BecameFollowerReason::NewerTerm(from) if was_leader => {
+        FollowerReason::NodeStarted => format!("{me} starts as a follower in term {term}"),
+        FollowerReason::NewerTerm(from) if was_leader => {
             format!("{me} steps down, because a message from {from} carries a higher term, {term}")
         }
-        BecameFollowerReason::NewerTerm(from) => {
+        FollowerReason::NewerTerm(from) => {
             format!("{me} updates its term to {term} after a message from {from}")
         }
-        BecameFollowerReason::HeardLeader(leader) => {
+        FollowerReason::HeardLeader(leader) => {
             format!("{me} {stepped}, because {leader} is the leader of term {term}")
         }
-        BecameFollowerReason::NoQuorum => {
+        FollowerReason::NoQuorum => {
             format!("{me} steps down, because it has not heard from a majority")
         }
-        BecameFollowerReason::RemovedFromCluster => {
+        FollowerReason::RemovedFromCluster => {
             format!("{me} steps down, because it has been removed from the cluster")
         }
     }

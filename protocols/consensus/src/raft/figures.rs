@@ -18,7 +18,7 @@
 //! ended after 10 to 530 s, whereas here they never end.
 
 use sim::Span;
-use sim::figure::{Axis, CurveSetup, FigureComputationMethod, ReferenceCurve};
+use sim::figure::{Axis, CurveScenario, FigureMethod, ReferenceCurve};
 
 const FIGURE_CITATION: &str = "Ongaro and Ousterhout, “In Search of an Understandable Consensus Algorithm”, extended version 2014, \
                       figure 16; the data points are from the same figure in Ongaro 2014, §9.3";
@@ -50,7 +50,7 @@ macro_rules! published {
 /// `$until`.
 macro_rules! timeouts {
     ($name:literal: $min:literal to $max:literal, heartbeat $heartbeat:literal, crash before $until:literal) => {
-        CurveSetup {
+        CurveScenario {
             name: $name,
             set: &[
                 "nodes=5",
@@ -120,7 +120,7 @@ sim::figures! {
             published!("150–200 ms": 87.0 104.0 125.0 147.0 167.0 296.0 352.0 512.0),
             published!("150–300 ms": 93.0 115.0 144.0 171.0 208.0 265.0 415.0 603.0),
         ],
-        ours: FigureComputationMethod::Distribution {
+        ours: FigureMethod::Distribution {
             measure: "failover",
             settings: &[
                 timeouts!("150–150 ms": "150ms" to "150ms", heartbeat "75ms", crash before "775ms"),
@@ -152,7 +152,7 @@ sim::figures! {
             published!("100–200 ms": 66.0 78.0 100.0 120.0 145.0 183.0 277.0 335.0),
             published!("150–300 ms": 93.0 115.0 144.0 171.0 208.0 265.0 415.0 603.0),
         ],
-        ours: FigureComputationMethod::Distribution {
+        ours: FigureMethod::Distribution {
             measure: "failover",
             settings: &[
                 timeouts!("12–24 ms": "12ms" to "24ms", heartbeat "6ms", crash before "706ms"),

@@ -93,7 +93,7 @@ impl RaftNode {
         let committed = self.commit_index;
         // An implementation that truncates without checking for a conflict would not check the commit index either.
         let blind = context.settings().potholes.prefix_truncates;
-        let safe = context.assert_or_abort_node(blind || first_deleted > committed, || {
+        let safe = context.assert_or_abort(blind || first_deleted > committed, || {
             format!("it would have to delete entry {first_deleted}, but its log is committed up to index {committed}")
         });
         if !safe {

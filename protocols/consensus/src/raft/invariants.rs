@@ -1,6 +1,6 @@
 //! The lab's invariants (figure 3, and what a client relies on), and the coverage goals that a sweep must reach.
 
-use super::fact::{BecameFollowerReason, Fact};
+use super::fact::{Fact, FollowerReason};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
 pub enum Invariant {
@@ -34,7 +34,7 @@ pub enum Invariant {
     SplitVoteObserved,
     /// A follower deletes entries that conflict with the leader's log (§5.3).
     #[sometimes("an entry is overwritten", when = Fact::Truncated { same: false, .. })]
-    ConflictingEntryOverwriteObserved,
+    EntryOverwriteObserved,
     /// A follower lags so far behind that the leader has to send it a snapshot.
     #[sometimes("a snapshot is installed", when = Fact::Installed { .. })]
     SnapshotInstallObserved,
@@ -51,7 +51,7 @@ pub enum Invariant {
     #[sometimes("a retry is recognised", when = Fact::Deduplicated { late: false, .. })]
     DuplicateRequestDetected,
     /// A stale leader learns of a newer term and steps down.
-    #[sometimes("a stale leader is told", when = Fact::Follower { why: BecameFollowerReason::NewerTerm(_), led: true, .. })]
+    #[sometimes("a stale leader is told", when = Fact::Follower { why: FollowerReason::NewerTerm(_), led: true, .. })]
     StaleLeaderStepDownObserved,
     /// A node restarts without log entries that it had written but not yet synced.
     #[sometimes("an unsynced write is lost")]

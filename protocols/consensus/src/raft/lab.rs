@@ -20,23 +20,19 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "term",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     PUT_COMMAND,
     GET_COMMAND,
     CAS_COMMAND,
     APPEND_COMMAND,
     PUSH_COMMAND,
-    LabCommandSpec::operator_command(
+    CommandSpec::operator(
         "add",
         "add n6",
         "The leader brings the node's log up to date and then adds the node to the cluster.",
     ),
-    LabCommandSpec::operator_command("remove", "remove n3", "The leader removes the node from the cluster."),
-    LabCommandSpec::operator_command(
-        "transfer",
-        "transfer n2",
-        "The leader transfers its leadership to the node.",
-    ),
+    CommandSpec::operator("remove", "remove n3", "The leader removes the node from the cluster."),
+    CommandSpec::operator("transfer", "transfer n2", "The leader transfers its leadership to the node."),
 ];
 
 /// The faults that Raft tolerates, from which chaos picks.
@@ -81,7 +77,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
             && settings.prevote
             && settings.sticky
             && settings.give_up >= time_to_skip_crashed_nodes;
-        claims.push(GuaranteeClaim::progress_after_healing(within, partial_heal, &tolerated));
+        claims.push(GuaranteeClaim::liveness(within, partial_heal, &tolerated));
     }
     claims
 }

@@ -1,17 +1,17 @@
 //! The leader's work: proposing, replicating and committing entries (§5.3, §5.4.2). Also applying and compacting the log (§7).
 
 use super::durable::{DiskRecord, Snapshot};
-use super::fact::{BecameFollowerReason, Fact};
+use super::fact::{Fact, FollowerReason};
 use super::log::{Entry, EntryId, EntryPayload, LogIndex, Term};
 use super::message::{ClientResponse, Message, MessageBody};
 use super::node::{
-    FollowerProgress, LeaderState, MonotonicAndWallTime, RaftNode, ReplicationMode, Role, WaitingClient,
+    ClockReadings, FollowerProgress, LeaderState, RaftNode, ReplicationMode, Role, WaitingClient,
 };
 use super::phrases::describe_entry;
 use super::settings::ReadMode;
 use super::{Context, Timer};
 use crate::store::{ClientCommand, Operation, Response};
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::{ActorId, Time};
 use smallvec::SmallVec;
 use std::sync::Arc;
@@ -45,10 +45,7 @@ impl RaftNode {
         if let Some(response) = self.cached_response(client, sequence, context) {
             context
                 .rule("request", || format!("answers {client}'s request {sequence} from its session table"));
-            context.report_fact(Fact::Deduplicated {
-                client,
-                late: response == Response::SupersededByLaterRequest,
-            });
+            context.report_fact(Fact::Deduplicated { client, late: response == Response::Superseded });
             return self.reply_to_client(client, sequence, ClientResponse::Response(response), context);
         }
         let known = matches!(operation, Operation::Put { .. } | Operation::Append { .. });
@@ -77,7 +74,7 @@ impl RaftNode {
         if context.settings().potholes.no_sessions {
             None
         } else {
-            self.store.cached_response_if_duplicate(client, sequence)
+            self.store.cached_response(client, sequence)
         }
     }
 
@@ -183,7 +180,7 @@ impl RaftNode {
         let Role::Leader(leader) = &mut self.role else { return 0 };
         leader.round += 1;
         let round = leader.round;
-        leader.rounds.push_back((round, MonotonicAndWallTime { monotonic: now, wall: context.wall_time() }));
+        leader.rounds.push_back((round, ClockReadings { monotonic: now, wall: context.wall_time() }));
         let started = leader.start <= self.durable_state.log.last_entry_id().index;
         for peer in self.replication_targets() {
             let Role::Leader(leader) = &mut self.role else { return round };
@@ -206,7 +203,7 @@ impl RaftNode {
                 }
             }
         }
-        self.confirm_majority_acked_rounds(context);
+        self.confirm_acked_round(context);
         round
     }
 
@@ -214,7 +211,7 @@ impl RaftNode {
         if !self.is_leader() || self.step_down_if_quorum_lost(context) {
             return;
         }
-        self.abandon_unresponsive_joining_server(context);
+        self.abandon_stalled_join(context);
         self.start_heartbeat_round(context);
         context.set_timer(Timer::Heartbeat, context.settings().heartbeat);
     }
@@ -226,16 +223,13 @@ impl RaftNode {
         let Role::Leader(leader) = &self.role else { return false };
         let (now, timeout) = (context.monotonic_time(), context.settings().election_max);
         let heard = |node| if node == self.id { now } else { leader.last_heard_at(node) };
-        let lost = self
-            .configuration()
-            .highest_value_reached_by_majority(heard)
-            .is_none_or(|heard| now.since(heard) > timeout);
+        let lost = self.configuration().majority_value(heard).is_none_or(|heard| now.since(heard) > timeout);
         let steps_down = context.settings().check_quorum && lost;
         if steps_down {
             context.rule("check-quorum", || {
                 format!("steps down, because it has not heard from a majority for {timeout}")
             });
-            self.become_follower(self.term(), BecameFollowerReason::NoQuorum, context);
+            self.become_follower(self.term(), FollowerReason::NoQuorum, context);
         }
         steps_down
     }
@@ -244,7 +238,7 @@ impl RaftNode {
 
     /// Records that `from` has responded to `round`, and returns its progress. Any response in this term shows that it still
     /// follows.
-    fn record_follower_response(
+    fn record_follower_reply(
         &mut self,
         from: ActorId,
         round: u64,
@@ -266,8 +260,8 @@ impl RaftNode {
         context: &mut Context<'_>,
     ) {
         let last = self.last_entry_id().index;
-        let Some(progress) = self.record_follower_response(from, round, context) else { return };
-        let sane = context.assert_or_abort_node(index <= last, || {
+        let Some(progress) = self.record_follower_reply(from, round, context) else { return };
+        let sane = context.assert_or_abort(index <= last, || {
             format!("{from} claims to match the leader's log up to index {index}, but that log ends at index {last}")
         });
         if !sane {
@@ -288,7 +282,7 @@ impl RaftNode {
             }
             _ => {}
         }
-        self.confirm_majority_acked_rounds(context);
+        self.confirm_acked_round(context);
         self.advance_commit(context);
         if context.settings().eager {
             self.replicate_to(from, context);
@@ -308,7 +302,7 @@ impl RaftNode {
     ) {
         let shared = conflict_term
             .and_then(|conflict_term| self.durable_state.log.last_index_of_term(conflict_term, previous));
-        let Some(progress) = self.record_follower_response(from, round, context) else { return };
+        let Some(progress) = self.record_follower_reply(from, round, context) else { return };
         let current = match progress.flow {
             ReplicationMode::Probe { .. } => previous == progress.next.previous(),
             ReplicationMode::Pipelining => previous > progress.matched && previous < progress.next,
@@ -330,12 +324,12 @@ impl RaftNode {
             });
             self.replicate_to(from, context);
         }
-        self.confirm_majority_acked_rounds(context);
+        self.confirm_acked_round(context);
     }
 
     /// Finds the latest round that a majority has answered. It confirms the reads waiting for that round, and extends the lease
     /// from the time at which the round was sent.
-    fn confirm_majority_acked_rounds(&mut self, context: &mut Context<'_>) {
+    fn confirm_acked_round(&mut self, context: &mut Context<'_>) {
         let lease = context.settings().lease_duration();
         let leases = context.settings().reads == ReadMode::LeaderLease;
         let id = self.id;
@@ -346,7 +340,7 @@ impl RaftNode {
             None if node == id => leader.round,
             None => 0,
         };
-        let Some(confirmed) = members.highest_value_reached_by_majority(|node| answered(leader, node)) else {
+        let Some(confirmed) = members.majority_value(|node| answered(leader, node)) else {
             return;
         };
         while leader.rounds.front().is_some_and(|(round, _)| *round < confirmed) {
@@ -357,10 +351,9 @@ impl RaftNode {
             && round == confirmed
             && !leader.lease_given_away
         {
-            let old =
-                leader.lease.unwrap_or(MonotonicAndWallTime { monotonic: Time::ZERO, wall: Time::ZERO });
+            let old = leader.lease.unwrap_or(ClockReadings { monotonic: Time::ZERO, wall: Time::ZERO });
             let monotonic = old.monotonic.max(sent.monotonic + lease);
-            leader.lease = Some(MonotonicAndWallTime { monotonic, wall: old.wall.max(sent.wall + lease) });
+            leader.lease = Some(ClockReadings { monotonic, wall: old.wall.max(sent.wall + lease) });
         }
         self.confirm_reads(confirmed, context);
     }
@@ -380,7 +373,7 @@ impl RaftNode {
             None if node == self.id => mine,
             None => LogIndex(0),
         };
-        self.configuration().highest_value_reached_by_majority(matched).unwrap_or_default()
+        self.configuration().majority_value(matched).unwrap_or_default()
     }
 
     /// Advances the commit index. Only an entry of the leader's own term is committed by counting replicas, and it commits all
@@ -421,7 +414,7 @@ impl RaftNode {
         let older = theirs.filter(|theirs| counted_replicas && *theirs < mine).map(|theirs| (theirs, mine));
         context.report_fact(Fact::Committed { from, index, counted: counted_replicas, older });
         self.apply_committed(context);
-        self.on_configuration_committed(before, context);
+        self.on_config_committed(before, context);
         self.serve_ready_reads(context);
     }
 
@@ -432,7 +425,7 @@ impl RaftNode {
             self.last_applied = index;
             if let EntryPayload::Command(command) = payload {
                 let response = self.apply_command(&command, context);
-                self.reply_to_waiting_client(EntryId { term, index }, &command, response, context);
+                self.reply_if_waiting(EntryId { term, index }, &command, response, context);
             }
         }
         context.report_fact(Fact::Applied { index: self.last_applied });
@@ -447,13 +440,12 @@ impl RaftNode {
         context.rule("apply", || {
             format!("skips {client}'s request {sequence}, which its session table already covers")
         });
-        context
-            .report_fact(Fact::Deduplicated { client, late: response == Response::SupersededByLaterRequest });
+        context.report_fact(Fact::Deduplicated { client, late: response == Response::Superseded });
         response
     }
 
     /// Responds to the client that is waiting for this entry, if there is one.
-    fn reply_to_waiting_client(
+    fn reply_if_waiting(
         &mut self,
         entry: EntryId,
         command: &ClientCommand,
@@ -481,7 +473,7 @@ impl RaftNode {
         }
         let Some(last) = self.durable_state.log.id_at(self.last_applied) else { return };
         context.rule("snapshot", || {
-            let entries = count_with_noun(every, "entry");
+            let entries = pluralize(every, "entry");
             format!(
                 "compacts its log up to index {}, because it takes a snapshot every {entries}",
                 last.index

@@ -2,13 +2,13 @@
 
 use super::fact::Fact;
 use sim::kit::ResponseStats;
-use sim::timeline_data::{ActorTimelineState, RoleCategory};
+use sim::timeline_data::{RoleCategory, TimelineState};
 use sim::trace::FactRecord;
 use sim::{Trace, count_facts, sample_facts};
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::of_definite_responses(trace, end);
+    let answers = ResponseStats::from_definite_responses(trace, end);
     let committed = sample_facts!(trace, Fact::Committed { index, .. } => index.0 as f64);
 
     /// The total time during which no node considered itself the leader.
@@ -51,7 +51,7 @@ fn term_led_at_crash(trace: &Trace, crash: &FactRecord) -> Option<u64> {
     let bands = &trace.story.lane(crash.actor)?.bands;
     let before = bands[..bands.partition_point(|band| band.event < crash.event)].last()?;
     match before.state {
-        ActorTimelineState::Role(role) if role.rank == RoleCategory::Leader => Some(role.version),
+        TimelineState::Role(role) if role.rank == RoleCategory::Leader => Some(role.version),
         _ => None,
     }
 }

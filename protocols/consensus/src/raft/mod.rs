@@ -108,7 +108,7 @@ pub enum Timer {
     standard_layout,
     without(arrangement, plots),
     spares = settings.spares,
-    lies = byzantine::BYZANTINE_BEHAVIOUR_IDS,
+    lies = byzantine::BYZANTINE_BEHAVIOURS,
     roles = ["leader"],
     by_hand = crate::requests::to_user_command
 )]
@@ -120,8 +120,8 @@ impl Protocol for RaftStore {
         vec![Quorum::majority_of((1..=settings.nodes + settings.spares).map(ActorId::node))]
     }
 
-    fn cast(settings: &Settings) -> ActorRoster {
-        ActorRoster::default().with_actor_kind(
+    fn cast(settings: &Settings) -> Roster {
+        Roster::default().with_kind(
             "server",
             ActorIcon::Server,
             &node_ids(1, settings.nodes + settings.spares),
@@ -149,8 +149,7 @@ impl Protocol for RaftStore {
 
     /// Resolves `@leader` to the leader of the highest term. A stale leader may not yet know that it was replaced.
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
-        let leaders =
-            cluster.running_actors(Actor::server).filter(|(_, raft)| role == "leader" && raft.is_leader());
+        let leaders = cluster.running(Actor::server).filter(|(_, raft)| role == "leader" && raft.is_leader());
         leaders.max_by_key(|(_, raft)| raft.term()).map(|(id, _)| id)
     }
 

@@ -55,7 +55,7 @@ struct TrackedNode {
 pub struct Monitor {
     nodes: Vec<TrackedNode>,
     /// All entries ever seen at each index, starting at index 1.
-    observed_entries_by_index: ChunkedVec<SmallVec<[ObservedLogEntry; 1]>>,
+    entries_by_index: ChunkedVec<SmallVec<[ObservedLogEntry; 1]>>,
     leader_by_term: Arc<SortedMap<Term, ActorId>>,
     candidate_by_term_and_voter: Arc<SortedMap<(Term, ActorId), ActorId>>,
     candidates_by_term: Arc<SortedMap<Term, SortedSet<ActorId>>>,
@@ -64,12 +64,12 @@ pub struct Monitor {
     /// The highest index that a leader of each term has acknowledged to a client.
     acknowledged_index_by_term: Arc<SortedMap<Term, LogIndex>>,
     /// For each client, the retry that a leader last answered from its session table.
-    deduplicated_retries: SortedMap<ActorId, RetryAnsweredFromSession>,
+    deduplicated_retries: SortedMap<ActorId, DeduplicatedRetry>,
 }
 
 /// A retried request that a leader recognised. Its entry counts as acknowledged once the client receives the reply.
 #[derive(Clone, Debug)]
-struct RetryAnsweredFromSession {
+struct DeduplicatedRetry {
     leader: ActorId,
     entry: EntryId,
     /// The request as the client's facts describe it.
@@ -172,14 +172,11 @@ impl Monitor {
         }
         let committed = self.tracked_node_mut(node).commit_index;
         let retry = (1..=committed.0).rev().find_map(|index| {
-            let version = self
-                .observed_entries_by_index
-                .get(index - 1)?
-                .iter()
-                .find(|version| version.is_held_by(node))?;
+            let version =
+                self.entries_by_index.get(index - 1)?.iter().find(|version| version.is_held_by(node))?;
             let EntryPayload::Command(command) = &version.entry.payload else { return None };
             let entry = EntryId { term: version.entry.term, index: LogIndex(index) };
-            (command.client == client).then(|| RetryAnsweredFromSession {
+            (command.client == client).then(|| DeduplicatedRetry {
                 leader: node,
                 entry,
                 request_label: command.operation.label(),
@@ -200,7 +197,7 @@ impl Monitor {
         if rivals.is_some_and(|rivals| rivals.len() > 1 && rivals.contains(&node))
             && !self.leader_by_term.contains_key(&before)
         {
-            report.report_goal_reached(Invariant::SplitVoteObserved);
+            report.goal_reached(Invariant::SplitVoteObserved);
         }
         let candidates = Arc::make_mut(&mut self.candidates_by_term);
         candidates.entry(term).or_default().insert(node);
@@ -211,14 +208,14 @@ impl Monitor {
         let record = self.tracked_node_mut(node);
         record.term = term;
         record.is_leader = true;
-        report.report_goal_reached_if(record.is_transfer_election, Invariant::LeadershipTransferObserved);
+        report.goal_reached_if(record.is_transfer_election, Invariant::LeadershipTransferObserved);
         let previous = self.leader_by_term.last_key_value();
-        report.report_goal_reached_if(
+        report.goal_reached_if(
             previous.is_some_and(|(_, leader)| *leader != node),
             Invariant::LeaderReplacementObserved,
         );
         let first = *Arc::make_mut(&mut self.leader_by_term).entry(term).or_insert(node);
-        report.report_violation_if(first != node, Invariant::ElectionSafety, || {
+        report.violation_if(first != node, Invariant::ElectionSafety, || {
             format!("{first} and {node} were both elected leader in term {term}")
         });
         self.check_leader_completeness(node, term, report);
@@ -230,7 +227,7 @@ impl Monitor {
         let Some(index) = self.commit_index_by_term.range(..term).map(|(_, index)| *index).max() else {
             return;
         };
-        let Some(versions) = self.observed_entries_by_index.get(index.0 - 1) else { return };
+        let Some(versions) = self.entries_by_index.get(index.0 - 1) else { return };
         let lacks =
             |v: &&ObservedLogEntry| v.committed_in_term.is_some_and(|at| at < term) && !v.is_held_by(node);
         if let Some(version) = versions.iter().find(lacks) {
@@ -238,7 +235,7 @@ impl Monitor {
             let sentence = format!(
                 "{node} is the leader of term {term} but lacks {id}, which was committed in an earlier term"
             );
-            report.report_violation(Invariant::LeaderCompleteness, sentence);
+            report.violation(Invariant::LeaderCompleteness, sentence);
         }
     }
 
@@ -251,7 +248,7 @@ impl Monitor {
     ) {
         let votes = Arc::make_mut(&mut self.candidate_by_term_and_voter);
         match votes.get(&(term, node)) {
-            Some(other) if *other != candidate => report.report_violation(
+            Some(other) if *other != candidate => report.violation(
                 Invariant::OneVotePerTerm,
                 format!("{node} voted for both {other} and {candidate} in term {term}"),
             ),
@@ -274,24 +271,18 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         for index in from.through(last.index) {
-            self.record_node_holds_entry(node, index, log, report);
+            self.record_held_entry(node, index, log, report);
         }
         self.tracked_node_mut(node).last_entry = last;
     }
 
     /// Records that a node holds the entry that its `log` has at index `index`, if any, and checks Log Matching.
-    fn record_node_holds_entry(
-        &mut self,
-        node: ActorId,
-        index: LogIndex,
-        log: &Log,
-        report: &mut MonitorReport,
-    ) {
+    fn record_held_entry(&mut self, node: ActorId, index: LogIndex, log: &Log, report: &mut MonitorReport) {
         let Some(entry) = log.get(index) else { return };
         let previous_term = log.term_at(index.previous()).unwrap_or_default();
         let offset = index.0 - 1;
-        self.observed_entries_by_index.pad_to(index.0);
-        let Some(mut versions) = self.observed_entries_by_index.get(offset).cloned() else { return };
+        self.entries_by_index.pad_to(index.0);
+        let Some(mut versions) = self.entries_by_index.get(offset).cloned() else { return };
         let same_term = |version: &&ObservedLogEntry| version.entry.term == entry.term;
         let differs =
             |version: &&ObservedLogEntry| version.entry != *entry || version.previous_term != previous_term;
@@ -307,7 +298,7 @@ impl Monitor {
                 let (here, there) = (entry.payload.short_label(), other.entry.payload.short_label());
                 format!("{} is “{here}” in {node}'s log, but “{there}” in another log", describe_entry(id))
             };
-            report.report_violation(Invariant::LogMatching, sentence);
+            report.violation(Invariant::LogMatching, sentence);
         }
         match versions.iter_mut().find(|version| version.entry == *entry) {
             Some(version) => version.holding_nodes_bitmask |= node_bit(node),
@@ -319,11 +310,11 @@ impl Monitor {
                 committed_in_term: None,
             }),
         }
-        self.observed_entries_by_index.set(offset, versions);
+        self.entries_by_index.set(offset, versions);
     }
 
     /// Records that a node has lost its entries from `from` to `to`. An acknowledged entry must remain on some node.
-    fn record_node_dropped_entries(
+    fn record_dropped_entries(
         &mut self,
         node: ActorId,
         from: LogIndex,
@@ -331,7 +322,7 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         for index in from.through(to) {
-            let Some(mut versions) = self.observed_entries_by_index.get(index.0 - 1).cloned() else { break };
+            let Some(mut versions) = self.entries_by_index.get(index.0 - 1).cloned() else { break };
             let mut changed = false;
             for version in versions.iter_mut().filter(|version| version.is_held_by(node)) {
                 version.holding_nodes_bitmask &= !node_bit(node);
@@ -340,22 +331,20 @@ impl Monitor {
                     let (id, text) = (version.describe(index), version.entry.payload.short_label());
                     let sentence =
                         format!("{id} ({text}) was acknowledged, but {node} has lost the last copy of it");
-                    report.report_violation(Invariant::AcknowledgedWriteSurvives, sentence);
+                    report.violation(Invariant::AcknowledgedWriteSurvives, sentence);
                 }
             }
             if changed {
-                self.observed_entries_by_index.set(index.0 - 1, versions);
+                self.entries_by_index.set(index.0 - 1, versions);
             }
         }
     }
 
     fn on_truncated(&mut self, node: ActorId, from: EntryId, last: EntryId, report: &mut MonitorReport) {
-        report.report_violation_if(
-            self.tracked_node_mut(node).is_leader,
-            Invariant::LeaderAppendOnly,
-            || format!("{node} deleted {} from its own log while it was the leader", describe_entry(from)),
-        );
-        self.record_node_dropped_entries(node, from.index, last.index, report);
+        report.violation_if(self.tracked_node_mut(node).is_leader, Invariant::LeaderAppendOnly, || {
+            format!("{node} deleted {} from its own log while it was the leader", describe_entry(from))
+        });
+        self.record_dropped_entries(node, from.index, last.index, report);
         self.tracked_node_mut(node).last_entry = EntryId { term: Term(0), index: from.index.previous() };
     }
 
@@ -364,7 +353,7 @@ impl Monitor {
     fn on_started(&mut self, node: ActorId, log: Option<&Log>, report: &mut MonitorReport) {
         let Some(log) = log else { return };
         let before = self.tracked_node_mut(node).last_entry;
-        report.report_goal_reached_if(
+        report.goal_reached_if(
             before != log.last_entry_id() && before != EntryId::ZERO,
             Invariant::UnsyncedEntryLossObserved,
         );
@@ -393,27 +382,27 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         for index in from.through(to) {
-            let held = self.observed_entries_by_index.get(index.0 - 1).and_then(|versions| {
+            let held = self.entries_by_index.get(index.0 - 1).and_then(|versions| {
                 versions.iter().find(|version| version.is_held_by(node)).map(|v| &v.entry)
             });
             if held != log.get(index) {
-                self.record_node_dropped_entries(node, index, index, report);
+                self.record_dropped_entries(node, index, index, report);
             }
-            self.record_node_holds_entry(node, index, log, report);
+            self.record_held_entry(node, index, log, report);
         }
     }
 
     /// Records that a node has installed a snapshot, and so holds all committed entries up to `last`.
     fn on_snapshot_installed(&mut self, node: ActorId, last: EntryId, log: &Log, report: &mut MonitorReport) {
         for at in self.tracked_node_mut(node).commit_index.next().through(last.index) {
-            if let Some(mut versions) = self.observed_entries_by_index.get(at.0 - 1).cloned()
+            if let Some(mut versions) = self.entries_by_index.get(at.0 - 1).cloned()
                 && let Some(version) = versions.iter_mut().find(|version| version.committed_in_term.is_some())
             {
                 let had = version.is_held_by(node);
                 version.holding_nodes_bitmask |= node_bit(node);
-                self.observed_entries_by_index.set(at.0 - 1, versions);
+                self.entries_by_index.set(at.0 - 1, versions);
                 if !had {
-                    self.drop_uncommitted_observed_entries(node, at, report);
+                    self.drop_conflicting_entries(node, at, report);
                 }
             }
         }
@@ -425,35 +414,30 @@ impl Monitor {
     }
 
     /// Records that a node that holds the committed entry at `index` no longer holds any other entry there.
-    fn drop_uncommitted_observed_entries(
-        &mut self,
-        node: ActorId,
-        index: LogIndex,
-        report: &mut MonitorReport,
-    ) {
-        let Some(mut versions) = self.observed_entries_by_index.get(index.0 - 1).cloned() else { return };
+    fn drop_conflicting_entries(&mut self, node: ActorId, index: LogIndex, report: &mut MonitorReport) {
+        let Some(mut versions) = self.entries_by_index.get(index.0 - 1).cloned() else { return };
         for version in versions.iter_mut().filter(|version| version.committed_in_term.is_none()) {
             let held = version.is_held_by(node);
             version.holding_nodes_bitmask &= !node_bit(node);
             if held && version.is_acknowledged && version.holding_nodes_bitmask == 0 {
                 let id = version.describe(index);
                 let sentence = format!("{id} was acknowledged, but {node} has lost the last copy of it");
-                report.report_violation(Invariant::AcknowledgedWriteSurvives, sentence);
+                report.violation(Invariant::AcknowledgedWriteSurvives, sentence);
             }
         }
-        self.observed_entries_by_index.set(index.0 - 1, versions);
+        self.entries_by_index.set(index.0 - 1, versions);
     }
 
     /// Records that a leader has acknowledged one of its entries to a client. A leader of a later term that has already
     /// committed an entry must hold it.
     fn on_acknowledged(&mut self, node: ActorId, entry: EntryId, report: &mut MonitorReport) {
         let offset = entry.index.0.saturating_sub(1);
-        let Some(mut versions) = self.observed_entries_by_index.get(offset).cloned() else { return };
+        let Some(mut versions) = self.entries_by_index.get(offset).cloned() else { return };
         let of_term = |version: &ObservedLogEntry| version.entry.term == entry.term;
         let own = versions.iter().position(|version| of_term(version) && version.is_held_by(node));
         if let Some(at) = own.or_else(|| versions.iter().position(of_term)) {
             versions[at].is_acknowledged = true;
-            self.observed_entries_by_index.set(offset, versions);
+            self.entries_by_index.set(offset, versions);
         }
         let term = self.tracked_node_mut(node).term;
         let acknowledged = Arc::make_mut(&mut self.acknowledged_index_by_term);
@@ -482,14 +466,14 @@ impl Monitor {
         index: LogIndex,
         report: &mut MonitorReport,
     ) {
-        let versions = self.observed_entries_by_index.get(index.0.saturating_sub(1));
+        let versions = self.entries_by_index.get(index.0.saturating_sub(1));
         let is_lost = |version: &&ObservedLogEntry| version.is_acknowledged && !version.is_held_by(node);
         if let Some(version) = versions.and_then(|versions| versions.iter().find(is_lost)) {
             let (id, text) = (version.describe(index), version.entry.payload.short_label());
             let sentence = format!(
                 "{id} ({text}) was acknowledged, but the leader of term {term}, {node}, does not have it"
             );
-            report.report_violation(Invariant::AcknowledgedWriteSurvives, sentence);
+            report.violation(Invariant::AcknowledgedWriteSurvives, sentence);
         }
     }
 
@@ -535,7 +519,7 @@ impl Monitor {
         counted_replicas: bool,
         report: &mut MonitorReport,
     ) {
-        let Some(versions) = self.observed_entries_by_index.get(index.0 - 1) else { return };
+        let Some(versions) = self.entries_by_index.get(index.0 - 1) else { return };
         let Some(mine) = versions.iter().position(|version| version.is_held_by(node)) else { return };
         let here = &versions[mine];
         if let Some(other) = versions.iter().find(|v| v.committed_in_term.is_some() && v.entry != here.entry)
@@ -544,16 +528,16 @@ impl Monitor {
                 |entry: &Entry| format!("“{}” from term {}", entry.payload.short_label(), entry.term);
             let (own, other) = (describe(&here.entry), describe(&other.entry));
             let sentence = format!("{node} applied {own} at index {index}, but another node applied {other}");
-            report.report_violation(Invariant::StateMachineSafety, sentence);
+            report.violation(Invariant::StateMachineSafety, sentence);
         }
-        report.report_goal_reached_if(
+        report.goal_reached_if(
             counted_replicas && here.entry.term < term,
             Invariant::OldTermEntryCommitObserved,
         );
         if here.committed_in_term.is_none() {
             let mut versions = versions.clone();
             versions[mine].committed_in_term = Some(term);
-            self.observed_entries_by_index.set(index.0 - 1, versions);
+            self.entries_by_index.set(index.0 - 1, versions);
         }
     }
 }
@@ -663,7 +647,7 @@ mod tests {
         let mut other = Log::default();
         other.append(&[Entry {
             term: Term(1),
-            payload: EntryPayload::Members(Configuration::with_first_n_nodes(3)),
+            payload: EntryPayload::Members(Configuration::with_first_nodes(3)),
         }]);
         for (who, log) in [(N1, &members), (N2, &other)] {
             monitor.check_fact(who, &appended(1, 1, 1), Some(log), &mut report);

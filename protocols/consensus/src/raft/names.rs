@@ -5,41 +5,33 @@ use sim::names::Name;
 
 pub(super) const NAMES: &[Name] = with_store_names![
     Name::setting("spares", "Spare nodes"),
-    Name::setting("election_min", "Minimum election timeout")
-        .with_real_system_setting("etcd: --election-timeout"),
+    Name::setting("election_min", "Minimum election timeout").with_equivalent("etcd: --election-timeout"),
     Name::setting("election_max", "Maximum election timeout")
-        .with_real_system_setting("TiKV: raftstore.raft-max-election-timeout-ticks"),
-    Name::setting("heartbeat", "Heartbeat interval").with_real_system_setting("etcd: --heartbeat-interval"),
-    Name::setting("batch", "Entries per AppendEntries")
-        .with_real_system_setting("HashiCorp Raft: MaxAppendEntries"),
-    Name::switch_setting("eager", "Eager replication", "Replication with heartbeats", "Eager replication")
+        .with_equivalent("TiKV: raftstore.raft-max-election-timeout-ticks"),
+    Name::setting("heartbeat", "Heartbeat interval").with_equivalent("etcd: --heartbeat-interval"),
+    Name::setting("batch", "Entries per AppendEntries").with_equivalent("HashiCorp Raft: MaxAppendEntries"),
+    Name::switch("eager", "Eager replication", "Replication with heartbeats", "Eager replication")
         .with_alias("eager_replication"),
-    Name::switch_setting("blocking_fsync", "Blocking fsync", "Non-blocking fsync", "Blocking fsync"),
-    Name::setting("snapshot_every", "Entries between snapshots")
-        .with_real_system_setting("etcd: --snapshot-count"),
+    Name::switch("blocking_fsync", "Blocking fsync", "Non-blocking fsync", "Blocking fsync"),
+    Name::setting("snapshot_every", "Entries between snapshots").with_equivalent("etcd: --snapshot-count"),
     Name::setting("trailing", "Entries kept after a snapshot")
         .with_alias("trailing_logs")
-        .with_real_system_setting("HashiCorp Raft: TrailingLogs"),
-    Name::switch_setting("prevote", "Pre-vote", "Without pre-vote", "With pre-vote")
-        .with_real_system_setting("etcd: --pre-vote"),
-    Name::switch_setting(
+        .with_equivalent("HashiCorp Raft: TrailingLogs"),
+    Name::switch("prevote", "Pre-vote", "Without pre-vote", "With pre-vote")
+        .with_equivalent("etcd: --pre-vote"),
+    Name::switch(
         "parallel_votes",
         "Request votes during fsync",
         "Votes requested after fsync",
         "Votes requested during fsync"
     ),
-    Name::switch_setting("check_quorum", "Quorum check", "Without the quorum check", "With the quorum check")
-        .with_real_system_setting("etcd/raft: CheckQuorum"),
-    Name::switch_setting(
-        "sticky",
-        "Leader stickiness",
-        "Without leader stickiness",
-        "With leader stickiness"
-    )
-    .with_alias("leader_stickiness"),
-    Name::setting("reads", "Read mode").with_real_system_setting("etcd/raft: ReadOnlyOption"),
-    Name::setting_choice("reads=index", "ReadIndex"),
-    Name::setting_choice("reads=lease", "Leader lease"),
+    Name::switch("check_quorum", "Quorum check", "Without the quorum check", "With the quorum check")
+        .with_equivalent("etcd/raft: CheckQuorum"),
+    Name::switch("sticky", "Leader stickiness", "Without leader stickiness", "With leader stickiness")
+        .with_alias("leader_stickiness"),
+    Name::setting("reads", "Read mode").with_equivalent("etcd/raft: ReadOnlyOption"),
+    Name::choice("reads=index", "ReadIndex"),
+    Name::choice("reads=lease", "Leader lease"),
     Name::setting("drift_limit", "Maximum clock drift"),
     Name::setting("churn", "Time between membership changes").with_alias("membership_churn"),
     Name::pothole("ack_before_majority", "Acknowledge after replicating", "Acknowledge before replicating"),
@@ -84,18 +76,17 @@ pub(super) const NAMES: &[Name] = with_store_names![
         .with_alias("one-vote-per-term"),
     Name::guarantee("an acknowledged write survives", "Durability", "Lost write")
         .with_alias("durability")
-        .with_lost_write_detection(),
-    Name::coverage_goal("a leader is replaced", "The leader is replaced"),
-    Name::coverage_goal("a vote is split", "An election ends in a split vote"),
-    Name::coverage_goal("an entry is overwritten", "A log entry is overwritten"),
-    Name::coverage_goal("a snapshot is installed", "A snapshot is installed"),
-    Name::coverage_goal("a member is added", "A node joins the cluster"),
-    Name::coverage_goal("a member is removed", "A node leaves the cluster"),
-    Name::coverage_goal("an older term's entry is committed", "An entry from an earlier term is committed"),
-    Name::coverage_goal("a stale leader is told", "A stale leader steps down")
-        .with_alias("stale-leader-steps-down"),
-    Name::coverage_goal("an unsynced write is lost", "An unsynced write is lost"),
-    Name::coverage_goal("leadership is transferred", "Leadership is transferred"),
+        .detects_lost_writes(),
+    Name::goal("a leader is replaced", "The leader is replaced"),
+    Name::goal("a vote is split", "An election ends in a split vote"),
+    Name::goal("an entry is overwritten", "A log entry is overwritten"),
+    Name::goal("a snapshot is installed", "A snapshot is installed"),
+    Name::goal("a member is added", "A node joins the cluster"),
+    Name::goal("a member is removed", "A node leaves the cluster"),
+    Name::goal("an older term's entry is committed", "An entry from an earlier term is committed"),
+    Name::goal("a stale leader is told", "A stale leader steps down").with_alias("stale-leader-steps-down"),
+    Name::goal("an unsynced write is lost", "An unsynced write is lost"),
+    Name::goal("leadership is transferred", "Leadership is transferred"),
     Name::measure("leaderless", "Time without a leader"),
     Name::measure("failover", "Failover time"),
     Name::measure("elections", "Leaders elected"),
@@ -171,74 +162,71 @@ pub(super) const NAMES: &[Name] = with_store_names![
     Name::byzantine_behaviour("vote-twice", "double voting"),
     Name::byzantine_behaviour("higher-term", "term inflation"),
     Name::byzantine_behaviour("silent", "silence"),
-    Name::lab_command("push", "Add to list", "{who} sends the list append {1}"),
-    Name::lab_command("add", "Add to cluster", "the operator asks the leader to add {who} to the cluster"),
-    Name::lab_command(
+    Name::command("push", "Add to list", "{who} sends the list append {1}"),
+    Name::command("add", "Add to cluster", "the operator asks the leader to add {who} to the cluster"),
+    Name::command(
         "remove",
         "Remove from cluster",
         "the operator asks the leader to remove {who} from the cluster"
     ),
-    Name::lab_command(
+    Name::command(
         "transfer",
         "Transfer leadership",
         "the operator asks the leader to transfer leadership to {who}"
     ),
     // Hashed responses, and hashed reasons for refusing a command. The first pattern that matches is shown.
-    Name::reworded_text("no, it holds {}", "failed, the value is {}"),
-    Name::reworded_text(
+    Name::reworded("no, it holds {}", "failed, the value is {}"),
+    Name::reworded(
         "transfer {}: it does not lead",
         "cannot transfer leadership to {}, because it is not the leader itself"
     ),
-    Name::reworded_text(
+    Name::reworded(
         "transfer {}: it leads already",
         "cannot transfer leadership to {1}, because {1} is already the leader"
     ),
-    Name::reworded_text(
+    Name::reworded(
         "transfer {}: it is not a member",
         "cannot transfer leadership to {1}, because {1} is not a member"
     ),
-    Name::reworded_text(
+    Name::reworded(
         "{} {}: it does not lead",
         "cannot {} {}, because only the leader can change the membership"
     ),
-    Name::reworded_text(
+    Name::reworded(
         "{} {}: it is giving its office away",
         "cannot {} {}, because a leadership transfer is in progress"
     ),
-    Name::reworded_text(
+    Name::reworded(
         "{} {}: the change in entry {} is not committed yet",
         "cannot {} {}, because the membership change at index {} is not committed yet"
     ),
-    Name::reworded_text(
+    Name::reworded(
         "{} {}: no entry of term {} is committed yet",
         "cannot {} {}, because it has not yet committed an entry in term {}"
     ),
-    Name::reworded_text("add {}: it is a member", "cannot add {1}, because {1} is already a member"),
-    Name::reworded_text(
+    Name::reworded("add {}: it is a member", "cannot add {1}, because {1} is already a member"),
+    Name::reworded(
         "add {}: {} is being added",
         "cannot add {}, because another new member, {}, is still catching up"
     ),
-    Name::reworded_text(
+    Name::reworded(
         "add {}: it did not catch up in {} rounds",
         "cannot add {1}, because {1} did not catch up in {2} rounds"
     ),
-    Name::reworded_text("add {}: it is not heard", "cannot add {1}, because {1} is not responding"),
-    Name::reworded_text("remove {}: it is not a member", "cannot remove {1}, because {1} is not a member"),
-    Name::reworded_text(
-        "remove {}: it is the only member",
-        "cannot remove {1}, because {1} is the only member"
-    ),
+    Name::reworded("add {}: it is not heard", "cannot add {1}, because {1} is not responding"),
+    Name::reworded("remove {}: it is not a member", "cannot remove {1}, because {1} is not a member"),
+    Name::reworded("remove {}: it is the only member", "cannot remove {1}, because {1} is the only member"),
     // Cells and field values that goals can match.
-    Name::reworded_text("start", "no-op"),
-    Name::reworded_text("{}, term {}", "index {}, term {}"),
-    Name::reworded_text("needs none", "not needed"),
-    Name::reworded_text("it is a majority by itself", "it is the only voter"),
-    Name::reworded_text("a majority answers it, last at {}", "a majority last responded at {}"),
-    Name::reworded_text(
+    Name::reworded("start", "no-op"),
+    Name::reworded("{}, term {}", "index {}, term {}"),
+    Name::reworded("needs none", "not needed"),
+    Name::reworded("it is a majority by itself", "it is the only voter"),
+    Name::reworded("a majority answers it, last at {}", "a majority last responded at {}"),
+    Name::reworded(
         "no majority has answered since {}, and it steps down only {} after that; nobody told it of a term after {}",
         "it has seen no term higher than {3}, and although no majority has responded since {1}, it waits {2} before stepping down"
     ),
-    Name::reworded_text(
+    Name::reworded(
         "nobody told it of a term after {}; no majority has answered since {}, but with check_quorum off it does not step down for that",
         "it has seen no term higher than {}, and with check_quorum off it does not step down, although no majority has responded since {}"
     ),

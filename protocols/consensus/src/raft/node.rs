@@ -2,7 +2,7 @@
 
 use super::configuration::Configuration;
 use super::durable::{DiskRecord, Durable};
-use super::fact::{BecameFollowerReason, Fact};
+use super::fact::{Fact, FollowerReason};
 use super::log::{Entry, EntryId, EntryPayload, LogIndex, Term};
 use super::message::{Message, MessageBody};
 use super::reads::PendingRead;
@@ -48,9 +48,9 @@ pub struct LeaderState {
     /// The number of the latest heartbeat round.
     pub round: u64,
     /// When each round was sent. Rounds older than the last confirmed one are dropped.
-    pub rounds: VecDeque<(u64, MonotonicAndWallTime)>,
+    pub rounds: VecDeque<(u64, ClockReadings)>,
     /// When the leader lease expires, or `None` if there is no lease to rely on.
-    pub lease: Option<MonotonicAndWallTime>,
+    pub lease: Option<ClockReadings>,
     /// Whether it has sent TimeoutNow. That election bypasses leader stickiness, so no lease is valid for the rest of the term.
     pub lease_given_away: bool,
     /// Reads that wait for a majority to confirm, or for entries to be applied.
@@ -71,7 +71,7 @@ pub struct LeaderState {
 
 /// One instant on both of a node's clocks. Only the monotonic clock is safe for leases.
 #[derive(Clone, Copy, Debug, Serialize)]
-pub struct MonotonicAndWallTime {
+pub struct ClockReadings {
     pub monotonic: Time,
     pub wall: Time,
 }
@@ -171,7 +171,7 @@ impl RaftNode {
     pub fn start(disk: &Durable, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         let (id, settings) = (context.me(), context.settings());
         // A spare needs the initial configuration too, because any snapshot that it takes must record the voters.
-        let initial_configuration = Configuration::with_first_n_nodes(settings.nodes);
+        let initial_configuration = Configuration::with_first_nodes(settings.nodes);
         // With leases, assume that a leader was heard just before the crash, because its lease may still be valid.
         let promised = settings.reads == super::settings::ReadMode::LeaderLease && recovery.starts > 0;
         let last_heard_leader_at = promised.then(|| context.monotonic_time());
@@ -190,13 +190,13 @@ impl RaftNode {
             has_unsynced_writes: false,
             sync_blocking_replication: None,
         };
-        context.assert_or_abort_node(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
+        context.assert_or_abort(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
         if recovery.starts > 0 {
             context.report_fact(Fact::Recovered { last: raft.last_entry_id(), torn: recovery.torn });
         }
         context.report_fact(Fact::Follower {
             term: raft.term(),
-            why: BecameFollowerReason::NodeStarted,
+            why: FollowerReason::NodeStarted,
             led: false,
         });
         raft.reset_election_timer(context);
@@ -234,7 +234,7 @@ impl RaftNode {
                 return self.on_prevote_request(from, message.term, last, context);
             }
             MessageBody::Vote { transfer: false, .. }
-                if self.should_deny_disruptive_vote(from, message.term, context) =>
+                if self.should_deny_vote(from, message.term, context) =>
             {
                 return self.deny_vote(from, message.term, context);
             }
@@ -248,7 +248,7 @@ impl RaftNode {
                 context.rule("term", || {
                     format!("adopts {from}'s term, {theirs}, which is higher than its own, {mine}")
                 });
-                self.become_follower(theirs, BecameFollowerReason::NewerTerm(from), context);
+                self.become_follower(theirs, FollowerReason::NewerTerm(from), context);
             }
             Equal => {}
         }
@@ -314,12 +314,11 @@ impl RaftNode {
     fn accept_leader(&mut self, from: ActorId, context: &mut Context<'_>) -> bool {
         let term = self.term();
         if self.is_leader() {
-            return context.assert_or_abort_node(false, || {
-                format!("{from} also claims to be the leader of term {term}")
-            });
+            return context
+                .assert_or_abort(false, || format!("{from} also claims to be the leader of term {term}"));
         }
         if let Role::PreCandidate(_) | Role::Candidate(_) = self.role {
-            self.become_follower(term, BecameFollowerReason::HeardLeader(from), context);
+            self.become_follower(term, FollowerReason::HeardLeader(from), context);
         }
         if self.known_leader() != Some(from) {
             self.role = Role::Follower { leader: Some(from) };
@@ -333,12 +332,7 @@ impl RaftNode {
     // --- roles ---
 
     /// Becomes a follower in `term`, which is the current term or a newer one (§5.1).
-    pub(super) fn become_follower(
-        &mut self,
-        term: Term,
-        reason: BecameFollowerReason,
-        context: &mut Context<'_>,
-    ) {
+    pub(super) fn become_follower(&mut self, term: Term, reason: FollowerReason, context: &mut Context<'_>) {
         let led = matches!(self.role, Role::Leader(_));
         if term > self.term() {
             self.persist(DiskRecord::Term(term), context);
@@ -548,9 +542,7 @@ impl RaftNode {
             Role::Leader(leader) => {
                 let now = context.monotonic_time();
                 let heard = |node| if node == self.id { now } else { leader.last_heard_at(node) };
-                self.configuration()
-                    .highest_value_reached_by_majority(heard)
-                    .is_some_and(|heard| now.since(heard) < minimum)
+                self.configuration().majority_value(heard).is_some_and(|heard| now.since(heard) < minimum)
             }
             _ => {
                 self.last_heard_leader_at.is_some_and(|heard| context.monotonic_time().since(heard) < minimum)
@@ -563,7 +555,7 @@ impl LeaderState {
     /// When a majority had last responded, on the leader's clock. Returns `None` if the leader is the only voter.
     pub(super) fn majority_last_heard_at(&self, me: ActorId, members: &Configuration) -> Option<Time> {
         let heard = |node| if node == me { Time::MAX } else { self.last_heard_at(node) };
-        members.highest_value_reached_by_majority(heard).filter(|heard| *heard < Time::MAX)
+        members.majority_value(heard).filter(|heard| *heard < Time::MAX)
     }
 
     /// When `node` last responded, or time zero if the leader does not replicate to it.

@@ -2,14 +2,13 @@
 
 use super::settings::{ReadMode, Settings};
 use crate::overrides::{
-    format_enabled_pothole_assignments, format_on_off, format_setting_if_changed, format_span_if_changed,
-    overridden_settings_note,
+    format_enabled_potholes, format_if_changed, format_on_off, format_span_if_changed, overrides_note,
 };
 use sim::Parameters;
 
 pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let (set, used) = (Settings::read(parameters), Settings::of(parameters));
-    let slow_entries = format_enabled_pothole_assignments(&[
+    let slow_entries = format_enabled_potholes(&[
         ("commit_old_terms", set.potholes.commit_old_terms),
         ("early_reconfiguration", set.potholes.unfixed_membership),
     ]);
@@ -18,31 +17,27 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
         format_span_if_changed("election_max", parameters.get_span("election_max"), used.election_max);
     let for_drifting_lease = [
         (set.reads != used.reads).then(|| "reads=lease".to_owned()),
-        format_setting_if_changed(
-            "check_quorum",
-            format_on_off(set.check_quorum),
-            format_on_off(used.check_quorum),
-        ),
+        format_if_changed("check_quorum", format_on_off(set.check_quorum), format_on_off(used.check_quorum)),
         format_span_if_changed("think_time", set.think, used.think),
         format_span_if_changed("timeout", set.timeout, used.timeout),
-        format_setting_if_changed("reads_share", set.reads_share, used.reads_share),
+        format_if_changed("reads_share", set.reads_share, used.reads_share),
     ];
     let for_slow_entries = [
-        format_setting_if_changed("batch", set.batch, used.batch),
+        format_if_changed("batch", set.batch, used.batch),
         format_span_if_changed("membership_churn", set.churn, used.churn),
-        format_setting_if_changed("eager_replication", format_on_off(set.eager), format_on_off(used.eager)),
+        format_if_changed("eager_replication", format_on_off(set.eager), format_on_off(used.eager)),
     ];
     let notes = [
-        overridden_settings_note("the increased election_min setting", [election_max]),
-        overridden_settings_note("lease_under_drift=on", for_drifting_lease),
-        overridden_settings_note(lease, [format_setting_if_changed("leader_stickiness", format_on_off(set.sticky), format_on_off(used.sticky))]),
-        overridden_settings_note(&slow_entries, for_slow_entries),
+        overrides_note("the increased election_min setting", [election_max]),
+        overrides_note("lease_under_drift=on", for_drifting_lease),
+        overrides_note(lease, [format_if_changed("leader_stickiness", format_on_off(set.sticky), format_on_off(used.sticky))]),
+        overrides_note(&slow_entries, for_slow_entries),
         (set.trailing > 0 && set.snapshot_every == 0)
             .then(|| "trailing_logs has no effect with snapshot_every=0, because the run keeps the whole log.".to_owned()),
         (set.heartbeat > used.election_min).then(|| {
             "heartbeat is longer than election_min, so followers can time out while the leader is healthy.".to_owned()
         }),
-        used.workload_mix().warning_if_shares_exceed_total(),
+        used.workload_mix().excess_share_warning(),
     ];
     notes.into_iter().flatten().collect()
 }

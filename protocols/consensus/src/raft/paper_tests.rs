@@ -132,7 +132,7 @@ fn a_node_votes_once_per_term() {
 }
 
 #[test]
-fn leader_stickiness_survives_a_term_change_by_a_late_response() {
+fn stickiness_survives_late_term_change() {
     let mut bench = TestCluster::new(3, &["reads=lease"]);
     bench.run_command("fire n1 election");
     bench.run_command("fire n3 election");
@@ -159,7 +159,7 @@ fn leader_stickiness_survives_a_term_change_by_a_late_response() {
 }
 
 #[test]
-fn a_single_voter_leads_once_its_own_vote_is_durable() {
+fn sole_voter_leads_once_vote_is_durable() {
     let members =
         |who: &[u16]| EntryPayload::Members(Configuration::new(who.iter().map(|number| node_id(*number))));
     for longest in ["40ms", "60ms", "80ms", "100ms"] {
@@ -184,7 +184,7 @@ fn a_single_voter_leads_once_its_own_vote_is_durable() {
 }
 
 #[test]
-fn a_new_servers_snapshot_records_the_configuration() {
+fn new_server_snapshot_has_configuration() {
     let mut bench = TestCluster::new(3, &["spares=1", "snapshot_every=2"]);
     bench.run_command("fire n1 election");
     for act in ["release n1→n2", "release n2→n1", "release c1→n1"] {
@@ -213,10 +213,7 @@ fn a_new_servers_snapshot_records_the_configuration() {
     }
     assert_eq!(bench.node(node_id(4)).commit_index(), LogIndex(2));
     let snapshot = bench.node(node_id(4)).durable_state().snapshot.clone().unwrap();
-    assert_eq!(
-        (snapshot.last.index, &snapshot.members),
-        (LogIndex(2), &Configuration::with_first_n_nodes(3))
-    );
+    assert_eq!((snapshot.last.index, &snapshot.members), (LogIndex(2), &Configuration::with_first_nodes(3)));
 }
 
 #[test]
@@ -354,7 +351,7 @@ fn the_same_vote_twice_is_one_vote() {
 }
 
 #[test]
-fn figure_8_an_old_terms_entry_is_not_committed_by_counting() {
+fn figure_8_old_term_entry_not_committed() {
     for (pothole, expected) in [("off", [0, 0, 3]), ("on", [1, 2, 3])] {
         let set = format!("commit_old_terms={pothole}");
         let mut bench = cluster_with_leader(3, &[1, 2], 3, &[&set]);
@@ -407,7 +404,7 @@ fn a_newer_term_makes_anyone_follow() {
 }
 
 #[test]
-fn a_candidate_follows_a_leader_of_its_term_or_a_later_one() {
+fn candidate_follows_current_leader() {
     for term in [1, 2] {
         let mut bench = TestCluster::new(3, &[]);
         bench.run_command("fire n3 election");
@@ -419,7 +416,7 @@ fn a_candidate_follows_a_leader_of_its_term_or_a_later_one() {
 }
 
 #[test]
-fn an_old_terms_append_is_refused_and_changes_nothing() {
+fn stale_term_append_is_refused() {
     let mut bench = cluster_with_follower(&[1, 2, 3, 3]);
     bench.inject_message(node_id(1), node_id(2), 2, append_entries_message((1, 1), &[2, 2, 2], 4));
     assert_eq!(bench.log_terms(node_id(2)), [1, 2, 3, 3]);
@@ -429,12 +426,12 @@ fn an_old_terms_append_is_refused_and_changes_nothing() {
 
 fn snapshot_message(last: EntryId) -> MessageBody {
     let snapshot =
-        Snapshot { last, members: Configuration::with_first_n_nodes(3), store: KeyValueStore::default() };
+        Snapshot { last, members: Configuration::with_first_nodes(3), store: KeyValueStore::default() };
     MessageBody::Snapshot { snapshot: Arc::new(snapshot), round: 0 }
 }
 
 #[test]
-fn a_snapshot_replaces_what_conflicts_keeps_what_follows_and_an_older_one_is_ignored() {
+fn snapshot_replaces_only_conflicting_entries() {
     let mut bench = cluster_with_follower(&[1, 1, 2, 2]);
     bench.inject_message(node_id(1), node_id(2), 3, snapshot_message(EntryId::new(2, 1)));
     assert_eq!(

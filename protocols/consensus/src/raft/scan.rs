@@ -13,7 +13,7 @@ type Violations = Vec<(Invariant, String)>;
 
 /// The invariants that the current state violates, each with an explanation.
 pub(super) fn find_violations(cluster: &Cluster<'_, RaftStore>) -> Violations {
-    let servers: Vec<(ActorId, &RaftNode)> = cluster.running_actors(Actor::server).collect();
+    let servers: Vec<(ActorId, &RaftNode)> = cluster.running(Actor::server).collect();
     let mut violations = Vec::new();
     for ((a, node_a), (b, node_b)) in unordered_pairs(&servers) {
         if node_a.is_leader() && node_b.is_leader() && node_a.term() == node_b.term() {

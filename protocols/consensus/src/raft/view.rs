@@ -74,28 +74,24 @@ fn describe_server(raft: &RaftNode, view: &mut ActorView) {
         let heard = leader.majority_last_heard_at(raft.id, raft.configuration());
         let answered = heard.map_or_else(|| "not needed".to_owned(), |heard| format!("at {heard}"));
         view.add_field("heard", "last heard from a majority", answered, "");
-        view.add_field(
-            "leads",
-            "reason for remaining leader",
-            explain_why_still_leader(raft, leader, heard),
-            "",
-        );
+        view.add_field("leads", "reason for remaining leader", explain_still_leader(raft, leader, heard), "");
         let matched = leader.progress.iter().map(|(node, progress)| format!("{node} {}", progress.matched));
         view.add_field("matched", "match index", join_with(matched, ", "), "");
         view.add_field("reads", "pending reads", leader.reads.len(), "");
-        view.optional_field("lease", "lease expiry (local clock)", leader.lease.map(|it| it.monotonic), "");
+        view.add_field_if_some(
+            "lease",
+            "lease expiry (local clock)",
+            leader.lease.map(|it| it.monotonic),
+            "",
+        );
         let (successor, joining) = (leader.transfer.map(|it| it.to), leader.joining.map(|it| it.node));
-        view.optional_field("transfer", "transferring leadership to", successor, "transferring");
-        view.optional_field("joining", "node catching up", joining, "catching-up");
+        view.add_field_if_some("transfer", "transferring leadership to", successor, "transferring");
+        view.add_field_if_some("joining", "node catching up", joining, "catching-up");
     }
 }
 
 /// Explains why a leader has not stepped down, whether or not a majority still responds. Times are on the leader's own clock.
-fn explain_why_still_leader(
-    raft: &RaftNode,
-    leader: &LeaderState,
-    majority_heard_at: Option<Time>,
-) -> String {
+fn explain_still_leader(raft: &RaftNode, leader: &LeaderState, majority_heard_at: Option<Time>) -> String {
     let Some(majority_heard_at) = majority_heard_at else { return "it is the only voter".to_owned() };
     let silent = leader.rounds.iter().filter(|(_, sent)| sent.monotonic > majority_heard_at).count();
     let term = raft.term();
@@ -132,18 +128,18 @@ fn status_subtitle(raft: &RaftNode, reachable_count: u16) -> String {
 fn describe_crashed_server(durable: &Durable, view: &mut ActorView) {
     let last = durable.log.last_entry_id();
     view.add_field("term", "term on disk", durable.term, "");
-    view.optional_field("voted", "voted for", durable.vote, "voted");
+    view.add_field_if_some("voted", "voted for", durable.vote, "voted");
     view.add_field("last", "last log entry", format!("index {}, term {}", last.index, last.term), "");
     add_snapshot_field(durable, view);
 }
 
 fn describe_client(client: &Client<RaftClient>, view: &mut ActorView) {
     client.fill_view(view, |request| request.operation.label());
-    view.optional_field("believes", "last known leader", client.memory.leader, "answered");
+    view.add_field_if_some("believes", "last known leader", client.memory.leader, "answered");
 }
 
 /// The strip that shows the logs, one row per node.
-pub(super) fn state_strips(cluster: &Cluster<'_, RaftStore>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, RaftStore>) -> Vec<StatePanel> {
     let mut rows = Vec::new();
     for (id, raft, durable) in cluster.nodes_with_disks(Actor::server) {
         let spare = id.number() > cluster.settings.nodes;
@@ -162,7 +158,7 @@ pub(super) fn state_strips(cluster: &Cluster<'_, RaftStore>) -> Vec<Strip> {
         }
     }
     let legend = "Number and colour show the term. Filled entries are known to be committed.";
-    vec![Strip::cells("Logs", legend, rows)]
+    vec![StatePanel::cells("Logs", legend, rows)]
 }
 
 fn log_row(actor: ActorId, log: &Log, state_of: impl Fn(LogIndex) -> LogCellState) -> LogRow {
@@ -180,5 +176,5 @@ fn log_row(actor: ActorId, log: &Log, state_of: impl Fn(LogIndex) -> LogCellStat
 
 fn add_snapshot_field(durable: &Durable, view: &mut ActorView) {
     let index = durable.snapshot.as_ref().map(|snapshot| snapshot.last.index);
-    view.optional_field("snapshot", "last snapshot index", index, "compacted");
+    view.add_field_if_some("snapshot", "last snapshot index", index, "compacted");
 }

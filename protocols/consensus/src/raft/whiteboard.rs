@@ -6,14 +6,14 @@ use super::node::{RaftNode, Role};
 use super::{Actor, RaftStore};
 use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED};
 use sim::prelude::drawing::*;
-use sim::timeline_data::{ActorTimelineState, RoleCategory};
+use sim::timeline_data::{RoleCategory, TimelineState};
 
 /// The maximum number of log entries shown for each server.
 const MAX_SHOWN_ENTRIES: u64 = 12;
 /// The maximum number of role changes shown for each server.
 const MAX_SHOWN_ROLE_CHANGES: usize = 25;
 /// This many elections in the period shown mean that leadership is unstable.
-const MIN_ELECTIONS_FOR_UNSTABLE_LEADERSHIP: usize = 4;
+const UNSTABLE_ELECTION_COUNT: usize = 4;
 
 /// A server's log, read from its disk if the server is down.
 struct ServerLog<'a> {
@@ -39,7 +39,7 @@ pub(super) fn draw(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>) -> W
         }
     }
     let leaders = cluster
-        .running_actors(Actor::server)
+        .running(Actor::server)
         .map(|(_, live_node)| live_node)
         .filter(|live_node| live_node.is_leader());
     let leader = leaders.max_by_key(|live_node| live_node.term());
@@ -88,7 +88,7 @@ fn logs_panel(past: &TraceSoFar<'_>, servers: &[ServerLog<'_>], leader: Option<&
 fn server_heading(server: &ServerLog<'_>, leader: Option<&RaftNode>) -> DiagramItem {
     let id = server.id;
     let Some(raft) = server.live_node else {
-        return DiagramItem::new(&format!("server {id}\ndown"), ItemStyle::Down).select_on_click(id);
+        return DiagramItem::new(&format!("server {id}\ndown"), ItemStyle::Down).selecting(id);
     };
     let (role, style) = match raft.role() {
         Role::Leader(_) if leader.is_some_and(|newest| newest.term() > raft.term()) => {
@@ -100,7 +100,7 @@ fn server_heading(server: &ServerLog<'_>, leader: Option<&RaftNode>) -> DiagramI
         Role::Follower { .. } if raft.is_voter() => ("follower", ItemStyle::Plain),
         Role::Follower { .. } => ("non-member", ItemStyle::Faint),
     };
-    DiagramItem::new(&format!("{role} {id}\nterm {}", raft.term()), style).select_on_click(id)
+    DiagramItem::new(&format!("{role} {id}\nterm {}", raft.term()), style).selecting(id)
 }
 
 fn log_entry_cell(server: &ServerLog<'_>, index: LogIndex, lost: &[LostEntry]) -> Option<DiagramItem> {
@@ -156,7 +156,7 @@ fn entry_text(payload: &EntryPayload) -> String {
 
 /// The period to show: several election timeouts, extended to include the requests that prove a recent violation.
 fn shown_time_range(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>) -> (Time, Time) {
-    let elapsed = past.violation_time_or_now().since(Time::ZERO);
+    let elapsed = past.focus_time().since(Time::ZERO);
     let (from, to) = past.time_window(
         (cluster.settings.election_max * 10).min(elapsed + Span(elapsed.0 / 5)).max(Span::secs(2)),
     );
@@ -166,12 +166,12 @@ fn shown_time_range(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>) -> 
 
 fn terms_panel(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>, servers: &[ServerLog<'_>]) -> Panel {
     let period = shown_time_range(cluster, past);
-    let mut lanes = LaneDiagram::new(period);
+    let mut lanes = Swimlanes::new(period);
     let mut leaders: Vec<(u64, ActorId)> = Vec::new();
     let mut elections = 0;
     for server in servers {
         for (from, _, state) in recent_role_periods(past, server.id, period) {
-            if let ActorTimelineState::Role(role) = state
+            if let TimelineState::Role(role) = state
                 && role.rank == RoleCategory::Leader
             {
                 leaders.push((role.version, server.id));
@@ -189,7 +189,7 @@ fn terms_panel(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>, servers:
             &format!("{one} and {other} were both elected leader in term {term}."),
             ItemStyle::Violation,
         );
-    } else if elections >= MIN_ELECTIONS_FOR_UNSTABLE_LEADERSHIP && past.violation().is_none() {
+    } else if elections >= UNSTABLE_ELECTION_COUNT && past.violation().is_none() {
         let length = period.1.since(period.0).rounded();
         let text = format!("Leadership is unstable: {elections} leaders were elected in {length}.");
         panel.add_note(&text, ItemStyle::Violation);
@@ -201,7 +201,7 @@ fn recent_role_periods(
     past: &TraceSoFar<'_>,
     server: ActorId,
     period: (Time, Time),
-) -> Vec<(Time, Time, ActorTimelineState)> {
+) -> Vec<(Time, Time, TimelineState)> {
     let mut states = past.actor_states(server, period);
     states.drain(..states.len().saturating_sub(MAX_SHOWN_ROLE_CHANGES));
     states
@@ -220,24 +220,24 @@ fn server_lane(
     leaders: &[(u64, ActorId)],
 ) -> Lane {
     let mut lane =
-        Lane::new(DiagramItem::new(&format!("server {server}"), ItemStyle::Plain).select_on_click(server));
+        Lane::new(DiagramItem::new(&format!("server {server}"), ItemStyle::Plain).selecting(server));
     for (from, to, state) in recent_role_periods(past, server, period) {
         let item = match state {
-            ActorTimelineState::Role(role) if role.rank == RoleCategory::Leader => {
+            TimelineState::Role(role) if role.rank == RoleCategory::Leader => {
                 let term = role.version;
                 let style = other_leader_of_term(leaders, term, server)
                     .map_or(ItemStyle::series_colour_for(term), |_| ItemStyle::Violation);
                 DiagramItem::new(&format!("leader of term {term}"), style)
             }
-            ActorTimelineState::Role(role) => {
+            TimelineState::Role(role) => {
                 let is_long = to.min(period.1).since(from.max(period.0)) * 3 > period.1.since(period.0);
                 let style =
                     if role.rank == RoleCategory::Candidate { ItemStyle::Pending } else { ItemStyle::Faint };
                 let detail = format!("{server} is a {} in term {}.", role.label, role.version);
                 DiagramItem::new(if is_long { role.label } else { "" }, style).tooltip(&detail)
             }
-            ActorTimelineState::Down if to > from => DiagramItem::new("down", ItemStyle::Down),
-            ActorTimelineState::Paused => DiagramItem::new("paused", ItemStyle::Down),
+            TimelineState::Down if to > from => DiagramItem::new("down", ItemStyle::Down),
+            TimelineState::Paused => DiagramItem::new("paused", ItemStyle::Down),
             _ => continue,
         };
         lane.add_bar(from, to, item);
@@ -249,13 +249,11 @@ fn server_lane(
 fn describe_stalled_leader(cluster: &Cluster<'_, RaftStore>, leader: &RaftNode) -> Option<String> {
     let Role::Leader(state) = leader.role() else { return None };
     let silence = cluster
-        .clock_readings(leader.id)?
+        .monotonic_and_wall_time(leader.id)?
         .0
         .since(state.majority_last_heard_at(leader.id, leader.configuration())?);
-    let followers = cluster
-        .running_actors(Actor::server)
-        .filter(|(_, raft)| raft.known_leader() == Some(leader.id))
-        .count();
+    let followers =
+        cluster.running(Actor::server).filter(|(_, raft)| raft.known_leader() == Some(leader.id)).count();
     (silence > cluster.settings.election_max * 3 && followers >= leader.configuration().majority_size()).then(|| {
         format!(
             "The leader, {}, cannot commit, because no majority has responded for {:.1} s. The others still follow it, so \

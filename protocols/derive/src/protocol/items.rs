@@ -218,11 +218,7 @@ impl<'a> ProtocolItemGenerator<'a> {
 
         self.add_forwarding_method("setting_notes", quote!((#parameters) -> Vec<String>), quote!(parameters));
         self.add_forwarding_method("sites", quote!((#settings) -> ::sim::sites::Sites), quote!(settings));
-        self.add_forwarding_method(
-            "cast",
-            quote!((#settings) -> ::sim::roster::ActorRoster),
-            quote!(settings),
-        );
+        self.add_forwarding_method("cast", quote!((#settings) -> ::sim::roster::Roster), quote!(settings));
         self.add_forwarding_method(
             "arrangement",
             quote!((#settings) -> ::sim::lab::ClusterLayout),
@@ -312,7 +308,11 @@ impl<'a> ProtocolItemGenerator<'a> {
         self.add_method("measure", quote!((trace: &::sim::Trace, end: ::sim::Time) -> Vec<f64>), measure);
 
         let cluster = quote!(cluster: &::sim::protocol::Cluster<'_, Self>);
-        self.add_forwarding_method("strips", quote!((#cluster) -> Vec<::sim::view::Strip>), quote!(cluster));
+        self.add_forwarding_method(
+            "strips",
+            quote!((#cluster) -> Vec<::sim::view::StatePanel>),
+            quote!(cluster),
+        );
         if let Some(scan) = options.get("scan") {
             let body = quote! {
                 let violations = IntoIterator::into_iter(#scan(cluster));

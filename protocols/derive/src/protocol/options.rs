@@ -43,7 +43,7 @@ pub const LAB_METADATA_OPTIONS: &[&str] =
 pub const LIST_VALUED_OPTIONS: &[&str] = &["lies", "quick", "quiet", "roles"];
 
 /// The remaining options, which also need a value.
-const REMAINING_OPTIONS_REQUIRING_VALUE: &[&str] = &[
+const OTHER_VALUED_OPTIONS: &[&str] = &[
     "bend",
     "clients",
     "code_words",
@@ -112,13 +112,9 @@ impl Parse for ProtocolOptions {
 
 /// Parses the `= value` after an option's name. Without one, the option takes its conventional value.
 fn parse_option_value(name: &Ident, input: ParseStream<'_>) -> syn::Result<TokenStream> {
-    let mut known = [
-        &standard_layout_option_names(),
-        LAB_METADATA_OPTIONS,
-        LIST_VALUED_OPTIONS,
-        REMAINING_OPTIONS_REQUIRING_VALUE,
-    ]
-    .concat();
+    let mut known =
+        [&standard_layout_option_names(), LAB_METADATA_OPTIONS, LIST_VALUED_OPTIONS, OTHER_VALUED_OPTIONS]
+            .concat();
     if !known.iter().any(|known| name == known) {
         known.sort_unstable();
         let known = known.join(", ");

@@ -4,14 +4,14 @@ use super::message::Message;
 use super::settings::Settings;
 use super::{Context, Fact, Swim, Timer};
 use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, parse_node_id, random_among};
+use sim::client::{Client, OpenRequest, Requests, parse_node, random_among};
 use sim::prelude::*;
 use std::sync::Arc;
 
 /// A job, optionally addressed to a specific member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct JobRequest {
-    pub node: Option<ActorId>,
+    pub target_member: Option<ActorId>,
 }
 
 /// A client's state: the members that the last response listed as alive.
@@ -45,19 +45,19 @@ impl Requests for JobClient {
     fn read(_: &str, args: &[Arc<str>]) -> Result<JobRequest, String> {
         let args: Vec<&str> = args.iter().map(|word| &**word).filter(|word| *word != "at").collect();
         match args[..] {
-            [] => Ok(JobRequest { node: None }),
-            [at] => Ok(JobRequest { node: Some(parse_node_id(at)?) }),
+            [] => Ok(JobRequest { target_member: None }),
+            [at] => Ok(JobRequest { target_member: Some(parse_node(at)?) }),
             _ => Err("expected a command such as “work c1 at n3”".to_owned()),
         }
     }
 
     fn choose(_: &mut Client<Self>, _: &mut Context<'_>) -> Option<JobRequest> {
-        Some(JobRequest { node: None })
+        Some(JobRequest { target_member: None })
     }
 
     fn begin(&mut self, request: &JobRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let nodes = context.settings().nodes;
-        let named = request.node.filter(|node| node.number() <= nodes);
+        let named = request.target_member.filter(|node| node.number() <= nodes);
         let node = named.unwrap_or_else(|| self.pick_live_member(None, context));
         (context.invoke_operation("work", "", [node.into()], "work".to_owned()), node)
     }
@@ -90,7 +90,7 @@ impl Requests for JobClient {
         let Some(open) = client.take_request_if_current(number, context) else { return };
         client.memory.live_members = alive;
         context.report_fact(Fact::Answered { node: from });
-        client.record_response_and_finish_request(open.id, OperationOutcome::Ok, None, from, context);
+        client.complete_request(open.id, OperationOutcome::Ok, None, from, context);
     }
 }
 
@@ -111,7 +111,7 @@ mod tests {
         let n3 = Some(ActorId::node(3));
         assert_eq!(
             (request("at n3"), request("")),
-            (Ok(JobRequest { node: n3 }), Ok(JobRequest { node: None }))
+            (Ok(JobRequest { target_member: n3 }), Ok(JobRequest { target_member: None }))
         );
         for words in ["at c1", "n1 n2", "everybody"] {
             assert!(request(words).is_err(), "{words}");

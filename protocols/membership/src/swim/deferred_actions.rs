@@ -26,7 +26,7 @@ impl Member {
         };
         context.write(write);
         let sync = context.sync();
-        self.actions_awaiting_sync.push_back((sync, action));
+        self.deferred_actions.push_back((sync, action));
     }
 
     pub(super) fn run_deferred(&mut self, action: DeferredAction, context: &mut Context<'_>) {
@@ -45,7 +45,7 @@ impl Member {
                 }
             }
             DeferredAction::SendAck { to, probe } => {
-                let news = self.take_updates_to_piggyback(to, context);
+                let news = self.take_piggyback_updates(to, context);
                 context.send(to, Message::Ack { probe, news });
             }
             DeferredAction::ReplyToReconnect { to } => {

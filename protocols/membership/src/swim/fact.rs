@@ -16,7 +16,7 @@ pub enum Fact {
     #[minor]
     Begins { number: u64 },
     /// A protocol period starts. `alive` counts the live members, including this one, and `phi` is the highest φ among them.
-    #[says("{me} starts a protocol period and considers {} alive", sim::kit::count_with_noun(*alive, "member"))]
+    #[says("{me} starts a protocol period and considers {} alive", sim::kit::pluralize(*alive, "member"))]
     #[minor]
     Looks { alive: u64, phi: u64 },
     #[says("{me} pings {about}")]

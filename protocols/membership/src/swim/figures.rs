@@ -2,7 +2,7 @@
 
 use super::measure::measure;
 use sim::Span;
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 
 const FAILED_PROBES_CURVE_NAME: &str = "unanswered pings";
@@ -19,13 +19,13 @@ sim::figures! {
         published: &[
             ReferenceCurve { name: FAILED_PROBES_CURVE_NAME, points: &[(0.0, 19.0), (1.0, 6.534), (2.0, 2.247), (3.0, 0.773)] },
         ],
-        ours: FigureComputationMethod::Computed { names: &[FAILED_PROBES_CURVE_NAME], parts: 4, part: failed_probe_points },
+        ours: FigureMethod::Computed { names: &[FAILED_PROBES_CURVE_NAME], parts: 4, part: failed_probe_points },
         tolerance: "within 20 %",
     }
 }
 
 /// Measures the percentage of failed probes among eight members on a lossy network. Suspicions never expire in this run.
-fn failed_probe_points(indirect_probes: u32) -> Vec<CurveIndexAndPoint> {
+fn failed_probe_points(indirect_probes: u32) -> Vec<CurvePoint> {
     let measures = Experiment::new(&super::LAB)
         .set(&format!("load=off suspicion=1000 suspicion_min=1000 helpers={indirect_probes}"))
         .command("0s link all loss 10%")

@@ -25,7 +25,7 @@ impl Member {
 
     /// The updates to piggyback on a message to `to`: those in the queue, and the entry for `to` itself if it is suspected or
     /// dead.
-    pub(super) fn take_updates_to_piggyback(
+    pub(super) fn take_piggyback_updates(
         &mut self,
         to: ActorId,
         context: &mut Context<'_>,

@@ -20,7 +20,7 @@ pub struct HeartbeatHistory {
     /// When the current silence began.
     silent_since: Time,
     /// Whether a heartbeat arrived at `silent_since`. Only the time between two heartbeats counts as a gap.
-    last_was_heartbeat: bool,
+    silence_follows_heartbeat: bool,
     /// The recent intervals between heartbeats, in nanoseconds.
     intervals_nanos: VecDeque<u64>,
     /// φ at the last check, rounded down to an integer from 0 to 12.
@@ -29,19 +29,19 @@ pub struct HeartbeatHistory {
 
 impl HeartbeatHistory {
     pub fn new(now: Time) -> Self {
-        Self { silent_since: now, last_was_heartbeat: false, intervals_nanos: VecDeque::new(), phi: 0 }
+        Self { silent_since: now, silence_follows_heartbeat: false, intervals_nanos: VecDeque::new(), phi: 0 }
     }
 
     /// Records a heartbeat. A gap is capped at four periods, or one long silence would excuse all later ones.
     pub fn record_heartbeat(&mut self, now: Time, settings: &Settings) {
-        if self.last_was_heartbeat {
+        if self.silence_follows_heartbeat {
             push_bounded(
                 &mut self.intervals_nanos,
                 now.since(self.silent_since).0.min(settings.period.0 * 4),
                 MAX_INTERVAL_SAMPLES,
             );
         }
-        (self.silent_since, self.last_was_heartbeat) = (now, true);
+        (self.silent_since, self.silence_follows_heartbeat) = (now, true);
     }
 
     /// How long the member has been silent.
@@ -51,7 +51,7 @@ impl HeartbeatHistory {
 
     /// Restarts the silence without recording a gap.
     pub fn reset_silence_timer(&mut self, now: Time) {
-        (self.silent_since, self.last_was_heartbeat) = (now, false);
+        (self.silent_since, self.silence_follows_heartbeat) = (now, false);
     }
 
     /// Whether the member has been silent long enough to be declared dead. With the φ detector, also updates `phi`.

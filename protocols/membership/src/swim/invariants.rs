@@ -22,13 +22,13 @@ pub enum Invariant {
     /// A member that acknowledges a ping has finished the jobs that it received earlier; under disk faults, this requires
     /// check_disk.
     #[always("alive-means-working", only_claimed)]
-    PingAckImpliesJobsFinished,
+    AckImpliesNoStuckJobs,
     /// A member that has crashed is declared dead.
     #[sometimes("a dead member is found")]
-    CorrectDeathDeclarationObserved,
+    CrashDetectionObserved,
     /// A running member is declared dead because it is paused or partitioned, or because its messages were lost.
     #[sometimes("a living member is buried")]
-    FalseDeathDeclarationObserved,
+    WronglyDeclaredDeadObserved,
     /// A member that was declared dead is considered alive again.
     #[sometimes("a member returns")]
     DeadMemberRevivalObserved,
@@ -37,7 +37,7 @@ pub enum Invariant {
     SuspicionRefutationObserved,
     /// A direct ping goes unanswered, but an indirect probe through another member succeeds.
     #[sometimes("others reach a member", when = Fact::Reaches { helped: true, .. })]
-    IndirectProbeSuccessObserved,
+    IndirectAckObserved,
     /// A member notices that it was paused and does not suspect other members because of it.
     #[sometimes("a member notices that it slept", when = Fact::Slept { .. })]
     LocalPauseDetectionObserved,

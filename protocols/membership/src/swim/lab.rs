@@ -22,15 +22,15 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "incarnation",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[CommandSpec::request(
     "work",
     "work c1 at n3",
     "The client sends a job to a member. With “at n3”, it tries that member first.",
 )];
 
 /// Every node is a member, and any member may talk to any other.
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
-    ActorRoster::default().with_actor_kind("member", ActorIcon::Server, &node_ids(1, settings.nodes))
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
+    Roster::default().with_kind("member", ActorIcon::Server, &node_ids(1, settings.nodes))
 }
 
 /// The faults that every guarantee tolerates, and that chaos draws from. A ping that is answered from memory says nothing about
@@ -54,16 +54,16 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         vec![always(Invariant::NoAccusationAfterOwnPause), always(Invariant::NoRevivalByStaleGossip)];
     if settings.detector == FailureDetector::Swim {
         claims.push(always(Invariant::CrashesEventuallyDetected));
-        if acks_require_working_disk(settings) || settings.has_timeouts_above_round_trip() {
+        if acks_require_working_disk(settings) || settings.timeouts_cover_rtt() {
             claims.push(GuaranteeClaim::always(
-                Invariant::PingAckImpliesJobsFinished.name(),
+                Invariant::AckImpliesNoStuckJobs.name(),
                 &fault_model(settings),
             ));
         }
     }
-    if settings.has_timeouts_above_round_trip() {
+    if settings.timeouts_cover_rtt() {
         claims.push(always(Invariant::HealthyMembersRejoin));
-        claims.push(GuaranteeClaim::progress_after_healing(
+        claims.push(GuaranteeClaim::liveness(
             settings.recovery_time_bound(),
             false,
             &ToleratedFaults::standard(),

@@ -10,7 +10,7 @@ sim::measures! {
     let probes = count_facts!(trace, Fact::Pings { .. });
 
     /// Requests completed per second.
-    answered in "1/s" = ResponseStats::of_successes(trace, end).successes_per_second();
+    answered in "1/s" = ResponseStats::from_successes(trace, end).successes_per_second();
     /// The share of probes that got neither a direct nor an indirect ack.
     unanswered in "%" = percent(probes - count_facts!(trace, Fact::Reaches { .. }), probes);
     /// How many times a member suspected another member after its own probe failed.

@@ -60,7 +60,7 @@ pub struct Member {
     /// When the period timer is due, on the local monotonic clock.
     pub(super) period_ends_at: Time,
     pub(super) ping_deadline: Time,
-    pub(super) actions_awaiting_sync: VecDeque<(SyncId, DeferredAction)>,
+    pub(super) deferred_actions: VecDeque<(SyncId, DeferredAction)>,
 }
 
 impl Member {
@@ -131,15 +131,14 @@ impl Member {
             Event::Timer(Timer::ProtocolPeriod) => self.on_period_timer(context),
             Event::Timer(Timer::PingTimeout) => self.on_ping_timeout(context),
             Event::Synced(sync) => {
-                while let Some((_, action)) =
-                    self.actions_awaiting_sync.pop_front_if(|(asked, _)| *asked <= sync)
+                while let Some((_, action)) = self.deferred_actions.pop_front_if(|(asked, _)| *asked <= sync)
                 {
                     self.run_deferred(action, context);
                 }
             }
             // The pending writes may never become durable. Drop their actions, because the senders will retry.
             Event::DiskFailed { .. } => {
-                self.actions_awaiting_sync.clear();
+                self.deferred_actions.clear();
                 context.report_fact(Fact::DiskErrorOccurred);
             }
             Event::Message { from, message } => self.on_message(from, message, context),
@@ -165,7 +164,7 @@ impl Member {
             Message::Ask { probe, about, news } => {
                 self.apply_updates(&news, context);
                 context.rule("ping-req", || format!("pings {about} on behalf of {from}"));
-                let news = self.take_updates_to_piggyback(about, context);
+                let news = self.take_piggyback_updates(about, context);
                 context.send(about, Message::Ping { probe, news });
             }
             Message::Reached { probe, .. } => self.on_ack(probe, true, context),

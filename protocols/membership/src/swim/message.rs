@@ -17,11 +17,11 @@ pub struct ProbeId {
 #[derive(Clone, Debug, Serialize, sim::Message)]
 #[bytes(40)]
 pub enum Message {
-    #[says("{}", label_with_worst_member_status("ping", news))]
+    #[says("{}", label_with_worst_status("ping", news))]
     #[detail("ping for {}'s probe{}", probe.by, describe_gossip(news))]
     #[asks]
     Ping { probe: ProbeId, news: Arc<[MembershipUpdate]> },
-    #[says("{}", label_with_worst_member_status("ack", news))]
+    #[says("{}", label_with_worst_status("ack", news))]
     #[detail("ack for {}'s probe{}", probe.by, describe_gossip(news))]
     Ack { probe: ProbeId, news: Arc<[MembershipUpdate]> },
     /// SWIM's ping-req: asks the receiver to ping `about` on the sender's behalf.
@@ -54,12 +54,12 @@ pub enum Message {
     Work { number: u64 },
     /// A job's result, with the members that the sender considers alive, from which the client picks next time.
     #[says("done")]
-    #[detail("request {number} is done; the sender considers {} alive", sim::kit::join_with_and(alive.iter()))]
+    #[detail("request {number} is done; the sender considers {} alive", sim::kit::join_and(alive.iter()))]
     Done { number: u64, alive: Arc<[ActorId]> },
 }
 
 /// A message's short label: its kind, followed by the most severe piggybacked update if any is not “alive”.
-fn label_with_worst_member_status(kind: &str, updates: &[MembershipUpdate]) -> String {
+fn label_with_worst_status(kind: &str, updates: &[MembershipUpdate]) -> String {
     let worst = updates
         .iter()
         .filter(|updates| updates.word > MemberStatus::Alive)

@@ -17,7 +17,7 @@ struct TrackedPeerStatus {
     /// The highest incarnation at which it has learned that the other member is dead.
     max_dead_incarnation: u64,
     /// The periods that it has run since the other member crashed or restarted, or since its last update about that member.
-    periods_since_status_change: u64,
+    periods_in_status: u64,
 }
 
 /// The monitor's record of one member.
@@ -30,9 +30,9 @@ struct MonitoredMember {
     /// Its unfinished jobs, by client and request number, with their arrival times.
     unfinished_jobs: SortedMap<(ActorId, u64), Time>,
     /// When its disk first made it drop a client's work, since the last fault was injected.
-    first_dropped_job_at: Option<Time>,
+    first_job_dropped_at: Option<Time>,
     /// A member whose ping it has answered since then.
-    peer_acked_since_job_drop: Option<ActorId>,
+    pinger_acked_since_drop: Option<ActorId>,
 }
 
 #[derive(Clone, Debug)]
@@ -65,20 +65,18 @@ impl sim::Monitor<Swim> for Monitor {
             Fact::Looks { .. } => return self.on_period_start(at, actor, report),
 
             Fact::Suspects { about: target, .. } => {
-                self.check_accuser_was_not_paused(actor, format_args!("suspected {target}"), report)
+                self.check_accuser_not_paused(actor, format_args!("suspected {target}"), report)
             }
             Fact::Buries { about: target, .. } => {
-                self.check_accuser_was_not_paused(actor, format_args!("declared {target} dead"), report);
+                self.check_accuser_not_paused(actor, format_args!("declared {target} dead"), report);
                 let up = self.members.get(target).is_some_and(|record| record.is_up);
-                report.report_goal_reached(if up {
-                    Invariant::FalseDeathDeclarationObserved
+                report.goal_reached(if up {
+                    Invariant::WronglyDeclaredDeadObserved
                 } else {
-                    Invariant::CorrectDeathDeclarationObserved
+                    Invariant::CrashDetectionObserved
                 });
             }
-            Fact::Reaches { about: target, .. } => {
-                self.check_acking_member_finished_jobs(at, actor, *target, report)
-            }
+            Fact::Reaches { about: target, .. } => self.check_no_stuck_jobs(at, actor, *target, report),
             _ => {}
         }
         let members = Arc::make_mut(&mut self.members);
@@ -87,7 +85,7 @@ impl sim::Monitor<Swim> for Monitor {
             // A period during which the member was paused does not count.
             Fact::Slept { .. } => {
                 for belief in record.peer_statuses.values_mut() {
-                    belief.periods_since_status_change = belief.periods_since_status_change.saturating_sub(1);
+                    belief.periods_in_status = belief.periods_in_status.saturating_sub(1);
                 }
             }
             Fact::Buries { about: target, number }
@@ -97,25 +95,24 @@ impl sim::Monitor<Swim> for Monitor {
                 *belief = TrackedPeerStatus {
                     is_considered_dead: true,
                     max_dead_incarnation: belief.max_dead_incarnation.max(*number),
-                    periods_since_status_change: 0,
+                    periods_in_status: 0,
                 };
             }
             Fact::HearsSuspect { about: target, number } => {
                 let belief = record.peer_statuses.entry(*target).or_default();
-                report.report_violation_if(*number <= belief.max_dead_incarnation, Invariant::NoRevivalByStaleGossip, || {
+                report.violation_if(*number <= belief.max_dead_incarnation, Invariant::NoRevivalByStaleGossip, || {
 format!(
                         "{actor} changed {target} from dead to suspected at incarnation {number}, although it knew that \
                          {target} had been declared dead at incarnation {}",
                         belief.max_dead_incarnation
                     )
                 });
-                (belief.is_considered_dead, belief.periods_since_status_change) = (false, 0);
+                (belief.is_considered_dead, belief.periods_in_status) = (false, 0);
             }
             Fact::Returns { about: target, number } | Fact::Renews { about: target, number } => {
                 let belief = record.peer_statuses.entry(*target).or_default();
-                report
-                    .report_goal_reached_if(belief.is_considered_dead, Invariant::DeadMemberRevivalObserved);
-                (belief.is_considered_dead, belief.periods_since_status_change) = (false, 0);
+                report.goal_reached_if(belief.is_considered_dead, Invariant::DeadMemberRevivalObserved);
+                (belief.is_considered_dead, belief.periods_in_status) = (false, 0);
                 let needs_higher = self.settings.detector == FailureDetector::Swim;
                 if *number < belief.max_dead_incarnation
                     || (needs_higher && *number == belief.max_dead_incarnation)
@@ -125,7 +122,7 @@ format!(
                          declared dead at incarnation {}",
                         belief.max_dead_incarnation
                     );
-                    report.report_violation(Invariant::NoRevivalByStaleGossip, sentence);
+                    report.violation(Invariant::NoRevivalByStaleGossip, sentence);
                 }
             }
             Fact::Takes { client, number } => {
@@ -136,12 +133,12 @@ format!(
             }
             Fact::DiskErrorOccurred if !record.unfinished_jobs.is_empty() => {
                 record.unfinished_jobs.clear();
-                record.first_dropped_job_at.get_or_insert(at);
-                if let Some(asker) = record.peer_acked_since_job_drop {
+                record.first_job_dropped_at.get_or_insert(at);
+                if let Some(asker) = record.pinger_acked_since_drop {
                     let sentence = format!(
                         "{actor} acknowledged {asker}'s ping, although its failing disk keeps losing clients' jobs"
                     );
-                    report.report_violation(Invariant::PingAckImpliesJobsFinished, sentence);
+                    report.violation(Invariant::AckImpliesNoStuckJobs, sentence);
                 }
             }
             _ => {}
@@ -160,7 +157,7 @@ format!(
         self.health = ClusterHealth::FAULTY;
         // A disk may have recovered and failed again, so its next failure proves nothing about the time before.
         for record in Arc::make_mut(&mut self.members).values_mut() {
-            (record.first_dropped_job_at, record.peer_acked_since_job_drop) = (None, None);
+            (record.first_job_dropped_at, record.pinger_acked_since_drop) = (None, None);
         }
     }
 
@@ -180,7 +177,7 @@ impl Monitor {
             *record = MonitoredMember { is_up, peer_statuses, ..MonitoredMember::default() };
         }
         for record in members.values_mut() {
-            record.peer_statuses.entry(member).or_default().periods_since_status_change = 0;
+            record.peer_statuses.entry(member).or_default().periods_in_status = 0;
         }
     }
 
@@ -195,30 +192,27 @@ impl Monitor {
         let down: SortedSet<ActorId> =
             members.iter().filter(|(_, record)| !record.is_up).map(|(member, _)| *member).collect();
         let Some(record) = members.get_mut(&observer) else { return };
-        record.period_start_local_and_true = Some((report.actor_clock(), at));
+        record.period_start_local_and_true = Some((report.actor_monotonic_time(), at));
         for (target, belief) in record.peer_statuses.iter_mut() {
-            belief.periods_since_status_change += 1;
-            if down.contains(target)
-                && !belief.is_considered_dead
-                && belief.periods_since_status_change > finding
-            {
+            belief.periods_in_status += 1;
+            if down.contains(target) && !belief.is_considered_dead && belief.periods_in_status > finding {
                 let sentence = format!(
                     "{target} crashed {} protocol periods ago, but {observer} still has not declared it dead",
-                    belief.periods_since_status_change
+                    belief.periods_in_status
                 );
-                report.report_violation(Invariant::CrashesEventuallyDetected, sentence);
+                report.violation(Invariant::CrashesEventuallyDetected, sentence);
             }
             if has_settled && belief.is_considered_dead && !down.contains(target) {
                 let sentence = format!(
                     "{observer} still considers {target} dead long after all faults healed, although {target} is running"
                 );
-                report.report_violation(Invariant::HealthyMembersRejoin, sentence);
+                report.violation(Invariant::HealthyMembersRejoin, sentence);
             }
         }
     }
 
     /// Checks that `member` was not paused before an accusation: its period must not have lasted much longer than usual.
-    fn check_accuser_was_not_paused(
+    fn check_accuser_not_paused(
         &self,
         member: ActorId,
         accused_a_member: std::fmt::Arguments<'_>,
@@ -229,18 +223,18 @@ impl Monitor {
         else {
             return;
         };
-        let took = report.actor_clock().since(began);
+        let took = report.actor_monotonic_time().since(began);
         if took > self.settings.period + self.settings.max_timer_delay() {
             let took = took.rounded();
             let sentence = format!(
                 "{member} {accused_a_member} right after its own pause; its last protocol period took {took}"
             );
-            report.report_violation(Invariant::NoAccusationAfterOwnPause, sentence);
+            report.violation(Invariant::NoAccusationAfterOwnPause, sentence);
         }
     }
 
     /// Checks that `target`, which has acknowledged `member`'s ping, has no earlier job that is stuck.
-    fn check_acking_member_finished_jobs(
+    fn check_no_stuck_jobs(
         &mut self,
         at: Time,
         member: ActorId,
@@ -253,8 +247,8 @@ impl Monitor {
             return;
         };
         let Some(record) = Arc::make_mut(&mut self.members).get_mut(&target) else { return };
-        if record.first_dropped_job_at.is_some_and(|since| since < asked) {
-            record.peer_acked_since_job_drop = Some(member);
+        if record.first_job_dropped_at.is_some_and(|since| since < asked) {
+            record.pinger_acked_since_drop = Some(member);
         }
         let is_stuck =
             |since: Time| since < asked && at.since(since) > self.settings.effective_ping_timeout() * 2;
@@ -264,7 +258,7 @@ impl Monitor {
             let sentence = format!(
                 "{target} acknowledged {member}'s ping, although {client}'s job has been stuck there for {waits}"
             );
-            report.report_violation(Invariant::PingAckImpliesJobsFinished, sentence);
+            report.violation(Invariant::AckImpliesNoStuckJobs, sentence);
         }
     }
 }

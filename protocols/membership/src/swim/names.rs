@@ -5,33 +5,28 @@ use sim::names::Name;
 pub(super) const NAMES: &[Name] = &[
     Name::setting("nodes", "Members"),
     Name::setting("detector", "Failure detector"),
-    Name::setting_choice("detector=swim", "SWIM"),
-    Name::setting_choice("detector=timeout", "Heartbeats with a fixed timeout"),
-    Name::setting_choice("detector=phi", "φ accrual"),
-    Name::setting("period", "Protocol period").with_real_system_setting("memberlist: ProbeInterval"),
+    Name::choice("detector=swim", "SWIM"),
+    Name::choice("detector=timeout", "Heartbeats with a fixed timeout"),
+    Name::choice("detector=phi", "φ accrual"),
+    Name::setting("period", "Protocol period").with_equivalent("memberlist: ProbeInterval"),
     Name::setting("patience", "Ping timeout")
         .with_alias("ping_timeout")
-        .with_real_system_setting("memberlist: ProbeTimeout"),
+        .with_equivalent("memberlist: ProbeTimeout"),
     Name::setting("helpers", "Indirect probes")
         .with_alias("indirect_probes")
-        .with_real_system_setting("memberlist: IndirectChecks"),
+        .with_equivalent("memberlist: IndirectChecks"),
     Name::setting("suspicion", "Maximum suspicion timeout")
         .with_alias("suspicion_max")
-        .with_real_system_setting("memberlist: SuspicionMaxTimeoutMult, as a multiple of the minimum"),
+        .with_equivalent("memberlist: SuspicionMaxTimeoutMult, as a multiple of the minimum"),
     Name::setting("suspicion_min", "Minimum suspicion timeout")
-        .with_real_system_setting("memberlist: SuspicionMult, which is scaled by cluster size"),
+        .with_equivalent("memberlist: SuspicionMult, which is scaled by cluster size"),
     Name::setting("silence", "Heartbeat timeout").with_alias("heartbeat_timeout"),
     Name::setting("phi", "φ threshold")
         .with_alias("phi_threshold")
-        .with_real_system_setting("Cassandra: phi_convict_threshold"),
+        .with_equivalent("Cassandra: phi_convict_threshold"),
     Name::setting("acceptable_pause", "Acceptable heartbeat pause")
-        .with_real_system_setting("Akka: acceptable-heartbeat-pause"),
-    Name::switch_setting(
-        "check_disk",
-        "Disk check before each ack",
-        "Without the disk check",
-        "With the disk check",
-    ),
+        .with_equivalent("Akka: acceptable-heartbeat-pause"),
+    Name::switch("check_disk", "Disk check before each ack", "Without the disk check", "With the disk check"),
     Name::pothole("judge_after_pause", "With pause detection", "Without pause detection")
         .with_alias("suspect_after_pause"),
     Name::pothole("never_call_the_dead", "With reconnection attempts", "Without reconnection attempts")
@@ -52,17 +47,14 @@ pub(super) const NAMES: &[Name] = &[
         .with_alias("eventual-accuracy"),
     Name::guarantee("alive-means-working", "Meaningful health checks", "Undetected gray failure")
         .with_alias("no-gray-failure"),
-    Name::coverage_goal("a dead member is found", "A crash is detected"),
-    Name::coverage_goal("a living member is buried", "A running member is declared dead")
-        .with_alias("false-positive"),
-    Name::coverage_goal("a member returns", "A member rejoins after being declared dead"),
-    Name::coverage_goal("an accused member answers", "A member refutes a suspicion")
-        .with_alias("suspicion-refuted"),
-    Name::coverage_goal("others reach a member", "An indirect probe succeeds")
-        .with_alias("indirect-probe-succeeds"),
-    Name::coverage_goal("a member notices that it slept", "A member detects its own pause")
+    Name::goal("a dead member is found", "A crash is detected"),
+    Name::goal("a living member is buried", "A running member is declared dead").with_alias("false-positive"),
+    Name::goal("a member returns", "A member rejoins after being declared dead"),
+    Name::goal("an accused member answers", "A member refutes a suspicion").with_alias("suspicion-refuted"),
+    Name::goal("others reach a member", "An indirect probe succeeds").with_alias("indirect-probe-succeeds"),
+    Name::goal("a member notices that it slept", "A member detects its own pause")
         .with_alias("pause-detected"),
-    Name::coverage_goal("a client gives up", "A client gives up"),
+    Name::goal("a client gives up", "A client gives up"),
     Name::measure("unanswered", "Failed probes").with_alias("failed_probes"),
     Name::measure("suspicions", "Suspicions raised"),
     Name::measure("burials", "Members declared dead").with_alias("declared_dead"),
@@ -107,11 +99,11 @@ pub(super) const NAMES: &[Name] = &[
     Name::state_panel("Who believes what", "Membership lists"),
     Name::timer("period", "protocol-period"),
     Name::timer("patience", "ping-timeout").with_alias("ping-timeout"),
-    Name::lab_command(
+    Name::command(
         "work",
         "Send a job",
         "{who} sends a job to {2} | {who} sends a job to {1} | {who} sends a job",
     ),
     // Legends of figures and charts.
-    Name::reworded_text("given up", "failed or timed out"),
+    Name::reworded("given up", "failed or timed out"),
 ];

@@ -6,7 +6,7 @@ use super::member_status::MemberStatus;
 use super::message::{Message, ProbeId};
 use super::settings::FailureDetector;
 use super::{Context, Fact, Timer};
-use sim::kit::join_with_and;
+use sim::kit::join_and;
 use sim::{ActorId, Span};
 
 impl Member {
@@ -42,7 +42,7 @@ impl Member {
         context.report_fact(Fact::Looks { alive: self.live_members(me).len() as u64, phi: self.max_phi() });
         if let Some(probe_number) = self.pending_incarnation
             && !self
-                .actions_awaiting_sync
+                .deferred_actions
                 .iter()
                 .any(|(_, action)| matches!(action, DeferredAction::AdoptIncarnation(_)))
         {
@@ -65,7 +65,7 @@ impl Member {
             Some(_) => format!("pings {target} again, because its own pause interrupted the last probe"),
             None => format!("pings {target}, the next member in its shuffled list"),
         });
-        let news = self.take_updates_to_piggyback(target, context);
+        let news = self.take_piggyback_updates(target, context);
         context.send(target, Message::Ping { probe: ProbeId { by: me, number: probe_number }, news });
         self.ping_deadline = context.monotonic_time() + wait;
         context.set_timer(Timer::PingTimeout, wait);
@@ -112,11 +112,11 @@ impl Member {
         context.report_fact(Fact::AsksOthers { about: target });
         let wait = context.settings().effective_ping_timeout();
         context.rule("indirect", || {
-            format!("asks {} to ping {target}, because no ack arrived within {wait}", join_with_and(&helpers))
+            format!("asks {} to ping {target}, because no ack arrived within {wait}", join_and(&helpers))
         });
         for helper in helpers {
             let probe = ProbeId { by: context.me(), number: probe_number };
-            let news = self.take_updates_to_piggyback(helper, context);
+            let news = self.take_piggyback_updates(helper, context);
             context.send(helper, Message::Ask { probe, about: target, news });
         }
     }

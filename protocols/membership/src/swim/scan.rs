@@ -10,7 +10,7 @@ use sim::protocol::Cluster;
 pub(super) fn find_violations(cluster: &Cluster<'_, Swim>) -> impl Iterator<Item = (Invariant, String)> {
     // A heartbeat revives its sender at the same incarnation. SWIM needs a higher one.
     let margin = u64::from(cluster.settings.detector == FailureDetector::Swim);
-    cluster.running_actors(Actor::member).flat_map(move |(id, member)| {
+    cluster.running(Actor::member).flat_map(move |(id, member)| {
         member.membership().filter_map(move |(about, belief)| {
             let died = belief
                 .died

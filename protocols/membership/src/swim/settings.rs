@@ -103,7 +103,7 @@ pub struct Potholes {
     pub old_news_revives: bool,
     /// A ping reply is trusted as proof that the member can work even if its disk fails, but the reply never touches the disk
     /// (this overrides check_disk). Replying from memory is normal in SWIM; the bug is using it as a health check.
-    #[breaks("Ping used as a health check", Invariant::PingAckImpliesJobsFinished)]
+    #[breaks("Ping used as a health check", Invariant::AckImpliesNoStuckJobs)]
     pub ack_without_work: bool,
 }
 
@@ -141,10 +141,9 @@ impl Settings {
     /// The suspicion timeout in periods, if `others` further members confirm the suspicion. As in Lifeguard, it falls from the
     /// maximum to the minimum in proportion to log(others + 1) / log 4.
     pub fn suspicion_timeout_periods(&self, confirmations: usize) -> u64 {
-        const SUSPICION_REDUCTION_BASIS_POINTS: [u64; 4] = [0, 5_000, 7_925, 10_000];
+        const SUSPICION_REDUCTION_BPS: [u64; 4] = [0, 5_000, 7_925, 10_000];
         let min = self.suspicion_min.min(self.suspicion);
-        self.suspicion
-            - (self.suspicion - min) * SUSPICION_REDUCTION_BASIS_POINTS[confirmations.min(3)] / 10_000
+        self.suspicion - (self.suspicion - min) * SUSPICION_REDUCTION_BPS[confirmations.min(3)] / 10_000
     }
 
     /// The maximum number of periods that a running member needs to detect a crash. The crashed member may be probed last in
@@ -159,7 +158,7 @@ impl Settings {
     }
 
     /// Whether the timeouts are long enough that replies arrive in time when there are no faults.
-    pub fn has_timeouts_above_round_trip(&self) -> bool {
+    pub fn timeouts_cover_rtt(&self) -> bool {
         let (once, period) = (self.max_round_trip(), self.period);
         let heard = match self.detector {
             FailureDetector::Swim => {

@@ -5,7 +5,7 @@ use super::member::{Member, ProbeAttempt};
 use super::member_status::{MemberStatus, MembershipEntry, MembershipUpdate, MembershipUpdateEffect};
 use super::settings::{FailureDetector, Settings};
 use super::{Context, Fact};
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::{ActorId, Span};
 
 /// The maximum number of missed periods that the `judge_after_pause` pothole replays.
@@ -72,10 +72,10 @@ impl Member {
             let reason = match detector {
                 FailureDetector::Swim => {
                     let (since, accusers) = belief.suspicion_start_and_count();
-                    let waited = count_with_noun(self.completed_periods - since, "period");
+                    let waited = pluralize(self.completed_periods - since, "period");
                     format!(
                         "it has not refuted a suspicion by {} within {waited}",
-                        count_with_noun(accusers, "member")
+                        pluralize(accusers, "member")
                     )
                 }
                 FailureDetector::FixedTimeout => format!(

@@ -7,7 +7,7 @@ use super::member::Member;
 use super::member_status::MemberStatus;
 use super::{Actor, Durable, Swim, fact};
 use sim::kit::inspector::*;
-use sim::kit::{join_with, join_with_and};
+use sim::kit::{join_and, join_with};
 
 pub(super) fn describe_actor(actor: ActorId, state: Option<&Actor>, durable: &Durable, view: &mut ActorView) {
     match state {
@@ -41,10 +41,10 @@ fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
     };
     view.subline = match (&suspects[..], &dead[..]) {
         ([], []) => "Suspects no other member".to_owned(),
-        ([], dead) => format!("Considers {} dead", join_with_and(dead)),
-        (suspects, []) => format!("Suspects {}", join_with_and(suspects)),
+        ([], dead) => format!("Considers {} dead", join_and(dead)),
+        (suspects, []) => format!("Suspects {}", join_and(suspects)),
         (suspects, dead) => {
-            format!("Suspects {}; considers {} dead", join_with_and(suspects), join_with_and(dead))
+            format!("Suspects {}; considers {} dead", join_and(suspects), join_and(dead))
         }
     };
     view.add_field("alive", "live members", join_with(&alive, " "), "returns");
@@ -55,7 +55,7 @@ fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
         view.add_field("dead", "dead members", join_with(&dead, " "), "buries");
     }
     view.add_field("number", "incarnation", member.incarnation(), "refutes");
-    view.optional_field("pinged", "waiting for an ack from", member.awaited_probe_target(), "pings");
+    view.add_field_if_some("pinged", "waiting for an ack from", member.awaited_probe_target(), "pings");
     let phis: Vec<String> = member
         .phi_by_member()
         .filter(|(_, phi)| *phi > 0)
@@ -67,7 +67,7 @@ fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
 }
 
 /// A table with one row for each member's list and one column for each member listed.
-pub(super) fn state_strips(cluster: &Cluster<'_, Swim>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, Swim>) -> Vec<StatePanel> {
     let all: Vec<ActorId> = cluster.settings.member_ids().collect();
     let status_of =
         |actor: ActorId, about: ActorId| Some(cluster.actor_state(actor)?.member()?.status_of(about));
@@ -90,7 +90,7 @@ pub(super) fn state_strips(cluster: &Cluster<'_, Swim>) -> Vec<Strip> {
         };
         let subject = if actor == about { "itself".to_owned() } else { about.to_string() };
         TableEntry::new(format!("{word} {number}"))
-            .with_emphasis(tone)
+            .emphasised(tone)
             .with_tooltip(format!("{actor} lists {subject} as {word}, with incarnation {number}"))
     };
     let rows = all.iter().map(|actor| {
@@ -99,5 +99,5 @@ pub(super) fn state_strips(cluster: &Cluster<'_, Swim>) -> Vec<Strip> {
     });
     let legend = "Each row is one member's view of the cluster, with incarnation numbers. Outlined entries differ from \
         the majority.";
-    vec![Strip::table("Who believes what", legend, &all, rows)]
+    vec![StatePanel::table("Who believes what", legend, &all, rows)]
 }

@@ -4,9 +4,9 @@ use super::invariants::Invariant;
 use super::member_status::MemberStatus;
 use super::settings::FailureDetector;
 use super::{Actor, Fact, Swim};
-use sim::kit::{count_with_noun, join_with_and};
+use sim::kit::{join_and, pluralize};
 use sim::prelude::drawing::*;
-use sim::timeline_data::ActorTimelineState;
+use sim::timeline_data::TimelineState;
 
 /// How many protocol periods the history of verdicts covers.
 const SHOWN_PROTOCOL_PERIODS: u64 = 40;
@@ -65,7 +65,7 @@ fn status_matrix_panel(
     let crash_is_overdue = is_showing_violation_of(past, Invariant::CrashesEventuallyDetected);
     for (member, own_state) in members.clone().zip(&truth) {
         let mut row = GridRow::new(
-            DiagramItem::new(&format!("member {member}"), state_style(own_state)).select_on_click(member),
+            DiagramItem::new(&format!("member {member}"), state_style(own_state)).selecting(member),
         );
         for (about, actual) in members.clone().zip(&truth) {
             let Some(state) = cluster.actor_state(member).and_then(Actor::member) else { break };
@@ -96,12 +96,12 @@ fn status_matrix_panel(
     Panel::new("Membership lists: who believes what", Diagram::Grid(grid)).with_note(&note, style)
 }
 
-fn member_lanes(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>, period: (Time, Time)) -> LaneDiagram {
+fn member_lanes(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>, period: (Time, Time)) -> Swimlanes {
     let lanes = cluster
         .settings
         .member_ids()
         .map(|member| past.lane_with_downtime(&format!("member {member}"), member, period));
-    LaneDiagram { lanes: lanes.collect(), ..LaneDiagram::new(period) }
+    Swimlanes { lanes: lanes.collect(), ..Swimlanes::new(period) }
 }
 
 fn lane_index(member: ActorId) -> usize {
@@ -131,17 +131,17 @@ fn probes_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Panel {
 }
 
 /// The timeline of suspicions, failure verdicts and refutations, with a description of any violation among those events.
-fn suspicion_timeline(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> (LaneDiagram, Option<String>) {
+fn suspicion_timeline(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> (Swimlanes, Option<String>) {
     let period = past.time_window(cluster.settings.period * SHOWN_PROTOCOL_PERIODS);
     let mut lanes = member_lanes(cluster, past, period);
     let mut note = None;
     let facts = past.facts::<Fact>(period);
     for (at, member, fact) in facts.clone() {
         let Some(lane) = lanes.lanes.get_mut(lane_index(member)) else { continue };
-        let blames_others = at == past.violation_time_or_now()
-            && is_showing_violation_of(past, Invariant::NoAccusationAfterOwnPause);
-        let revives = at == past.violation_time_or_now()
-            && is_showing_violation_of(past, Invariant::NoRevivalByStaleGossip);
+        let blames_others =
+            at == past.focus_time() && is_showing_violation_of(past, Invariant::NoAccusationAfterOwnPause);
+        let revives =
+            at == past.focus_time() && is_showing_violation_of(past, Invariant::NoRevivalByStaleGossip);
         let (text, style) = match fact {
             Fact::Suspects { about, .. } | Fact::Buries { about, .. } if blames_others => {
                 if note.is_some() {
@@ -150,9 +150,7 @@ fn suspicion_timeline(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> (La
                 let dead = members_declared_dead_by(past, member);
                 let (label, verdict) = match dead.len() {
                     0 => (format!("suspects {about}"), format!("suspected {about}")),
-                    count => {
-                        (format!("declares {count} dead"), format!("declared {} dead", join_with_and(&dead)))
-                    }
+                    count => (format!("declares {count} dead"), format!("declared {} dead", join_and(&dead))),
                 };
                 note =
                     Some(format!("{member} mistook its own pause for silence from others, and {verdict}."));
@@ -187,8 +185,8 @@ fn suspicion_timeline(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> (La
 }
 
 /// Adds one lane for network partitions, as the member with the longest one saw them. A bar in every lane would not fit.
-fn with_partition_lane(past: &TraceSoFar<'_>, mut lanes: LaneDiagram) -> LaneDiagram {
-    let mut blocked = LaneDiagram::new((lanes.start_time, lanes.end_time));
+fn with_partition_lane(past: &TraceSoFar<'_>, mut lanes: Swimlanes) -> Swimlanes {
+    let mut blocked = Swimlanes::new((lanes.start_time, lanes.end_time));
     blocked.lanes.extend(lanes.lanes.iter().map(|lane| Lane::new(lane.heading.clone())));
     past.add_partition_bars(&mut blocked);
     let duration = |lane: &Lane| lane.bars.iter().map(|bar| bar.to.since(bar.from).0).sum::<u64>();
@@ -215,10 +213,8 @@ fn members_declared_dead_by(past: &TraceSoFar<'_>, member: ActorId) -> Vec<Actor
         Fact::Buries { about, .. } if actor == member => Some(*about),
         _ => None,
     };
-    let mut dead: Vec<ActorId> = past
-        .facts((past.violation_time_or_now(), past.violation_time_or_now()))
-        .filter_map(verdict)
-        .collect();
+    let mut dead: Vec<ActorId> =
+        past.facts((past.focus_time(), past.focus_time())).filter_map(verdict).collect();
     dead.sort_unstable();
     dead
 }
@@ -227,7 +223,7 @@ fn members_declared_dead_by(past: &TraceSoFar<'_>, member: ActorId) -> Vec<Actor
 fn add_disk_stall_bars(
     cluster: &Cluster<'_, Swim>,
     past: &TraceSoFar<'_>,
-    lanes: &mut LaneDiagram,
+    lanes: &mut Swimlanes,
 ) -> Option<String> {
     let period = (lanes.start_time, lanes.end_time);
     let facts = past.facts::<Fact>(period);
@@ -250,12 +246,11 @@ fn add_disk_stall_bars(
     for (member, from, end) in stalls {
         let to = end.unwrap_or(past.now());
         let states = past.actor_states(member, (from, to));
-        let stopped = states
-            .iter()
-            .find(|(.., state)| matches!(state, ActorTimelineState::Down | ActorTimelineState::Paused));
+        let stopped =
+            states.iter().find(|(.., state)| matches!(state, TimelineState::Down | TimelineState::Paused));
         let to = stopped.map_or(to, |(since, ..)| *since);
-        let is_gray = is_showing_violation_of(past, Invariant::PingAckImpliesJobsFinished)
-            && (from..=to).contains(&past.violation_time_or_now());
+        let is_gray = is_showing_violation_of(past, Invariant::AckImpliesNoStuckJobs)
+            && (from..=to).contains(&past.focus_time());
         let lane = lanes.lanes.get_mut(lane_index(member))?;
         if is_gray || is_long(from, to) {
             let style = if is_gray { ItemStyle::Violation } else { ItemStyle::Down };
@@ -273,7 +268,7 @@ fn add_disk_stall_bars(
             note = Some(format!(
                 "Gray failure: {member} could not finish a job for {:.1} s, but it acknowledged {} and so appeared healthy.",
                 to.since(from).seconds(),
-                count_with_noun(acks.len() as u64, "ping")
+                pluralize(acks.len() as u64, "ping")
             ));
         }
     }

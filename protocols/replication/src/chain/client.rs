@@ -3,12 +3,10 @@
 use super::message::{ClientOperation, ClientResponse, Message};
 use super::settings::{DEFAULT_KEY, ReadPolicy, Settings};
 use super::write_log::WriteId;
-use super::{Chain, Context, Fact, Timer};
+use super::{ChainLab, Context, Fact, Timer};
 use crate::arguments::{parse_key_value, require_non_empty, split_off_target_node};
 use serde::Serialize;
-use sim::client::{
-    Client, LeaderSearch, OpenRequest, Requests, UniqueValueGenerator, next_node, random_node,
-};
+use sim::client::{Client, LeaderSearch, OpenRequest, Requests, UniqueValues, next_node, random_node};
 use sim::rand::RngExt;
 use sim::timeline_data::{OperationOutcome, ToValue};
 use sim::{ActorId, Message as _, OperationId, Span};
@@ -18,7 +16,7 @@ pub(crate) use sim::client::key_value_operation_to_command as to_user_command;
 
 /// A client request. If `only` is set, the request goes to that node and no other.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Request {
+pub struct ClientRequest {
     /// The read or write to perform.
     pub ask: ClientOperation,
     pub only: Option<ActorId>,
@@ -32,23 +30,23 @@ pub struct ClientState {
     /// The server that served the client's latest read. It is reused when only the tail or primary serves reads.
     last_read_server: Option<ActorId>,
     leader_search: LeaderSearch,
-    value_generator: UniqueValueGenerator,
+    value_generator: UniqueValues,
     /// The client's latest acknowledged write.
     pub wrote: WriteId,
 }
 
 impl Requests for ClientState {
-    type Protocol = Chain;
-    type Request = Request;
+    type Protocol = ChainLab;
+    type Request = ClientRequest;
 
     sim::default_pacing!(Timer, Settings);
 
-    fn read(verb: &str, arguments: &[Arc<str>]) -> Result<Request, String> {
+    fn read(verb: &str, arguments: &[Arc<str>]) -> Result<ClientRequest, String> {
         parse_request(verb, arguments)
     }
 
     /// Picks a random request. Every write has a unique value, which makes histories easy to check.
-    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<Request> {
+    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<ClientRequest> {
         let (mut draw, settings) = (context.new_rng(), context.settings());
         let (kind, key) = (draw.random_range(0..100), draw.random_range(0..u64::from(settings.keys)));
         let key: Arc<str> = settings.workload_key(key).into();
@@ -60,10 +58,10 @@ impl Requests for ClientState {
                 value: client.memory.value_generator.next_value(context.me(), settings.clients),
             }
         };
-        Some(Request { ask, only: None })
+        Some(ClientRequest { ask, only: None })
     }
 
-    fn begin(&mut self, request: &Request, context: &mut Context<'_>) -> (OperationId, ActorId) {
+    fn begin(&mut self, request: &ClientRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let (function, input, known) = match &request.ask {
             ClientOperation::Get { .. } if context.settings().reads == ReadPolicy::AnyReplica => {
                 ("read", None, None)
@@ -82,7 +80,7 @@ impl Requests for ClientState {
     /// Sends the pending request. A retry goes to the next server, unless the request is pinned to one node.
     fn send(
         &mut self,
-        pending: &mut OpenRequest<Request>,
+        pending: &mut OpenRequest<ClientRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -95,7 +93,7 @@ impl Requests for ClientState {
             context.rule("request", || {
                 format!("tries {}, because it got no result before its timeout", pending.node)
             });
-        } else if !self.leader_search.is_redirected() {
+        } else if !self.leader_search.was_redirected() {
             context.report_fact(Fact::Asked { text, node: pending.node });
         }
         let message = Message::Request { number: pending.number, ask: pending.request.ask.clone() };
@@ -103,7 +101,7 @@ impl Requests for ClientState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, pending: &OpenRequest<Request>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &OpenRequest<ClientRequest>, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.ask.label().into() });
         (self.last_write_server, self.last_read_server) = (None, None);
     }
@@ -132,12 +130,12 @@ impl Requests for ClientState {
             ClientResponse::Elsewhere(_) => return,
         };
         context.report_fact(Fact::Answered { text, answer: answer_label, node: from, wrote });
-        client.record_response_and_finish_request(pending.id, OperationOutcome::Ok, output, from, context);
+        client.complete_request(pending.id, OperationOutcome::Ok, output, from, context);
     }
 }
 
 /// Parses a command's arguments: `list=milk` or `x`, optionally followed by `to n1`.
-pub(crate) fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<Request, String> {
+pub(crate) fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<ClientRequest, String> {
     let (arguments, only) = split_off_target_node(arguments)?;
     let ask = match (verb, arguments) {
         ("get", []) => ClientOperation::Get { key: DEFAULT_KEY.into() },
@@ -148,23 +146,23 @@ pub(crate) fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<Reques
         }
         _ => return Err("expected one KEY=VALUE, as in “put c1 list=milk”".to_owned()),
     };
-    Ok(Request { ask, only })
+    Ok(ClientRequest { ask, only })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn request(verb: &str, words: &str) -> Result<Request, String> {
+    fn request(verb: &str, words: &str) -> Result<ClientRequest, String> {
         parse_request(verb, &words.split_whitespace().map(Into::into).collect::<Vec<_>>())
     }
 
     #[test]
     fn manual_requests_are_parsed() {
         let put = ClientOperation::Put { key: "x".into(), value: "1".into() };
-        assert_eq!(request("put", "x=1"), Ok(Request { ask: put, only: None }));
+        assert_eq!(request("put", "x=1"), Ok(ClientRequest { ask: put, only: None }));
         let get = ClientOperation::Get { key: DEFAULT_KEY.into() };
-        assert_eq!(request("get", "to n2"), Ok(Request { ask: get, only: Some(ActorId::node(2)) }));
+        assert_eq!(request("get", "to n2"), Ok(ClientRequest { ask: get, only: Some(ActorId::node(2)) }));
     }
 
     #[test]

@@ -29,43 +29,43 @@ impl ChainConfig {
     }
 
     /// Returns the server that decides which writes are committed: the tail, or the primary.
-    pub fn tail_or_primary(&self, topology: Copies) -> Option<ActorId> {
+    pub fn tail_or_primary(&self, topology: Topology) -> Option<ActorId> {
         match topology {
-            Copies::Chain => self.members.last().copied(),
-            Copies::PrimaryBackup => self.head_or_primary(),
+            Topology::Chain => self.members.last().copied(),
+            Topology::PrimaryBackup => self.head_or_primary(),
         }
     }
 
     /// Returns the servers that `node` forwards writes to.
-    pub fn downstream_of(&self, node: ActorId, topology: Copies) -> &[ActorId] {
+    pub fn downstream_of(&self, node: ActorId, topology: Topology) -> &[ActorId] {
         let Some(index) = self.members.iter().position(|member| *member == node) else { return &[] };
         match topology {
-            Copies::Chain => self.members.get(index + 1..index + 2).unwrap_or_default(),
-            Copies::PrimaryBackup if index == 0 => &self.members[1..],
-            Copies::PrimaryBackup => &[],
+            Topology::Chain => self.members.get(index + 1..index + 2).unwrap_or_default(),
+            Topology::PrimaryBackup if index == 0 => &self.members[1..],
+            Topology::PrimaryBackup => &[],
         }
     }
 
     /// Returns the server that `node` receives writes from.
-    pub fn upstream_of(&self, node: ActorId, topology: Copies) -> Option<ActorId> {
+    pub fn upstream_of(&self, node: ActorId, topology: Topology) -> Option<ActorId> {
         let index = self.members.iter().position(|member| *member == node)?.checked_sub(1)?;
         match topology {
-            Copies::Chain => self.members.get(index).copied(),
-            Copies::PrimaryBackup => self.head_or_primary(),
+            Topology::Chain => self.members.get(index).copied(),
+            Topology::PrimaryBackup => self.head_or_primary(),
         }
     }
 
-    pub fn role_of(&self, node: ActorId, topology: Copies) -> ReplicaRole {
+    pub fn role_of(&self, node: ActorId, topology: Topology) -> ReplicaRole {
         let Some(index) = self.members.iter().position(|member| *member == node) else {
             return ReplicaRole::Removed;
         };
         match (topology, index) {
             _ if self.members.len() == 1 => ReplicaRole::OnlyReplica,
-            (Copies::Chain, 0) => ReplicaRole::Head,
-            (Copies::Chain, _) if index + 1 == self.members.len() => ReplicaRole::Tail,
-            (Copies::Chain, _) => ReplicaRole::Middle,
-            (Copies::PrimaryBackup, 0) => ReplicaRole::Primary,
-            (Copies::PrimaryBackup, _) => ReplicaRole::Standby,
+            (Topology::Chain, 0) => ReplicaRole::Head,
+            (Topology::Chain, _) if index + 1 == self.members.len() => ReplicaRole::Tail,
+            (Topology::Chain, _) => ReplicaRole::Middle,
+            (Topology::PrimaryBackup, 0) => ReplicaRole::Primary,
+            (Topology::PrimaryBackup, _) => ReplicaRole::Standby,
         }
     }
 }
@@ -120,7 +120,7 @@ impl ReplicaRole {
 
 /// The replication topology.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
-pub enum Copies {
+pub enum Topology {
     /// Each replica forwards writes to the next, and the tail replies (van Renesse and Schneider 2004, section 3).
     Chain,
     /// The primary sends writes to all standbys and replies itself (section 4).
@@ -138,7 +138,7 @@ mod tests {
     fn writes_go_from_source_to_followers() {
         let nodes: Arc<[ActorId]> = (1..=4).map(ActorId::node).collect();
         let config = ChainConfig { number: 1, members: nodes, fresh: None };
-        for copies in [Copies::Chain, Copies::PrimaryBackup] {
+        for copies in [Topology::Chain, Topology::PrimaryBackup] {
             let mut reached = 1;
             for node in config.members.iter() {
                 for follower in config.downstream_of(*node, copies) {
@@ -149,6 +149,6 @@ mod tests {
             assert_eq!(reached, 4, "{copies:?}");
             assert_eq!(config.upstream_of(ActorId::node(1), copies), None);
         }
-        assert_eq!(config.downstream_of(ActorId::node(9), Copies::Chain), []);
+        assert_eq!(config.downstream_of(ActorId::node(9), Topology::Chain), []);
     }
 }

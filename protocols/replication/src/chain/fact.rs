@@ -4,7 +4,7 @@ use super::config::{ChainConfig, ReplicaRole};
 use super::write_log::WriteId;
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::{join_with_and, quote_client_result};
+use sim::kit::{join_and, quote_result};
 use sim::names::DisplayNames;
 use sim::timeline_data::{Role, RoleCategory};
 use std::sync::Arc;
@@ -43,7 +43,7 @@ pub enum Fact {
     Recognised { client: ActorId, number: u64 },
 
     /// The manager announced a configuration.
-    #[says("{me} starts configuration {number} with {members}", number = config.number, members = join_with_and(config.members.iter()))]
+    #[says("{me} starts configuration {number} with {members}", number = config.number, members = join_and(config.members.iter()))]
     #[values(config.number, config.to_string())]
     #[role(manager_role(config.number))]
     Configures { config: ChainConfig },
@@ -66,7 +66,7 @@ pub enum Fact {
     #[says("{me} resends the request “{text}” to {node}")]
     Retried { text: Arc<str>, node: ActorId },
     /// A client received a response. `wrote` identifies the acknowledged write, and is 0 for a read.
-    #[says("{me} receives {} from {node} in response to “{text}”", quote_client_result(answer))]
+    #[says("{me} receives {} from {node} in response to “{text}”", quote_result(answer))]
     #[values(text, answer, node, wrote.place, wrote.config)]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, wrote: WriteId },
@@ -74,7 +74,7 @@ pub enum Fact {
     #[matters]
     GaveUp { text: Arc<str> },
     /// A command had no effect.
-    #[says("{me} rejects the command: {}", DisplayNames::new(super::names::NAMES).modernize_legacy_wording(reason))]
+    #[says("{me} rejects the command: {}", DisplayNames::new(super::names::NAMES).current_wording(reason))]
     #[matters]
     Declined { reason: Arc<str> },
 }
@@ -89,7 +89,7 @@ fn describe_role(role: ReplicaRole) -> String {
 }
 
 pub(crate) fn format_write_count(count: u64) -> String {
-    sim::kit::count_with_noun(count, "write")
+    sim::kit::pluralize(count, "write")
 }
 
 fn describe_snapshot(me: ActorId, from: ActorId, copied_count: u64, discarded_count: u64) -> String {

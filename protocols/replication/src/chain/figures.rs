@@ -2,7 +2,7 @@
 
 use super::fact::Fact;
 use super::measure::measure;
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::{Span, Time, bars};
 
@@ -28,7 +28,7 @@ sim::figures! {
             ReferenceCurve { name: WRITE_LATENCY_CURVE_NAME, points: &[(2.0, 73.0), (3.0, 94.0), (10.0, 241.0)] },
             ReferenceCurve { name: READ_LATENCY_CURVE_NAME, points: &[(2.0, 7.0), (3.0, 7.0), (10.0, 7.0)] },
         ],
-        ours: FigureComputationMethod::Computed { names: &[WRITE_LATENCY_CURVE_NAME, READ_LATENCY_CURVE_NAME], parts: 3, part: measure_latency },
+        ours: FigureMethod::Computed { names: &[WRITE_LATENCY_CURVE_NAME, READ_LATENCY_CURVE_NAME], parts: 3, part: measure_latency },
         tolerance: "within 0.01 ms",
     }
 
@@ -44,7 +44,7 @@ sim::figures! {
             ReferenceCurve { name: ANY_REPLICA_CURVE_NAME, points: &[(3.0, 59_882.0), (5.0, 99_466.0), (7.0, 138_833.0)] },
             ReferenceCurve { name: TAIL_ONLY_CURVE_NAME, points: &[(3.0, 20_552.0)] },
         ],
-        ours: FigureComputationMethod::Computed { names: &[ANY_REPLICA_CURVE_NAME, TAIL_ONLY_CURVE_NAME], parts: 6, part: measure_read_throughput },
+        ours: FigureMethod::Computed { names: &[ANY_REPLICA_CURVE_NAME, TAIL_ONLY_CURVE_NAME], parts: 6, part: measure_read_throughput },
         tolerance: "within 5 %",
     }
 
@@ -58,7 +58,7 @@ sim::figures! {
         x: Axis::categories("failed server", &["head", "tail", "primary", "standby"]),
         y: Axis::linear("message delays", ""),
         published: &[bars!(OUTAGE_CURVE_NAME => 2.0, 2.0, 5.0, 1.0)],
-        ours: FigureComputationMethod::Computed { names: &[OUTAGE_CURVE_NAME], parts: 4, part: measure_outage },
+        ours: FigureMethod::Computed { names: &[OUTAGE_CURVE_NAME], parts: 4, part: measure_outage },
         tolerance: "exactly one fewer for a head or tail, three fewer for a primary and one more for a standby",
     }
 }
@@ -69,7 +69,7 @@ fn idle_cluster_experiment() -> Experiment {
 }
 
 /// Measures the latency of one write and one read, in ms, for the chain length that `chain_length_index` selects.
-fn measure_latency(chain_length_index: u32) -> Vec<CurveIndexAndPoint> {
+fn measure_latency(chain_length_index: u32) -> Vec<CurvePoint> {
     let replica_count = [2, 3, 10][chain_length_index.min(2) as usize];
     let trace = idle_cluster_experiment()
         .set(&format!(
@@ -84,7 +84,7 @@ fn measure_latency(chain_length_index: u32) -> Vec<CurveIndexAndPoint> {
 }
 
 /// Measures read throughput with twelve clients, each sending reads back to back to one replica.
-fn measure_read_throughput(point_index: u32) -> Vec<CurveIndexAndPoint> {
+fn measure_read_throughput(point_index: u32) -> Vec<CurvePoint> {
     let (replica_count, curve) = ([3, 5, 7][point_index as usize % 3], point_index as usize / 3);
     let seconds = 2;
     let requests = (1..=12).flat_map(|client| {
@@ -100,7 +100,7 @@ fn measure_read_throughput(point_index: u32) -> Vec<CurveIndexAndPoint> {
 }
 
 /// Crashes a server during a write, and measures the message delays from the manager's decision until service resumes.
-fn measure_outage(scenario_index: u32) -> Vec<CurveIndexAndPoint> {
+fn measure_outage(scenario_index: u32) -> Vec<CurvePoint> {
     let (scheme, victim) =
         [("chain", 1), ("chain", 3), ("primary", 1), ("primary", 3)][scenario_index.min(3) as usize];
     let trace = idle_cluster_experiment()
@@ -128,7 +128,7 @@ mod tests {
     /// Asserts that `holds` for each computed point and the published point with the same curve and x. Returns the number
     /// compared.
     fn compare(figure: &Figure, holds: impl Fn(f64, f64) -> bool) -> usize {
-        let FigureComputationMethod::Computed { parts, part, names } = figure.ours else { return 0 };
+        let FigureMethod::Computed { parts, part, names } = figure.ours else { return 0 };
         let mut compared = 0;
         for (curve, x, y) in (0..parts).flat_map(part) {
             let published = figure.published.iter().filter(|it| it.name == names[curve]);

@@ -10,14 +10,14 @@ pub enum Invariant {
     /// Each replica applies each write once, in the order assigned by the head or primary (van Renesse and Schneider
     /// 2004, section 3.1).
     #[always("writes are taken once, in order")]
-    WritesAppliedOnceInOrder,
+    ExactlyOnceInOrder,
     /// The manager removes the head, and its successor becomes the new head (section 3.1).
     #[sometimes("a head is removed")]
     HeadRemovalObserved,
     /// The manager removes a middle server, and its predecessor resends the writes that its successor is missing
     /// (section 3.1).
     #[sometimes("a server in the middle is removed")]
-    MiddleReplicaRemovalObserved,
+    MiddleRemovalObserved,
     /// The manager removes the tail, which commits every write that its predecessor has (section 3.1).
     #[sometimes("a tail is removed")]
     TailRemovalObserved,

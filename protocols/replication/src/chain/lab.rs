@@ -1,7 +1,7 @@
 //! The lab's metadata: its description, commands, cast and claimed guarantees.
 
 use super::invariants::Invariant;
-use super::settings::{Copies, Settings, StandbyAckPolicy};
+use super::settings::{Settings, StandbyAckPolicy, Topology};
 use crate::notes::SettingNotes;
 use sim::prelude::*;
 use sim::roster::{client_ids, node_ids};
@@ -26,14 +26,14 @@ pub(super) const ABOUT: LabDescription = LabDescription {
 /// The command for a manual failover.
 pub(super) const PROMOTE_COMMAND: &str = "promote";
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request("put", "put c1 list=milk", "The client writes a value."),
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request("put", "put c1 list=milk", "The client writes a value."),
+    CommandSpec::request(
         "get",
         "get c1 [list] [to n2]",
         "The client reads a key. With “to n2”, it sends the request only to that replica.",
     ),
-    LabCommandSpec::operator_command(
+    CommandSpec::operator(
         PROMOTE_COMMAND,
         "promote n3",
         "Manual failover (topology=primary). The manager makes this standby the primary, however far it lags. \
@@ -55,9 +55,9 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     if settings.waits_for_all_replicas() {
         claims.extend(["linearizable", Invariant::AckedWriteSurvives.name()].map(always));
     }
-    claims.push(always(Invariant::WritesAppliedOnceInOrder.name()));
+    claims.push(always(Invariant::ExactlyOnceInOrder.name()));
     if settings.can_guarantee_progress() && !settings.lacks_required_standby() {
-        claims.push(GuaranteeClaim::progress_after_healing(settings.max_recovery_time(), false, &tolerated));
+        claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &tolerated));
     }
     claims
 }
@@ -67,44 +67,44 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     let servers: Vec<ActorId> = settings.server_ids().collect();
     let mut columns = vec![client_ids(settings.clients)];
     match settings.copies {
-        Copies::Chain => columns.extend(servers.iter().map(|server| vec![*server])),
-        Copies::PrimaryBackup => columns.extend([vec![servers[0]], servers[1..].to_vec()]),
+        Topology::Chain => columns.extend(servers.iter().map(|server| vec![*server])),
+        Topology::PrimaryBackup => columns.extend([vec![servers[0]], servers[1..].to_vec()]),
     }
     columns.push(vec![settings.manager_id()]);
     columns.retain(|column| !column.is_empty());
     ClusterLayout::Columns(columns)
 }
 
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (replicas, manager) = (node_ids(1, settings.nodes), [settings.manager_id()]);
-    ActorRoster::default()
-        .with_actor_kind("replica", ActorIcon::Database, &replicas)
-        .with_actor_kind("manager", ActorIcon::Controller, &manager)
+    Roster::default()
+        .with_kind("replica", ActorIcon::Database, &replicas)
+        .with_kind("manager", ActorIcon::Controller, &manager)
         .with_connections(&replicas, &[&replicas[..], &manager, &client_ids(settings.clients)].concat())
 }
 
 pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
     let mut notes = SettingNotes::new(parameters, super::names::NAMES);
-    let is_chain = settings.copies == Copies::Chain;
+    let is_chain = settings.copies == Topology::Chain;
     if is_chain {
         let wait = "a chain always waits for every replica, so set topology=primary";
         let promote = "the next server in the chain always replaces a failed head";
-        notes.add_overruled("wait", "copies", wait);
-        notes.add_overruled("promote", "copies", promote);
+        notes.note_if_overridden("wait", "copies", wait);
+        notes.note_if_overridden("promote", "copies", promote);
     }
     if settings.lacks_required_standby() {
-        notes.add("{wait} needs a standby, but {nodes} leaves none, so no write is ever acknowledged.");
+        notes.add_note("{wait} needs a standby, but {nodes} leaves none, so no write is ever acknowledged.");
     }
     if settings.dead_after <= settings.beat {
-        notes.add(
+        notes.add_note(
             "{dead_after} is not longer than {beat}, so read leases expire between two heartbeats and the \
              manager may remove healthy servers.",
         );
     }
     if settings.potholes.ok_from_head && !is_chain && settings.wait != StandbyAckPolicy::NoStandby {
         let behaviour = "the primary acknowledges each write without waiting for a standby";
-        notes.add_overruled("wait", "ok_from_head", behaviour);
+        notes.note_if_overridden("wait", "ok_from_head", behaviour);
     }
     notes.into_sentences()
 }

@@ -12,7 +12,7 @@ const MAX_TRACKED_WRITES: usize = 4_096;
 #[derive(Clone, Debug, Default)]
 pub struct LostWriteDetector {
     /// The configuration number of each acknowledged write, by log position.
-    acked_write_config_by_position: SortedMap<u64, u64>,
+    acked_write_configs: SortedMap<u64, u64>,
     /// Each configuration's first write, and the leader that ordered it. It supersedes older configurations' writes from that
     /// position on.
     first_write_per_config: Vec<(ActorId, WriteId)>,
@@ -26,7 +26,7 @@ pub struct LostWriteDetector {
 struct LeaderLogSummary {
     node: ActorId,
     /// The last write in its log when it became leader.
-    last_write_at_promotion: WriteId,
+    write_at_promotion: WriteId,
     /// The position of its last write.
     last_position: u64,
 }
@@ -34,38 +34,34 @@ struct LeaderLogSummary {
 impl LostWriteDetector {
     /// Returns true if the newest leader is known not to have this write.
     fn is_missing_from_leader(&self, write_id: WriteId) -> bool {
-        self.newest_leader.is_some_and(
-            |LeaderLogSummary { last_write_at_promotion, last_position, .. }| match write_id
-                .config
-                .cmp(&self.newest_config_number)
-            {
+        self.newest_leader.is_some_and(|LeaderLogSummary { write_at_promotion, last_position, .. }| {
+            match write_id.config.cmp(&self.newest_config_number) {
                 Ordering::Less => {
-                    write_id.place > last_write_at_promotion.place
-                        || write_id.config > last_write_at_promotion.config
+                    write_id.place > write_at_promotion.place || write_id.config > write_at_promotion.config
                 }
                 Ordering::Equal => write_id.place > last_position,
                 Ordering::Greater => false,
-            },
-        )
+            }
+        })
     }
 
     /// Records that a client received an acknowledgement. Returns true if the write is already lost.
-    pub fn record_ack_and_check_lost(&mut self, write_id: WriteId) -> bool {
+    pub fn is_lost_when_acked(&mut self, write_id: WriteId) -> bool {
         let overwrites =
             |(_, first): &(ActorId, WriteId)| first.config > write_id.config && first.place <= write_id.place;
         if self.is_missing_from_leader(write_id) || self.first_write_per_config.iter().any(overwrites) {
             return true;
         }
-        self.acked_write_config_by_position.insert(write_id.place, write_id.config);
-        if self.acked_write_config_by_position.len() > MAX_TRACKED_WRITES {
-            self.acked_write_config_by_position.pop_first();
+        self.acked_write_configs.insert(write_id.place, write_id.config);
+        if self.acked_write_configs.len() > MAX_TRACKED_WRITES {
+            self.acked_write_configs.pop_first();
         }
         false
     }
 
     /// Records that a leader ordered a write, and returns how many acknowledged writes that overwrites. A stale leader overwrites
     /// none.
-    pub fn record_write_and_count_overwritten(&mut self, node: ActorId, write_id: WriteId) -> u64 {
+    pub fn count_lost_on_write(&mut self, node: ActorId, write_id: WriteId) -> u64 {
         if write_id.config < self.newest_config_number {
             return 0;
         }
@@ -78,12 +74,12 @@ impl LostWriteDetector {
                 self.first_write_per_config.remove(0);
             }
         }
-        self.acked_write_config_by_position.split_off(&write_id.place).len() as u64
+        self.acked_write_configs.split_off(&write_id.place).len() as u64
     }
 
     /// Records that a server restarted or adopted a configuration with a log that ends at `last_write`. No other node saw any later
     /// write that it had ordered. If it is the newest leader, returns how many acknowledged writes it lacks.
-    pub fn record_role_and_count_lost(
+    pub fn count_lost_on_role_change(
         &mut self,
         node: ActorId,
         is_leader: bool,
@@ -96,17 +92,13 @@ impl LostWriteDetector {
             return 0;
         }
         self.newest_config_number = config_number;
-        self.newest_leader = Some(LeaderLogSummary {
-            node,
-            last_write_at_promotion: last_write,
-            last_position: last_write.place,
-        });
+        self.newest_leader =
+            Some(LeaderLogSummary { node, write_at_promotion: last_write, last_position: last_write.place });
         // Configuration numbers never decrease along a log, so it has no write from a configuration later than that of `last_write`.
         self.first_write_per_config.retain(|(_, first)| first.config <= last_write.config);
-        let before = self.acked_write_config_by_position.len();
-        self.acked_write_config_by_position
-            .retain(|place, by| *place <= last_write.place && *by <= last_write.config);
-        (before - self.acked_write_config_by_position.len()) as u64
+        let before = self.acked_write_configs.len();
+        self.acked_write_configs.retain(|place, by| *place <= last_write.place && *by <= last_write.config);
+        (before - self.acked_write_configs.len()) as u64
     }
 }
 
@@ -124,54 +116,50 @@ mod tests {
     #[test]
     fn writes_missing_from_a_new_leader_are_counted_once() {
         let mut lost = LostWriteDetector::default();
-        assert!((1..=5).all(|place| !lost.record_ack_and_check_lost(id(place, 1))));
+        assert!((1..=5).all(|place| !lost.is_lost_when_acked(id(place, 1))));
         assert_eq!(
             (
-                lost.record_role_and_count_lost(N2, true, 2, id(3, 1)),
-                lost.record_role_and_count_lost(N2, true, 3, id(3, 1))
+                lost.count_lost_on_role_change(N2, true, 2, id(3, 1)),
+                lost.count_lost_on_role_change(N2, true, 3, id(3, 1))
             ),
             (2, 0)
         );
         assert_eq!(
-            lost.record_role_and_count_lost(N1, true, 1, id(0, 0)),
+            lost.count_lost_on_role_change(N1, true, 1, id(0, 0)),
             0,
             "who hears late that it leads an old configuration leads nobody"
         );
-        assert_eq!(lost.record_role_and_count_lost(N2, true, 3, id(0, 0)), 3, "it came back with nothing");
+        assert_eq!(lost.count_lost_on_role_change(N2, true, 3, id(0, 0)), 3, "it came back with nothing");
     }
 
     #[test]
     fn a_late_acknowledgement_is_a_lost_write_if_the_new_leader_lacks_it() {
         let mut lost = LostWriteDetector::default();
-        lost.record_role_and_count_lost(N2, true, 2, id(3, 1));
-        assert!(lost.record_ack_and_check_lost(id(4, 1)));
-        assert_eq!(lost.record_write_and_count_overwritten(N2, id(4, 2)), 0, "the loss is counted once");
-        assert_eq!(
-            lost.record_write_and_count_overwritten(N1, id(4, 1)),
-            0,
-            "n1 has not heard yet that others go on"
-        );
+        lost.count_lost_on_role_change(N2, true, 2, id(3, 1));
+        assert!(lost.is_lost_when_acked(id(4, 1)));
+        assert_eq!(lost.count_lost_on_write(N2, id(4, 2)), 0, "the loss is counted once");
+        assert_eq!(lost.count_lost_on_write(N1, id(4, 1)), 0, "n1 has not heard yet that others go on");
         assert!(
-            lost.record_ack_and_check_lost(id(5, 1))
-                && !lost.record_ack_and_check_lost(id(3, 1))
-                && !lost.record_ack_and_check_lost(id(4, 2))
+            lost.is_lost_when_acked(id(5, 1))
+                && !lost.is_lost_when_acked(id(3, 1))
+                && !lost.is_lost_when_acked(id(4, 2))
         );
-        lost.record_role_and_count_lost(N2, false, 1, id(3, 1));
-        assert!(!lost.record_ack_and_check_lost(id(5, 1)), "n2 forgot its write before anybody heard of it");
+        lost.count_lost_on_role_change(N2, false, 1, id(3, 1));
+        assert!(!lost.is_lost_when_acked(id(5, 1)), "n2 forgot its write before anybody heard of it");
     }
 
     #[test]
     fn a_returning_leader_has_only_the_writes_in_its_own_log() {
         let mut lost = LostWriteDetector::default();
-        lost.record_role_and_count_lost(N1, true, 2, id(3, 1));
-        lost.record_write_and_count_overwritten(N1, id(4, 2));
+        lost.count_lost_on_role_change(N1, true, 2, id(3, 1));
+        lost.count_lost_on_write(N1, id(4, 2));
         // n2 never replicated that write. It has its own fourth write, from configuration 1, and now becomes the leader.
-        assert_eq!(lost.record_role_and_count_lost(N2, true, 3, id(4, 1)), 0);
-        assert!(!lost.record_ack_and_check_lost(id(4, 1)), "the one that n1 had in its place is gone");
-        lost.record_write_and_count_overwritten(N2, id(5, 3));
-        assert!(!lost.record_ack_and_check_lost(id(5, 3)));
+        assert_eq!(lost.count_lost_on_role_change(N2, true, 3, id(4, 1)), 0);
+        assert!(!lost.is_lost_when_acked(id(4, 1)), "the one that n1 had in its place is gone");
+        lost.count_lost_on_write(N2, id(5, 3));
+        assert!(!lost.is_lost_when_acked(id(5, 3)));
         assert_eq!(
-            lost.record_role_and_count_lost(N1, true, 4, id(6, 2)),
+            lost.count_lost_on_role_change(N1, true, 4, id(6, 2)),
             1,
             "n1 has a fifth write, and not the one that was acknowledged"
         );

@@ -8,7 +8,7 @@ use super::config::ChainConfig;
 use super::durable::{DiskRecord, Durable};
 use super::fact::Fact;
 use super::message::Message;
-use super::settings::{Copies, PromotionPolicy};
+use super::settings::{PromotionPolicy, Topology};
 use super::{Context, Event, Timer};
 use serde::Serialize;
 use sim::kit::UnsyncedWrites;
@@ -93,7 +93,7 @@ impl ConfigManager {
     /// primary commits nothing until the old one has stepped down.
     fn on_promote_command(&mut self, node: ActorId, context: &mut Context<'_>) {
         let Some(old_leader) = self.config.head_or_primary() else { return };
-        let reason = if context.settings().copies == Copies::Chain {
+        let reason = if context.settings().copies == Topology::Chain {
             "a chain has no standby to promote; set copies=primary".to_owned()
         } else if node == context.me() {
             format!("{node} is the manager and has no copy of the data")
@@ -114,7 +114,7 @@ impl ConfigManager {
 
     /// Sends the configuration to `node`. If `heartbeat_sent_at` echoes a heartbeat's send time, this also renews the server's read lease.
     fn send_config(&self, node: ActorId, heartbeat_sent_at: Option<Time>, context: &mut Context<'_>) {
-        self.unsynced_writes.send_when_durable(
+        self.unsynced_writes.send_after_sync(
             node,
             Message::Members { config: self.config.clone(), since: heartbeat_sent_at },
             context,
@@ -137,7 +137,7 @@ impl ConfigManager {
             .any(|node| Some(*node) != self.config.fresh && self.last_heartbeat_by_server.contains_key(node));
         if !silent.is_empty() {
             if has_survivor {
-                self.remove_failed_members(&silent, alive, context);
+                self.remove_failed(&silent, alive, context);
             }
             return;
         }
@@ -156,12 +156,7 @@ impl ConfigManager {
         }
     }
 
-    fn remove_failed_members(
-        &mut self,
-        failed: &[ActorId],
-        mut remaining: Vec<ActorId>,
-        context: &mut Context<'_>,
-    ) {
+    fn remove_failed(&mut self, failed: &[ActorId], mut remaining: Vec<ActorId>, context: &mut Context<'_>) {
         let (topology, timeout) = (context.settings().copies, context.settings().dead_after);
         for node in failed {
             context.report_fact(Fact::Removes { node: *node, post: self.config.role_of(*node, topology) });
@@ -174,7 +169,7 @@ impl ConfigManager {
             let candidates =
                 (0..remaining.len()).filter(|index| Some(remaining[*index]) != self.config.fresh);
             let next = match (topology, context.settings().promote) {
-                (Copies::PrimaryBackup, PromotionPolicy::LongestLog) => {
+                (Topology::PrimaryBackup, PromotionPolicy::LongestLog) => {
                     candidates.rev().max_by_key(|index| self.reported_log_position(remaining[*index]))
                 }
                 _ => candidates.min(),
@@ -182,7 +177,7 @@ impl ConfigManager {
             let node = remaining.remove(next.unwrap_or_default());
             remaining.insert(0, node);
             self.report_promotion(node, old_leader, context);
-            let by_log = topology == Copies::PrimaryBackup
+            let by_log = topology == Topology::PrimaryBackup
                 && context.settings().promote == PromotionPolicy::LongestLog;
             context.rule("remove", || {
                 let reason =

@@ -9,7 +9,7 @@ use sim::ordered::SortedMap;
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::of_successes(trace, end);
+    let answers = ResponseStats::from_successes(trace, end);
 
     /// The number of acknowledged writes that a later head or primary did not have.
     lost = count_lost_writes(trace) as f64;
@@ -31,10 +31,10 @@ fn count_lost_writes(trace: &Trace) -> u64 {
     let mut detector = LostWriteDetector::default();
     let losses = trace.facts_of_type::<Fact>().map(|(_, node, fact)| match *fact {
         Fact::Stands { post, config, last } => {
-            detector.record_role_and_count_lost(node, post.is_leader(), config, last)
+            detector.count_lost_on_role_change(node, post.is_leader(), config, last)
         }
-        Fact::Takes { id, from: None, .. } => detector.record_write_and_count_overwritten(node, id),
-        Fact::Answered { wrote, .. } if wrote.place > 0 => detector.record_ack_and_check_lost(wrote).into(),
+        Fact::Takes { id, from: None, .. } => detector.count_lost_on_write(node, id),
+        Fact::Answered { wrote, .. } if wrote.place > 0 => detector.is_lost_when_acked(wrote).into(),
         _ => 0,
     });
     losses.sum()

@@ -82,7 +82,7 @@ pub enum Message {
     /// The manager's current configuration. In response to a heartbeat, `since` echoes its send time, from which the read lease
     /// runs.
     #[says("{config}")]
-    #[detail("configuration {} consists of {}", config.number, sim::kit::join_with_and(config.members.iter()))]
+    #[detail("configuration {} consists of {}", config.number, sim::kit::join_and(config.members.iter()))]
     #[routine(since.is_some())]
     Members { config: ChainConfig, since: Option<Time> },
 }

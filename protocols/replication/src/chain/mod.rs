@@ -80,7 +80,7 @@ use std::sync::Arc;
 
 /// The chain and primary-backup protocol: a key-value store whose replicas apply writes in one order.
 #[derive(Clone, Debug)]
-pub struct Chain;
+pub struct ChainLab;
 
 #[derive(Clone, Debug, Serialize, sim::Actor)]
 #[nodes(stop_on_disk_failure, work)]
@@ -107,7 +107,7 @@ pub enum Timer {
     roles = ["head", "tail", "primary"],
     setting_notes = lab::setting_notes
 )]
-impl Protocol for Chain {
+impl Protocol for ChainLab {
     type Durable = Durable;
     type Write = DiskRecord;
 
@@ -123,7 +123,7 @@ impl Protocol for Chain {
 
     /// Returns the tail, head or primary of the newest configuration that any server has adopted.
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
-        let configs = cluster.running_actors(Actor::server).map(|(_, server)| server.config());
+        let configs = cluster.running(Actor::server).map(|(_, server)| server.config());
         let config = configs.max_by_key(|config| config.number)?;
         if role == "tail" { config.members.last().copied() } else { config.head_or_primary() }
     }

@@ -4,9 +4,9 @@ use super::config::{ChainConfig, ReplicaRole};
 use super::fact::{Fact, format_write_count};
 use super::invariants::Invariant;
 use super::lost_writes::LostWriteDetector;
-use super::settings::{Copies, Settings};
-use super::{Actor, Chain};
-use sim::kit::count_with_noun;
+use super::settings::{Settings, Topology};
+use super::{Actor, ChainLab};
+use sim::kit::pluralize;
 use sim::ordered::SortedMap;
 use sim::protocol::MonitorReport;
 use sim::{ActorId, Parameters, Time};
@@ -16,15 +16,15 @@ use std::sync::Arc;
 pub struct Monitor {
     lost_write_detector: Arc<LostWriteDetector>,
     /// Each server's configuration number and the position of its last write.
-    config_and_position_by_server: SortedMap<ActorId, (u64, u64)>,
-    topology: Copies,
+    progress_by_server: SortedMap<ActorId, (u64, u64)>,
+    topology: Topology,
 }
 
-impl sim::Monitor<Chain> for Monitor {
+impl sim::Monitor<ChainLab> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
         Self {
             lost_write_detector: Arc::default(),
-            config_and_position_by_server: SortedMap::new(),
+            progress_by_server: SortedMap::new(),
             topology: settings.copies,
         }
     }
@@ -40,58 +40,54 @@ impl sim::Monitor<Chain> for Monitor {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Stands { post, config, last } => {
-                self.config_and_position_by_server.insert(actor, (*config, last.place));
-                let lost = Arc::make_mut(&mut self.lost_write_detector).record_role_and_count_lost(
+                self.progress_by_server.insert(actor, (*config, last.place));
+                let lost = Arc::make_mut(&mut self.lost_write_detector).count_lost_on_role_change(
                     actor,
                     post.is_leader(),
                     *config,
                     *last,
                 );
-                report.report_violation_if(lost > 0, Invariant::AckedWriteSurvives, || {
+                report.violation_if(lost > 0, Invariant::AckedWriteSurvives, || {
                     let (log, missing) =
-                        (format_write_count(last.place), count_with_noun(lost, "acknowledged write"));
+                        (format_write_count(last.place), pluralize(lost, "acknowledged write"));
                     format!(
                         "{actor} leads configuration {config} with {log} in its log, but is missing {missing}"
                     )
                 });
-                if let Some(server) = state.and_then(Actor::server).filter(|_| self.topology == Copies::Chain)
+                if let Some(server) =
+                    state.and_then(Actor::server).filter(|_| self.topology == Topology::Chain)
                 {
                     self.check_successor_not_ahead(actor, server.config(), report);
                 }
             }
             Fact::Takes { id, from, .. } => {
-                let (config, before) =
-                    self.config_and_position_by_server.get(&actor).copied().unwrap_or_default();
-                self.config_and_position_by_server.insert(actor, (config, id.place));
-                report.report_violation_if(
-                    id.place != before + 1,
-                    Invariant::WritesAppliedOnceInOrder,
-                    || match id.place {
+                let (config, before) = self.progress_by_server.get(&actor).copied().unwrap_or_default();
+                self.progress_by_server.insert(actor, (config, id.place));
+                report.violation_if(id.place != before + 1, Invariant::ExactlyOnceInOrder, || {
+                    match id.place {
                         place if place == before => format!("{actor} applied write {before} twice"),
                         place => {
                             format!(
                                 "{actor} applied write {place} out of order, directly after write {before}"
                             )
                         }
-                    },
-                );
+                    }
+                });
                 if from.is_none()
-                    && Arc::make_mut(&mut self.lost_write_detector)
-                        .record_write_and_count_overwritten(actor, *id)
-                        > 0
+                    && Arc::make_mut(&mut self.lost_write_detector).count_lost_on_write(actor, *id) > 0
                 {
                     let sentence =
                         format!("{actor} overwrote an acknowledged write at log position {}", id.place);
-                    report.report_violation(Invariant::AckedWriteSurvives, sentence);
+                    report.violation(Invariant::AckedWriteSurvives, sentence);
                 }
             }
             Fact::Copied { has, .. } => {
-                self.config_and_position_by_server.entry(actor).or_default().1 = *has;
-                report.report_goal_reached(Invariant::ServerRejoinObserved);
+                self.progress_by_server.entry(actor).or_default().1 = *has;
+                report.goal_reached(Invariant::ServerRejoinObserved);
             }
             Fact::Answered { text, node, wrote, .. } if wrote.place > 0 => {
-                let is_lost = Arc::make_mut(&mut self.lost_write_detector).record_ack_and_check_lost(*wrote);
-                report.report_violation_if(is_lost, Invariant::AckedWriteSurvives, || {
+                let is_lost = Arc::make_mut(&mut self.lost_write_detector).is_lost_when_acked(*wrote);
+                report.violation_if(is_lost, Invariant::AckedWriteSurvives, || {
                     format!(
                         "{node} acknowledged {actor}'s request “{text}”, but a newer head or primary does not \
                          have that write"
@@ -99,13 +95,13 @@ impl sim::Monitor<Chain> for Monitor {
                 });
             }
             Fact::Removes { post: ReplicaRole::Head, .. } => {
-                report.report_goal_reached(Invariant::HeadRemovalObserved)
+                report.goal_reached(Invariant::HeadRemovalObserved)
             }
             Fact::Removes { post: ReplicaRole::Middle, .. } => {
-                report.report_goal_reached(Invariant::MiddleReplicaRemovalObserved)
+                report.goal_reached(Invariant::MiddleRemovalObserved)
             }
             Fact::Removes { post: ReplicaRole::Tail, .. } => {
-                report.report_goal_reached(Invariant::TailRemovalObserved)
+                report.goal_reached(Invariant::TailRemovalObserved)
             }
             _ => {}
         }
@@ -120,21 +116,18 @@ impl Monitor {
         config: &ChainConfig,
         report: &mut MonitorReport,
     ) {
-        let (number, position) =
-            self.config_and_position_by_server.get(&server_id).copied().unwrap_or_default();
+        let (number, position) = self.progress_by_server.get(&server_id).copied().unwrap_or_default();
         for next in
             config.downstream_of(server_id, self.topology).iter().filter(|next| Some(**next) != config.fresh)
         {
-            if let Some((_, more)) = self
-                .config_and_position_by_server
-                .get(next)
-                .filter(|(by, more)| *by == number && *more > position)
+            if let Some((_, more)) =
+                self.progress_by_server.get(next).filter(|(by, more)| *by == number && *more > position)
             {
                 let sentence = format!(
                     "{next} has write {more}, but its predecessor {server_id} has only {}",
                     format_write_count(position)
                 );
-                report.report_violation(Invariant::WritesAppliedOnceInOrder, sentence);
+                report.violation(Invariant::ExactlyOnceInOrder, sentence);
             }
         }
     }
@@ -191,7 +184,7 @@ mod tests {
         assert!(violations_after(&[(N2, takes(1)), (N2, takes(2))]).is_empty());
         for places in [[1, 1], [1, 3]] {
             let facts = places.map(|place| (N2, takes(place)));
-            assert_eq!(violations_after(&facts), [Invariant::WritesAppliedOnceInOrder.name()]);
+            assert_eq!(violations_after(&facts), [Invariant::ExactlyOnceInOrder.name()]);
         }
     }
 }

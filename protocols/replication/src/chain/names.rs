@@ -6,25 +6,25 @@ pub(super) const NAMES: &[Name] = &[
     // Settings
     Name::setting("nodes", "Replicas"),
     Name::setting("copies", "Replication topology").with_alias("topology"),
-    Name::setting_choice("copies=chain", "chain"),
-    Name::setting_choice("copies=primary", "primary-backup"),
+    Name::choice("copies=chain", "chain"),
+    Name::choice("copies=primary", "primary-backup"),
     Name::setting("reads", "Reads served by"),
-    Name::setting_choice("reads=any", "any replica"),
-    Name::setting_choice("reads=one", "the tail or primary"),
+    Name::choice("reads=any", "any replica"),
+    Name::choice("reads=one", "the tail or primary"),
     Name::setting("wait", "Synchronous standbys")
         .with_alias("sync_standbys")
-        .with_real_system_setting("PostgreSQL: synchronous_standby_names"),
-    Name::setting_choice("wait=all", "all"),
-    Name::setting_choice("wait=one", "one"),
-    Name::setting_choice("wait=none", "none (asynchronous)"),
-    Name::setting_choice("wait=semi-sync", "one if available (semi-synchronous)"),
+        .with_equivalent("PostgreSQL: synchronous_standby_names"),
+    Name::choice("wait=all", "all"),
+    Name::choice("wait=one", "one"),
+    Name::choice("wait=none", "none (asynchronous)"),
+    Name::choice("wait=semi-sync", "one if available (semi-synchronous)"),
     Name::setting("promote", "Standby to promote"),
-    Name::setting_choice("promote=newest", "most up to date"),
-    Name::setting_choice("promote=next", "first standby in the list"),
+    Name::choice("promote=newest", "most up to date"),
+    Name::choice("promote=next", "first standby in the list"),
     Name::setting("beat", "Heartbeat interval").with_alias("heartbeat_interval"),
     Name::setting("dead_after", "Failure timeout")
         .with_alias("failure_timeout")
-        .with_real_system_setting("Redis Sentinel: down-after-milliseconds"),
+        .with_equivalent("Redis Sentinel: down-after-milliseconds"),
     Name::setting("drift_limit", "Maximum clock drift"),
     Name::setting("update", "Write execution time").with_alias("write_time"),
     Name::setting("difference", "Write replay time").with_alias("replay_time"),
@@ -44,7 +44,7 @@ pub(super) const NAMES: &[Name] = &[
     // Guarantees
     Name::guarantee("an acknowledged write survives", "Durability", "Lost write")
         .with_alias("durability")
-        .with_lost_write_detection(),
+        .detects_lost_writes(),
     Name::guarantee(
         "writes are taken once, in order",
         "Update propagation",
@@ -52,14 +52,14 @@ pub(super) const NAMES: &[Name] = &[
     )
     .with_alias("update-propagation"),
     // Coverage goals
-    Name::coverage_goal("a head is removed", "The head is removed"),
-    Name::coverage_goal("a server in the middle is removed", "A middle server is removed"),
-    Name::coverage_goal("a tail is removed", "The tail is removed"),
-    Name::coverage_goal("a server returns", "A server rejoins"),
-    Name::coverage_goal("a read asks which version is committed", "A read needs a version query"),
-    Name::coverage_goal("a lease runs out", "A read lease expires"),
-    Name::coverage_goal("a repeated request is recognised", "A duplicate request is detected"),
-    Name::coverage_goal("a client gives up", "A client gives up"),
+    Name::goal("a head is removed", "The head is removed"),
+    Name::goal("a server in the middle is removed", "A middle server is removed"),
+    Name::goal("a tail is removed", "The tail is removed"),
+    Name::goal("a server returns", "A server rejoins"),
+    Name::goal("a read asks which version is committed", "A read needs a version query"),
+    Name::goal("a lease runs out", "A read lease expires"),
+    Name::goal("a repeated request is recognised", "A duplicate request is detected"),
+    Name::goal("a client gives up", "A client gives up"),
     // Measures
     Name::measure("lost", "Lost writes"),
     Name::measure("unanswered", "Longest write outage").with_alias("write_outage"),
@@ -117,20 +117,20 @@ pub(super) const NAMES: &[Name] = &[
     // Timers
     Name::timer("beat", "heartbeat").with_alias("heartbeat"),
     // Commands
-    Name::lab_command("put", "Write", "{who} writes {1}"),
-    Name::lab_command("get", "Read", "{who} reads key “{1}” | {who} reads the list"),
-    Name::lab_command("promote", "Promote to primary", "an operator asks the manager to promote {who}"),
+    Name::command("put", "Write", "{who} writes {1}"),
+    Name::command("get", "Read", "{who} reads key “{1}” | {who} reads the list"),
+    Name::command("promote", "Promote to primary", "an operator asks the manager to promote {who}"),
     // Released texts that are hashed or that goals can match
-    Name::reworded_text(
+    Name::reworded(
         "a chain has no standby to promote; set copies=primary",
         "a chain has no standby to promote; set topology=primary",
     ),
-    Name::reworded_text("{}: n{}", "{} (n{})"),
-    Name::reworded_text("only copy", "only replica"),
-    Name::reworded_text("is", "role"),
-    Name::reworded_text("has", "writes"),
-    Name::reworded_text("behind", "lag"),
+    Name::reworded("{}: n{}", "{} (n{})"),
+    Name::reworded("only copy", "only replica"),
+    Name::reworded("is", "role"),
+    Name::reworded("has", "writes"),
+    Name::reworded("behind", "lag"),
     // Legends of figures and charts.
-    Name::reworded_text("any copy", "reads at any replica (CRAQ)"),
-    Name::reworded_text("the tail alone", "reads at the tail only"),
+    Name::reworded("any copy", "reads at any replica (CRAQ)"),
+    Name::reworded("the tail alone", "reads at the tail only"),
 ];

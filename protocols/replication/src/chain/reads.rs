@@ -91,12 +91,12 @@ impl Server {
         context.rule("read", || {
             format!("delays {client}'s read until it knows what is committed: {}", positions())
         });
-        self.last_version_query_id += 1;
+        self.last_query_id += 1;
         self.pending_reads.push(PendingRead {
             client,
             request_id: caller.request_id,
             key,
-            version_query_id: self.last_version_query_id,
+            version_query_id: self.last_query_id,
         });
         if let Some(committer) = committer.filter(|_| !decides_commits) {
             context.report_fact(Fact::Asks { client, judge: committer });
@@ -110,12 +110,12 @@ impl Server {
     }
 
     pub(super) fn on_version_query(&self, from: ActorId, query_id: u64, context: &mut Context<'_>) {
-        if self.is_caught_up_tail_or_primary(context)
+        if self.is_ready_tail_or_primary(context)
             && self.commit_position >= self.log_end_at_role_change
             && self.can_serve_reads(context)
         {
             let (config, place) = (self.config().number, self.commit_position);
-            self.send_when_durable(from, Message::Committed { config, ticket: query_id, place }, context);
+            self.send_after_sync(from, Message::Committed { config, ticket: query_id, place }, context);
         }
     }
 
@@ -126,8 +126,8 @@ impl Server {
             .tail_or_primary(context.settings().copies)
             .filter(|committer| *committer != context.me());
         if let Some(committer) = committer.filter(|_| !self.pending_reads.is_empty()) {
-            let which = Message::Which { config: self.config().number, ticket: self.last_version_query_id };
-            self.send_when_durable(committer, which, context);
+            let which = Message::Which { config: self.config().number, ticket: self.last_query_id };
+            self.send_after_sync(committer, which, context);
         }
     }
 

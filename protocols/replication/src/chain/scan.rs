@@ -3,53 +3,50 @@
 use super::config::ChainConfig;
 use super::invariants::Invariant;
 use super::server::Server;
-use super::settings::Copies;
-use super::{Actor, Chain};
+use super::settings::Topology;
+use super::{Actor, ChainLab};
 use sim::ActorId;
 use sim::protocol::Cluster;
 
 /// Returns the invariants that the current state violates.
-pub(super) fn find_violations(cluster: &Cluster<'_, Chain>) -> Vec<(Invariant, String)> {
-    let servers: Vec<(ActorId, &Server)> = cluster.running_actors(Actor::server).collect();
+pub(super) fn find_violations(cluster: &Cluster<'_, ChainLab>) -> Vec<(Invariant, String)> {
+    let servers: Vec<(ActorId, &Server)> = cluster.running(Actor::server).collect();
     let mut violations = Vec::new();
     for (id, server) in &servers {
         let places: Vec<u64> = server.log().entries().map(|update| update.id.place).collect();
         if let Some(pair) = places.windows(2).find(|pair| pair[1] != pair[0] + 1) {
             let sentence = format!("{id} has write {} directly after write {}", pair[1], pair[0]);
-            violations.push((Invariant::WritesAppliedOnceInOrder, sentence));
+            violations.push((Invariant::ExactlyOnceInOrder, sentence));
         }
     }
-    if cluster.settings.copies == Copies::Chain {
-        check_successor_logs_are_prefixes(&servers, &mut violations);
+    if cluster.settings.copies == Topology::Chain {
+        check_log_prefixes(&servers, &mut violations);
     }
-    violations.extend(find_lost_acked_writes(cluster, &servers));
+    violations.extend(find_lost_writes(cluster, &servers));
     violations
 }
 
 /// Checks that each server's log has its successor's log as a prefix (section 3.1).
-fn check_successor_logs_are_prefixes(
-    servers: &[(ActorId, &Server)],
-    violations: &mut Vec<(Invariant, String)>,
-) {
+fn check_log_prefixes(servers: &[(ActorId, &Server)], violations: &mut Vec<(Invariant, String)>) {
     for (a, one) in servers.iter().filter(|(a, one)| one.is_caught_up() && one.config().has_member(*a)) {
         let follows = |(b, other): &&(ActorId, &Server)| {
             other.config().fresh != Some(*b)
                 && other.config().number == one.config().number
-                && one.config().downstream_of(*a, Copies::Chain).contains(b)
+                && one.config().downstream_of(*a, Topology::Chain).contains(b)
         };
         if let Some((b, other)) = servers.iter().find(follows) {
             let last = other.log().last_write_id();
             if one.log().write_id_at(last.place) != Some(last) {
                 let sentence = format!("{b} has write {}, but its predecessor {a} does not", last.place);
-                violations.push((Invariant::WritesAppliedOnceInOrder, sentence));
+                violations.push((Invariant::ExactlyOnceInOrder, sentence));
             }
         }
     }
 }
 
 /// Checks that the head or primary of the newest adopted configuration has each client's latest acknowledged write.
-fn find_lost_acked_writes(
-    cluster: &Cluster<'_, Chain>,
+fn find_lost_writes(
+    cluster: &Cluster<'_, ChainLab>,
     servers: &[(ActorId, &Server)],
 ) -> Vec<(Invariant, String)> {
     let newest: Option<&ChainConfig> =
@@ -58,7 +55,7 @@ fn find_lost_acked_writes(
         newest.is_some_and(|config| config.head_or_primary() == Some(*id) && server.config() == config)
     };
     let Some((first, server)) = servers.iter().find(leads) else { return Vec::new() };
-    let clients = cluster.running_actors(Actor::client).map(|(id, client)| (id, client.memory.wrote));
+    let clients = cluster.running(Actor::client).map(|(id, client)| (id, client.memory.wrote));
     let lacks = clients.filter(|(_, wrote)| wrote.place > server.log().last_write_id().place);
     let describe = |(client, wrote): (ActorId, super::write_log::WriteId)| {
         format!(

@@ -13,7 +13,7 @@ use super::durable::{DiskRecord, Durable};
 use super::fact::Fact;
 use super::message::{ClientOperation, ClientResponse, Message};
 use super::reads::PendingRead;
-use super::settings::{Copies, StandbyAckPolicy};
+use super::settings::{StandbyAckPolicy, Topology};
 use super::write_log::{LogEntry, MAX_RETAINED_LOG_ENTRIES, WriteId, WriteLog};
 use super::{Context, Event, Timer};
 use crate::caller::Caller;
@@ -37,7 +37,7 @@ struct FollowerProgress {
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Server {
     /// The current state, including writes that are not yet durable.
-    state_including_unsynced: Durable,
+    working_state: Durable,
     unsynced_writes: UnsyncedWrites,
     /// The server's role in its current configuration.
     role: ReplicaRole,
@@ -51,19 +51,15 @@ pub struct Server {
     pub(super) lease_expires_at: Time,
     pub(super) pending_reads: Vec<PendingRead>,
     /// The ID of the latest version query.
-    pub(super) last_version_query_id: u64,
+    pub(super) last_query_id: u64,
 }
 
 impl Server {
     pub fn start(durable: &Durable, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
-        let (commit_position, last_version_query_id) =
+        let (commit_position, last_query_id) =
             (durable.history.last_compacted().place, recovery.first_request_number());
-        let mut server = Self {
-            state_including_unsynced: durable.clone(),
-            commit_position,
-            last_version_query_id,
-            ..Self::default()
-        };
+        let mut server =
+            Self { working_state: durable.clone(), commit_position, last_query_id, ..Self::default() };
         if durable.config.number == 0 {
             let config = context.settings().initial_config();
             server.apply_and_persist(DiskRecord::Config { config, whole: true }, context);
@@ -86,11 +82,11 @@ impl Server {
     }
 
     pub fn config(&self) -> &ChainConfig {
-        &self.state_including_unsynced.config
+        &self.working_state.config
     }
 
     pub fn log(&self) -> &WriteLog {
-        &self.state_including_unsynced.history
+        &self.working_state.history
     }
 
     pub fn role(&self) -> ReplicaRole {
@@ -103,21 +99,21 @@ impl Server {
 
     /// Returns true if the server has every committed write, which a rejoining server may not.
     pub fn is_caught_up(&self) -> bool {
-        self.state_including_unsynced.whole
+        self.working_state.whole
     }
 
     fn apply_and_persist(&mut self, write: DiskRecord, context: &mut Context<'_>) {
-        self.state_including_unsynced.apply(&write);
+        self.working_state.apply(&write);
         self.unsynced_writes.write_and_sync(write, context);
     }
 
     /// Sends `message` once all earlier disk writes are durable.
-    pub(super) fn send_when_durable(&self, to: ActorId, message: Message, context: &mut Context<'_>) {
-        self.unsynced_writes.send_when_durable(to, message, context);
+    pub(super) fn send_after_sync(&self, to: ActorId, message: Message, context: &mut Context<'_>) {
+        self.unsynced_writes.send_after_sync(to, message, context);
     }
 
     pub(super) fn reply_to_client(&self, caller: Caller, answer: ClientResponse, context: &mut Context<'_>) {
-        self.send_when_durable(caller.client, Message::Reply { number: caller.request_id, answer }, context);
+        self.send_after_sync(caller.client, Message::Reply { number: caller.request_id, answer }, context);
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
@@ -221,7 +217,7 @@ impl Server {
     }
 
     /// Returns true if this server decides what is committed: it is the tail or primary, and is up to date.
-    pub(super) fn is_caught_up_tail_or_primary(&self, context: &Context<'_>) -> bool {
+    pub(super) fn is_ready_tail_or_primary(&self, context: &Context<'_>) -> bool {
         self.is_caught_up() && self.config().tail_or_primary(context.settings().copies) == Some(context.me())
     }
 
@@ -229,7 +225,7 @@ impl Server {
         let (config, has) = (self.config().number, self.log().last_write_id().place);
         let alive =
             Message::Alive { config, has, whole: self.is_caught_up(), sent: context.monotonic_time() };
-        self.send_when_durable(context.settings().manager_id(), alive, context);
+        self.send_after_sync(context.settings().manager_id(), alive, context);
         for follower in self.follower_ids(context) {
             let behind = |progress: &FollowerProgress| {
                 progress.acked_position < has
@@ -248,7 +244,7 @@ impl Server {
                 self.send_updates(follower, true, context);
             }
         }
-        if !self.state_including_unsynced.fits {
+        if !self.working_state.fits {
             self.ack_upstream(true, context);
         }
         self.send_version_query(context);
@@ -266,7 +262,7 @@ impl Server {
                 context,
             );
         }
-        match self.log().latest_request_id_and_position(client) {
+        match self.log().last_write_of(client) {
             Some((newest, _)) if newest > request_id => {
                 return context.rule("write", || {
                     format!("ignores an old request, because {client} has since sent request {newest}")
@@ -340,7 +336,7 @@ impl Server {
             Some(updates) => Message::Updates { config, after, updates, committed: commit_position },
             None => self.snapshot_message(),
         };
-        self.send_when_durable(follower, message, context);
+        self.send_after_sync(follower, message, context);
     }
 
     fn snapshot_message(&self) -> Message {
@@ -354,7 +350,7 @@ impl Server {
             return;
         };
         let last = self.log().last_write_id();
-        if !self.state_including_unsynced.fits && previous_write != last {
+        if !self.working_state.fits && previous_write != last {
             return self.ack_upstream(true, context);
         }
         let unchecked = context.settings().potholes.resend_unchecked;
@@ -386,18 +382,18 @@ impl Server {
             });
             self.apply_and_persist(DiskRecord::Take(new), context);
         }
-        if !self.state_including_unsynced.fits {
+        if !self.working_state.fits {
             self.apply_and_persist(DiskRecord::Fits, context);
         }
         self.forward_writes(context);
         let before = self.commit_position;
         match context.settings().copies {
-            Copies::Chain => self.try_commit(context),
-            Copies::PrimaryBackup => self.advance_commit_to(commit_position, context),
+            Topology::Chain => self.try_commit(context),
+            Topology::PrimaryBackup => self.advance_commit_to(commit_position, context),
         }
         // In a chain, advancing the commit position has already sent an acknowledgement upstream.
-        let has_acked = context.settings().copies == Copies::Chain && self.commit_position > before;
-        if !has_acked && (nothing_new || context.settings().copies == Copies::PrimaryBackup) {
+        let has_acked = context.settings().copies == Topology::Chain && self.commit_position > before;
+        if !has_acked && (nothing_new || context.settings().copies == Topology::PrimaryBackup) {
             self.ack_upstream(false, context);
         }
     }
@@ -410,10 +406,7 @@ impl Server {
         context: &mut Context<'_>,
     ) {
         let (mine, has) = (self.log().last_write_id().place, history.last_write_id().place);
-        if self.state_including_unsynced.fits
-            && has <= mine
-            && !context.settings().potholes.empty_primary_returns
-        {
+        if self.working_state.fits && has <= mine && !context.settings().potholes.empty_primary_returns {
             context.rule("resync", || {
                 format!(
                     "ignores a snapshot at position {has}, because its own log is already at position {mine}"
@@ -434,7 +427,7 @@ impl Server {
         if let Some(source) = self.config().upstream_of(context.me(), context.settings().copies) {
             let (config, last, commit_position) =
                 (self.config().number, self.log().last_write_id(), self.commit_position);
-            self.send_when_durable(
+            self.send_after_sync(
                 source,
                 Message::Has { config, last, committed: commit_position, lacks: requests_missing },
                 context,
@@ -466,15 +459,15 @@ impl Server {
                 self.send_updates(from, true, context);
             }
             match context.settings().copies {
-                Copies::Chain => self.advance_commit_to(commit_position, context),
-                Copies::PrimaryBackup => self.try_commit(context),
+                Topology::Chain => self.advance_commit_to(commit_position, context),
+                Topology::PrimaryBackup => self.try_commit(context),
             }
         } else if requests_missing || last_write.place > mine {
             context.rule("resync", || {
                 format!("sends {from} a snapshot, because their logs differ at write {}", last_write.place)
             });
             let copy = self.snapshot_message();
-            self.send_when_durable(from, copy, context);
+            self.send_after_sync(from, copy, context);
         }
     }
 
@@ -482,21 +475,21 @@ impl Server {
 
     /// If this server is the tail or primary, commits the writes that enough replicas have.
     fn try_commit(&mut self, context: &mut Context<'_>) {
-        if !self.is_caught_up_tail_or_primary(context) {
+        if !self.is_ready_tail_or_primary(context) {
             return;
         }
         let (topology, wait) = (context.settings().copies, context.settings().wait);
         let last = self.log().last_write_id().place;
         let position = match (topology, wait) {
-            (Copies::Chain, _) | (_, StandbyAckPolicy::NoStandby) => last,
+            (Topology::Chain, _) | (_, StandbyAckPolicy::NoStandby) => last,
             (_, StandbyAckPolicy::AllStandbys) => self.follower_positions(context).min().unwrap_or(last),
-            (_, StandbyAckPolicy::AnyOneStandby) => self.follower_positions(context).max().unwrap_or(0),
+            (_, StandbyAckPolicy::AnyStandby) => self.follower_positions(context).max().unwrap_or(0),
             (_, StandbyAckPolicy::SemiSync) => self.follower_positions(context).max().unwrap_or(last),
         };
         if position.min(last) > self.commit_position {
             context.rule("commit", || {
                 let reason = match (topology, wait) {
-                    (Copies::Chain, _) => "it is the tail, so every replica has them",
+                    (Topology::Chain, _) => "it is the tail, so every replica has them",
                     (_, StandbyAckPolicy::NoStandby) => "it does not wait for standbys",
                     _ if self.config().members.len() == 1 => "it has no standby to wait for",
                     (_, StandbyAckPolicy::AllStandbys) => "every standby has them",
@@ -511,7 +504,7 @@ impl Server {
     /// Advances the commit position to `position`. The tail or primary also replies to the clients that were waiting for it.
     fn advance_commit_to(&mut self, position: u64, context: &mut Context<'_>) {
         let (before, position) = (self.commit_position, position.min(self.log().last_write_id().place));
-        let decides_commits = self.is_caught_up_tail_or_primary(context);
+        let decides_commits = self.is_ready_tail_or_primary(context);
         if position > before {
             self.commit_position = position;
             context.report_fact(Fact::Committed { place: position });
@@ -519,21 +512,20 @@ impl Server {
                 let newest = |update: &&LogEntry| {
                     update.id.place > before
                         && update.id.place <= position
-                        && self.log().latest_request_id_and_position(update.client)
-                            == Some((update.number, update.id.place))
+                        && self.log().last_write_of(update.client) == Some((update.number, update.id.place))
                 };
                 for update in self.log().entries().filter(newest) {
                     let caller = Caller { client: update.client, request_id: update.number };
                     self.reply_to_client(caller, ClientResponse::Done { id: update.id }, context);
                 }
             }
-            if context.settings().copies == Copies::Chain {
+            if context.settings().copies == Topology::Chain {
                 self.ack_upstream(false, context);
             }
             self.compact_log(context);
         }
         if decides_commits && self.commit_position >= self.log_end_at_role_change {
-            self.complete_pending_reads(self.last_version_query_id, self.commit_position, context);
+            self.complete_pending_reads(self.last_query_id, self.commit_position, context);
         }
     }
 

@@ -4,7 +4,7 @@ use super::config::ChainConfig;
 use super::invariants::Invariant;
 use sim::{ActorId, Span};
 
-pub use super::config::Copies;
+pub use super::config::Topology;
 
 /// Which replicas serve reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
@@ -25,7 +25,7 @@ pub enum StandbyAckPolicy {
     AllStandbys,
     /// Any one standby. Without a standby, writes block, as in PostgreSQL.
     #[named("one")]
-    AnyOneStandby,
+    AnyStandby,
     /// Asynchronous replication.
     #[named("none")]
     NoStandby,
@@ -60,7 +60,7 @@ pub struct Settings {
     /// How writes reach the replicas. With “chain”, each replica passes them to the next. With “primary”, the primary
     /// sends them to all its standbys.
     #[choice]
-    pub copies: Copies,
+    pub copies: Topology,
     /// Which replicas serve reads. With “any”, every replica does, as in CRAQ. With “one”, only the tail or the primary
     /// does.
     #[choice]
@@ -138,7 +138,7 @@ pub struct Potholes {
         "Primary restarts with no data",
         "linearizable",
         Invariant::AckedWriteSurvives,
-        Invariant::WritesAppliedOnceInOrder
+        Invariant::ExactlyOnceInOrder
     )]
     pub empty_primary_returns: bool,
     /// A replica serves its newest version without checking that it is committed.
@@ -152,7 +152,7 @@ pub struct Potholes {
         "Apply retransmitted writes twice",
         "linearizable",
         "progress",
-        Invariant::WritesAppliedOnceInOrder,
+        Invariant::ExactlyOnceInOrder,
         Invariant::AckedWriteSurvives
     )]
     pub resend_unchecked: bool,
@@ -174,14 +174,12 @@ impl Settings {
 
     /// Returns true if a write is acknowledged only after every replica has it.
     pub fn waits_for_all_replicas(&self) -> bool {
-        self.copies == Copies::Chain || self.wait == StandbyAckPolicy::AllStandbys
+        self.copies == Topology::Chain || self.wait == StandbyAckPolicy::AllStandbys
     }
 
     /// Whether the primary waits for a standby in a cluster that has none, so that no write is ever acknowledged.
     pub fn lacks_required_standby(&self) -> bool {
-        self.copies == Copies::PrimaryBackup
-            && self.wait == StandbyAckPolicy::AnyOneStandby
-            && self.nodes == 1
+        self.copies == Topology::PrimaryBackup && self.wait == StandbyAckPolicy::AnyStandby && self.nodes == 1
     }
 
     /// Returns the duration of a read lease on the server's clock, counted from the heartbeat's send time. It expires before the

@@ -8,7 +8,7 @@ use super::durable::Durable;
 use super::manager::ConfigManager;
 use super::server::Server;
 use super::write_log::WriteLog;
-use super::{Actor, Chain, fact};
+use super::{Actor, ChainLab, fact};
 use sim::Message as _;
 use sim::kit::inspector::*;
 use sim::kit::join_with;
@@ -59,11 +59,8 @@ fn describe_server(server: &Server, view: &mut ActorView) {
 fn describe_manager(manager: &ConfigManager, view: &mut ActorView) {
     let config = manager.config();
     view.introduce(fact::manager_role(config.number), "Failover manager");
-    view.subline = format!(
-        "Configuration {} consists of {}",
-        config.number,
-        sim::kit::join_with_and(config.members.iter())
-    );
+    view.subline =
+        format!("Configuration {} consists of {}", config.number, sim::kit::join_and(config.members.iter()));
     view.add_field("config", "configuration", config.number, "configures");
     view.add_field("members", "replicas", config, "configures");
     let told = manager.reported_log_positions().map(|(node, has)| format!("{node} {has}"));
@@ -72,13 +69,13 @@ fn describe_manager(manager: &ConfigManager, view: &mut ActorView) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, Chain>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, ChainLab>) -> Vec<StatePanel> {
     let order = servers_in_chain_order(cluster);
     vec![logs_strip(cluster, &order), replication_lag_strip(cluster, &order)]
 }
 
 /// Returns the newest configuration that any node has, in memory or on disk.
-pub(super) fn newest_config<'a>(cluster: &'a Cluster<'_, Chain>) -> Option<&'a ChainConfig> {
+pub(super) fn newest_config<'a>(cluster: &'a Cluster<'_, ChainLab>) -> Option<&'a ChainConfig> {
     let configs = cluster.actors.iter().map(|(_, state, durable)| match state {
         Some(Actor::Server(server)) => server.config(),
         Some(Actor::Manager(manager)) => manager.config(),
@@ -88,7 +85,7 @@ pub(super) fn newest_config<'a>(cluster: &'a Cluster<'_, Chain>) -> Option<&'a C
 }
 
 /// Returns all servers: the members in configuration order, then the removed ones.
-fn servers_in_chain_order(cluster: &Cluster<'_, Chain>) -> Vec<ActorId> {
+fn servers_in_chain_order(cluster: &Cluster<'_, ChainLab>) -> Vec<ActorId> {
     let mut order: Vec<ActorId> =
         newest_config(cluster).map(|config| config.members.to_vec()).unwrap_or_default();
     let others: Vec<ActorId> =
@@ -98,8 +95,8 @@ fn servers_in_chain_order(cluster: &Cluster<'_, Chain>) -> Vec<ActorId> {
 }
 
 /// Returns a server's history and its known commit position, read from disk if the server is down.
-pub(super) fn log_and_commit_position<'a>(
-    cluster: &'a Cluster<'_, Chain>,
+pub(super) fn log_and_commit<'a>(
+    cluster: &'a Cluster<'_, ChainLab>,
     id: ActorId,
 ) -> Option<(&'a WriteLog, u64)> {
     let disk = &cluster.disk(id)?.history;
@@ -109,21 +106,21 @@ pub(super) fn log_and_commit_position<'a>(
     )
 }
 
-fn logs_strip(cluster: &Cluster<'_, Chain>, order: &[ActorId]) -> Strip {
+fn logs_strip(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> StatePanel {
     let row = |id: &ActorId| {
-        let (history, committed) = log_and_commit_position(cluster, *id)?;
+        let (history, committed) = log_and_commit(cluster, *id)?;
         Some(history.to_view_row(*id, committed, &cluster.disk(*id)?.history))
     };
     let legend = "The number and colour show the configuration in which a write was made. Filled writes are known to \
                   be committed.";
-    Strip::cells("Histories", legend, order.iter().filter_map(row))
+    StatePanel::cells("Histories", legend, order.iter().filter_map(row))
 }
 
-fn replication_lag_strip(cluster: &Cluster<'_, Chain>, order: &[ActorId]) -> Strip {
-    let leader_log = order.first().and_then(|first| log_and_commit_position(cluster, *first));
+fn replication_lag_strip(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> StatePanel {
+    let leader_log = order.first().and_then(|first| log_and_commit(cluster, *first));
     let leader_position = leader_log.map_or(0, |(history, _)| history.last_write_id().place);
     let row = |id: &ActorId| {
-        let (history, committed) = log_and_commit_position(cluster, *id)?;
+        let (history, committed) = log_and_commit(cluster, *id)?;
         let role = cluster
             .actor_state(*id)
             .and_then(Actor::server)
@@ -132,11 +129,10 @@ fn replication_lag_strip(cluster: &Cluster<'_, Chain>, order: &[ActorId]) -> Str
         let behind = leader_position.saturating_sub(has);
         let tone = if behind > 0 { Emphasis::InTransition } else { Emphasis::Plain };
         let count = |writes: u64| TableEntry::new(writes.to_string());
-        let entries =
-            [TableEntry::new(role), count(has), count(behind).with_emphasis(tone), count(committed)];
+        let entries = [TableEntry::new(role), count(has), count(behind).emphasised(tone), count(committed)];
         Some(TableRow::for_actor(*id, entries))
     };
     let legend = "Lag is the number of writes that a replica is behind the head or primary. The last column counts \
                   the writes that it knows are committed.";
-    Strip::table("Copies", legend, ["role", "writes", "lag", "committed"], order.iter().filter_map(row))
+    StatePanel::table("Copies", legend, ["role", "writes", "lag", "committed"], order.iter().filter_map(row))
 }

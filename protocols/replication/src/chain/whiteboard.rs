@@ -2,10 +2,10 @@
 //! requests and the leader changes.
 
 use super::config::{ChainConfig, ReplicaRole};
-use super::settings::{Copies, StandbyAckPolicy};
-use super::view::{log_and_commit_position, newest_config};
+use super::settings::{StandbyAckPolicy, Topology};
+use super::view::{log_and_commit, newest_config};
 use super::write_log::{WriteId, WriteLog};
-use super::{Actor, Chain, Fact};
+use super::{Actor, ChainLab, Fact};
 use crate::whiteboard_helpers::{RequestTimeline, draw_leadership_lane, lookback_period};
 use sim::prelude::drawing::*;
 
@@ -15,12 +15,11 @@ const WRITES_PER_CARD: usize = 3;
 /// An acknowledged write that the head or primary lacks, with the text of its request.
 type LostWrite<'a> = Option<(WriteId, &'a str)>;
 
-pub(super) fn draw(cluster: &Cluster<'_, Chain>, past: &TraceSoFar<'_>) -> Whiteboard {
+pub(super) fn draw(cluster: &Cluster<'_, ChainLab>, past: &TraceSoFar<'_>) -> Whiteboard {
     let settings = cluster.settings;
     let config = newest_config(cluster).cloned().unwrap_or_else(|| settings.initial_config());
     let mut requests = RequestTimeline::new(past, settings.load);
-    let lost_write =
-        past.violation().and_then(|_| find_and_mark_lost_write(cluster, past, &config, &mut requests));
+    let lost_write = past.violation().and_then(|_| mark_lost_write(cluster, past, &config, &mut requests));
     if past.violation().is_some() && lost_write.is_none() {
         requests.mark_stale_read(Span::ZERO);
     }
@@ -30,21 +29,21 @@ pub(super) fn draw(cluster: &Cluster<'_, Chain>, past: &TraceSoFar<'_>) -> White
     Whiteboard { panels: vec![draw_replicas_panel(cluster, &config, lost_write), requests] }
 }
 
-fn find_and_mark_lost_write<'a>(
-    cluster: &Cluster<'_, Chain>,
+fn mark_lost_write<'a>(
+    cluster: &Cluster<'_, ChainLab>,
     past: &TraceSoFar<'a>,
     config: &ChainConfig,
     requests: &mut RequestTimeline,
 ) -> LostWrite<'a> {
     let first = config.head_or_primary()?;
-    let (history, _) = log_and_commit_position(cluster, first)?;
+    let (history, _) = log_and_commit(cluster, first)?;
     past.facts::<Fact>(lookback_period(past)).find_map(|(at, client, fact)| {
         let Fact::Answered { text, node, wrote, .. } = fact else { return None };
         if history.write_id_at(wrote.place) == Some(*wrote) {
             return None;
         }
         let role = config.role_of(first, cluster.settings.copies).display_name();
-        requests.anomaly_note = Some(format!(
+        requests.anomaly_caption = Some(format!(
             "Lost write: {node} acknowledged {client}'s “{text}”, but it is not in the log of the current {role}, {first}."
         ));
         requests.mark_lost_write(client, at);
@@ -53,12 +52,12 @@ fn find_and_mark_lost_write<'a>(
 }
 
 fn draw_replicas_panel(
-    cluster: &Cluster<'_, Chain>,
+    cluster: &Cluster<'_, ChainLab>,
     config: &ChainConfig,
     lost_write: LostWrite<'_>,
 ) -> Panel {
     let settings = cluster.settings;
-    let is_chain = settings.copies == Copies::Chain;
+    let is_chain = settings.copies == Topology::Chain;
     let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
     let is_asynchronous =
         settings.potholes.ok_from_head || !is_chain && settings.wait == StandbyAckPolicy::NoStandby;
@@ -78,9 +77,8 @@ fn draw_replicas_panel(
     }
     let manager = settings.manager_id();
     let style = if cluster.actor_state(manager).is_some() { ItemStyle::Plain } else { ItemStyle::Down };
-    let mut card =
-        GraphCard::new(DiagramItem::new(&format!("manager {manager}"), style).select_on_click(manager))
-            .placed_at(0, 1);
+    let mut card = GraphCard::new(DiagramItem::new(&format!("manager {manager}"), style).selecting(manager))
+        .placed_at(0, 1);
     card.lines.push(DiagramItem::new(&format!("configuration {}", config.number), ItemStyle::Faint));
     graph.cards.push(card);
     let first_row = if is_chain { 1 } else { config.members.len().max(1) as u16 - 1 };
@@ -98,7 +96,7 @@ fn draw_replicas_panel(
 }
 
 fn draw_replica_card(
-    cluster: &Cluster<'_, Chain>,
+    cluster: &Cluster<'_, ChainLab>,
     config: &ChainConfig,
     id: ActorId,
     lost_write: LostWrite<'_>,
@@ -114,9 +112,9 @@ fn draw_replica_card(
         _ => ("", if post.is_leader() { ItemStyle::Leader } else { ItemStyle::Plain }),
     };
     let mut card = GraphCard::new(
-        DiagramItem::new(&format!("{} {id}{status}", post.display_name()), style).select_on_click(id),
+        DiagramItem::new(&format!("{} {id}{status}", post.display_name()), style).selecting(id),
     );
-    if let Some((history, commit_position)) = log_and_commit_position(cluster, id) {
+    if let Some((history, commit_position)) = log_and_commit(cluster, id) {
         let commit_position = if cluster.actor_state(id).is_some() { commit_position } else { u64::MAX };
         card.lines = draw_latest_writes(history, commit_position, lost_write.map(|(id, _)| id));
     }

@@ -46,7 +46,7 @@ pub struct WriteLog {
     /// The log entries after `last_compacted`.
     entries: VecDeque<LogEntry>,
     /// For deduplication: the ID and log position of each client's latest request.
-    request_and_position_by_client: SortedMap<ActorId, (u64, u64)>,
+    last_write_by_client: SortedMap<ActorId, (u64, u64)>,
     /// The first write of each configuration that has writes, oldest first.
     first_write_per_config: Vec<WriteId>,
 }
@@ -88,7 +88,7 @@ impl WriteLog {
             }
             self.first_write_per_config.push(update.id);
         }
-        self.request_and_position_by_client.insert(update.client, (update.number, update.id.place));
+        self.last_write_by_client.insert(update.client, (update.number, update.id.place));
         self.entries.push_back(update);
     }
 
@@ -156,8 +156,8 @@ impl WriteLog {
     }
 
     /// Returns the ID and log position of `client`'s latest request in this history.
-    pub fn latest_request_id_and_position(&self, client: ActorId) -> Option<(u64, u64)> {
-        self.request_and_position_by_client.get(&client).copied()
+    pub fn last_write_of(&self, client: ActorId) -> Option<(u64, u64)> {
+        self.last_write_by_client.get(&client).copied()
     }
 }
 

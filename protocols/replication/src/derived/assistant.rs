@@ -1,7 +1,7 @@
 //! The AI assistant. It finds the document that matches a question by vector search, quotes it, and caches the answer.
 
-use super::document::{DocumentId, VersionedDocumentRow, embed_subject_under_model};
-use super::fact::{DataServiceKind, Fact};
+use super::document::{DocumentId, VersionedRow, subject_embedding};
+use super::fact::{Fact, ServiceKind};
 use super::index::SearchIndex;
 use super::message::Message;
 use super::store::{DiskRecord, DurableState};
@@ -21,7 +21,7 @@ pub struct EmbeddingIndex {
 
 /// A cached answer. It is reused only for the same tenant, model and query embedding.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct CachedAssistantAnswer {
+pub struct CachedAnswer {
     /// The index of the tenant that asked.
     pub customer: u8,
     pub model: u64,
@@ -30,7 +30,7 @@ pub struct CachedAssistantAnswer {
     /// The document that the answer quotes.
     pub source: DocumentId,
     /// The version of that document that was quoted.
-    pub said: VersionedDocumentRow,
+    pub said: VersionedRow,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -41,14 +41,14 @@ pub struct RetrievalAugmentedAssistant {
     /// The vector index being built with a newer model, during an upgrade.
     pub next: Option<EmbeddingIndex>,
     /// Cached answers, at most one per tenant and query embedding.
-    pub given: Vec<CachedAssistantAnswer>,
+    pub given: Vec<CachedAnswer>,
 }
 
 impl RetrievalAugmentedAssistant {
     pub fn start(stored: &DurableState, context: &mut Context<'_>) -> Self {
         let vectors = EmbeddingIndex { model: stored.model.max(1), of: SortedMap::new() };
         Self {
-            index: SearchIndex::start(DataServiceKind::Assistant, context),
+            index: SearchIndex::start(ServiceKind::Assistant, context),
             vectors,
             next: None,
             given: Vec::new(),
@@ -58,12 +58,12 @@ impl RetrievalAugmentedAssistant {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message: Message::Look { number, document } } => {
-                if self.index.follower.check_fresh_or_reject_read(from, number, context) {
+                if self.index.follower.admit_read(from, number, context) {
                     let (source, row) = self.answer_question(from, document, context);
                     context.send(from, Message::Found { number, source, row });
                 }
             }
-            Event::Verb { verb, .. } if &*verb == lab::UPGRADE_EMBEDDING_MODEL_COMMAND => {
+            Event::Verb { verb, .. } if &*verb == lab::UPGRADE_MODEL_COMMAND => {
                 if let Some(next) = &self.next {
                     let reason = format!("the upgrade to model {} is still in progress", next.model);
                     context.report_fact(Fact::RedundantCommandIgnored(reason.into()));
@@ -83,7 +83,7 @@ impl RetrievalAugmentedAssistant {
                 // Embed new documents with the current model immediately. An upgrade in progress reaches them later.
                 let EmbeddingIndex { model, of } = &mut self.vectors;
                 for document in self.index.document_ids() {
-                    of.entry(document).or_insert_with(|| embed_subject_under_model(*model, document.subject));
+                    of.entry(document).or_insert_with(|| subject_embedding(*model, document.subject));
                 }
             }
         }
@@ -94,7 +94,7 @@ impl RetrievalAugmentedAssistant {
         let Some(next) = &mut self.next else { return };
         let left = self.index.document_ids().find(|document| !next.of.contains_key(document));
         if let Some(document) = left {
-            next.of.insert(document, embed_subject_under_model(next.model, document.subject));
+            next.of.insert(document, subject_embedding(next.model, document.subject));
             return context.set_timer(Timer::EmbedNextDocument, context.settings().embed);
         }
         if let Some(next) = self.next.take() {
@@ -115,19 +115,18 @@ impl RetrievalAugmentedAssistant {
         client: ActorId,
         asked_document: DocumentId,
         context: &mut Context<'_>,
-    ) -> (DocumentId, VersionedDocumentRow) {
+    ) -> (DocumentId, VersionedRow) {
         let potholes = context.settings().potholes;
         let query_index = self.next.as_ref().filter(|_| potholes.mixed_models).unwrap_or(&self.vectors);
         let (model, query_embedding) =
-            (query_index.model, embed_subject_under_model(query_index.model, asked_document.subject));
-        let is_reusable = |cached: &&CachedAssistantAnswer| {
+            (query_index.model, subject_embedding(query_index.model, asked_document.subject));
+        let is_reusable = |cached: &&CachedAnswer| {
             cached.query_embedding == query_embedding
                 && cached.model == model
                 && (cached.customer == asked_document.customer || potholes.no_customer)
                 && self.index.row_or_default(cached.source).version == cached.said.version
         };
-        if let Some(CachedAssistantAnswer { source, said, .. }) = self.given.iter().find(is_reusable).cloned()
-        {
+        if let Some(CachedAnswer { source, said, .. }) = self.given.iter().find(is_reusable).cloned() {
             context.report_fact(Fact::Reuses { client, document: source });
             context.rule("answer", || format!("answers {client} of the tenant “{}” with a cached answer based on version {} of {source}", asked_document.tenant_name(), said.version));
             return (source, said);
@@ -137,14 +136,14 @@ impl RetrievalAugmentedAssistant {
             self.vectors.of.iter().filter(|(document, _)| document.customer == asked_document.customer);
         let Some((source, _)) = own.find(|(_, direction)| **direction == query_embedding) else {
             context.rule("answer", || format!("finds no document that matches {client}'s question"));
-            return (asked_document, VersionedDocumentRow::default());
+            return (asked_document, VersionedRow::default());
         };
         let (source, row) = (*source, self.index.row_or_default(*source));
         context.rule("answer", || format!("quotes {source}, whose vector (model {}) matches that of the question about {asked_document} (model {model})", self.vectors.model));
         self.given.retain(|cached| {
             (cached.customer, cached.query_embedding) != (asked_document.customer, query_embedding)
         });
-        self.given.push(CachedAssistantAnswer {
+        self.given.push(CachedAnswer {
             customer: asked_document.customer,
             model,
             query_embedding,

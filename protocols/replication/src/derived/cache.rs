@@ -1,22 +1,22 @@
 //! The look-aside cache. A change invalidates an entry, and the client that misses it fills it under a lease (Nishtala et al.
 //! 2013, section 3.2.1).
 
-use super::document::{DocumentId, VersionedDocumentRow};
-use super::fact::{DataServiceKind, Fact};
+use super::document::{DocumentId, VersionedRow};
+use super::fact::{Fact, ServiceKind};
 use super::follower::ChangeLogFollower;
 use super::message::Message;
 use super::{Context, Event, Timer};
 use serde::Serialize;
-use sim::kit::strip_incarnation_bits;
+use sim::kit::strip_incarnation;
 use sim::ordered::SortedMap;
 use sim::{ActorId, RecoveryInfo, Time};
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Cache {
     pub follower: ChangeLogFollower,
-    cached_row_by_document: SortedMap<DocumentId, VersionedDocumentRow>,
+    cached_row_by_document: SortedMap<DocumentId, VersionedRow>,
     /// The outstanding lease on each document: its ID and when it was granted, on the cache's clock.
-    lease_id_and_time_by_document: SortedMap<DocumentId, (u64, Time)>,
+    fill_leases: SortedMap<DocumentId, (u64, Time)>,
     /// The ID of the latest lease. IDs are unique across restarts.
     last_lease_id: u64,
     /// The newest version seen for each document. The `drop_if_older` pothole checks fills against it instead of using leases.
@@ -25,25 +25,24 @@ pub struct Cache {
 
 impl Cache {
     pub fn start(recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
-        let follower = ChangeLogFollower::start(DataServiceKind::Cache, context);
-        let (cached_row_by_document, lease_id_and_time_by_document, newest_version_by_document) =
-            Default::default();
+        let follower = ChangeLogFollower::start(ServiceKind::Cache, context);
+        let (cached_row_by_document, fill_leases, newest_version_by_document) = Default::default();
         Self {
             follower,
             cached_row_by_document,
-            lease_id_and_time_by_document,
+            fill_leases,
             last_lease_id: recovery.first_request_number(),
             newest_version_by_document,
         }
     }
 
-    pub fn cached_row(&self, document: DocumentId) -> Option<&VersionedDocumentRow> {
+    pub fn cached_row(&self, document: DocumentId) -> Option<&VersionedRow> {
         self.cached_row_by_document.get(&document)
     }
 
     /// Returns true if a client holds a lease to fetch `document`.
     pub fn has_outstanding_lease(&self, document: DocumentId) -> bool {
-        self.lease_id_and_time_by_document.contains_key(&document)
+        self.fill_leases.contains_key(&document)
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
@@ -56,7 +55,7 @@ impl Cache {
                 Message::Keep { document, row, lease } => self.on_cache_fill(document, row, lease, context),
                 Message::Publish { document, row } => self.invalidate(document, &row, context),
                 Message::Changes { asked, after, upto, rows } => {
-                    let follows = self.follower.advance_if_changes_contiguous(asked, after, upto, context);
+                    let follows = self.follower.try_advance(asked, after, upto, context);
                     if follows {
                         rows.iter().for_each(|(document, row)| self.invalidate(*document, row, context));
                     }
@@ -74,7 +73,7 @@ impl Cache {
         document: DocumentId,
         context: &mut Context<'_>,
     ) {
-        if !self.follower.check_fresh_or_reject_read(client, request_id, context) {
+        if !self.follower.admit_read(client, request_id, context) {
             return;
         }
         if let Some(row) = self.cached_row_by_document.get(&document) {
@@ -85,10 +84,7 @@ impl Cache {
                 .send(client, Message::Found { number: request_id, source: document, row: row.clone() });
         }
         let (now, settings) = (context.monotonic_time(), context.settings());
-        let held = self
-            .lease_id_and_time_by_document
-            .get(&document)
-            .filter(|(_, since)| now.since(*since) < settings.lease);
+        let held = self.fill_leases.get(&document).filter(|(_, since)| now.since(*since) < settings.lease);
         if held.is_some() && !settings.potholes.no_lease {
             context.rule("lookup", || {
                 format!("tells {client} to wait, because a lease on {document} is still outstanding")
@@ -96,10 +92,10 @@ impl Cache {
             return context.send(client, Message::Wait { number: request_id });
         }
         self.last_lease_id += 1;
-        self.lease_id_and_time_by_document.insert(document, (self.last_lease_id, now));
+        self.fill_leases.insert(document, (self.last_lease_id, now));
         context.report_fact(Fact::Leases { document, client });
         context.rule("lookup", || {
-            let lease = strip_incarnation_bits(self.last_lease_id);
+            let lease = strip_incarnation(self.last_lease_id);
             format!("gives {client} lease {lease} to fetch {document}, which is not cached")
         });
         context.send(client, Message::Missing { number: request_id, lease: self.last_lease_id });
@@ -108,7 +104,7 @@ impl Cache {
     fn on_cache_fill(
         &mut self,
         document: DocumentId,
-        row: VersionedDocumentRow,
+        row: VersionedRow,
         lease_id: u64,
         context: &mut Context<'_>,
     ) {
@@ -120,11 +116,7 @@ impl Cache {
         let is_accepted = if potholes.drop_if_older {
             row.version >= newest_version
         } else {
-            potholes.no_lease
-                || self
-                    .lease_id_and_time_by_document
-                    .get(&document)
-                    .is_some_and(|(held, _)| *held == lease_id)
+            potholes.no_lease || self.fill_leases.get(&document).is_some_and(|(held, _)| *held == lease_id)
         };
         context.rule("fill", || {
             let (decision, validity) =
@@ -134,7 +126,7 @@ impl Cache {
             } else if potholes.no_lease {
                 "without checking the client's lease".to_owned()
             } else {
-                format!("because lease {} is {validity} valid", strip_incarnation_bits(lease_id))
+                format!("because lease {} is {validity} valid", strip_incarnation(lease_id))
             };
             format!("{decision} version {} of {document} ({row}), {reason}", row.version)
         });
@@ -143,17 +135,12 @@ impl Cache {
             return context.report_fact(Fact::Refuses { document, text });
         }
         context.report_fact(Fact::Keeps { document, text });
-        self.lease_id_and_time_by_document.remove(&document);
+        self.fill_leases.remove(&document);
         self.cached_row_by_document.insert(document, row);
     }
 
     /// Evicts a changed document and revokes its lease, because a fetch in progress may have read the old version.
-    fn invalidate(
-        &mut self,
-        document: DocumentId,
-        changed_row: &VersionedDocumentRow,
-        context: &mut Context<'_>,
-    ) {
+    fn invalidate(&mut self, document: DocumentId, changed_row: &VersionedRow, context: &mut Context<'_>) {
         let newest_versions = self.newest_version_by_document.entry(document).or_default();
         *newest_versions = changed_row.version.max(*newest_versions);
         if context.settings().potholes.drop_if_older
@@ -170,7 +157,7 @@ impl Cache {
                 changed_row.version
             )
         });
-        self.lease_id_and_time_by_document.remove(&document);
+        self.fill_leases.remove(&document);
         if self.cached_row_by_document.remove(&document).is_some() {
             context.report_fact(Fact::Drops { document });
         }

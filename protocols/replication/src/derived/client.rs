@@ -1,15 +1,13 @@
 //! The client workload. Clients write and delete documents at the store, and read them through the cache, the search index or the
 //! assistant. They fall back to the store if a copy does not respond or is too stale.
 
-use super::document::{DocumentId, VersionedDocumentRow, parse_subject_index, subject_name};
-use super::fact::{DataServiceKind, Fact, StoreReadReason};
+use super::document::{DocumentId, VersionedRow, parse_subject_index, subject_name};
+use super::fact::{Fact, ServiceKind, StoreReadReason};
 use super::message::Message;
-use super::settings::{
-    CACHE_RETRY_INTERVAL, FreshnessGuarantee, MAX_CACHE_LOOKUP_RETRIES, Settings, node_id_of,
-};
+use super::settings::{CACHE_RETRY_INTERVAL, Freshness, MAX_LOOKUP_RETRIES, Settings, node_id_of};
 use super::{Context, DerivedDataLab, Timer};
 use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, truncate_for_error, unique_value};
+use sim::client::{Client, OpenRequest, Requests, excerpt, unique_value};
 use sim::ordered::SortedMap;
 use sim::rand::RngExt;
 use sim::timeline_data::{OperationOutcome, OperationRecord, ToValue, Value};
@@ -26,33 +24,31 @@ pub enum ClientOperation {
     Put(Arc<str>),
     Delete,
     /// A read through the given derived copy.
-    Read(DataServiceKind),
+    Read(ServiceKind),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Request {
-    document_subject_index: u8,
+pub struct DocumentRequest {
+    subject_index: u8,
     operation: ClientOperation,
 }
 
-impl Request {
+impl DocumentRequest {
     /// Returns a short label, such as `menu=milk`, `delete menu` or `find menu`.
-    pub fn hashed_label(&self) -> String {
-        let subject = subject_name(self.document_subject_index);
+    pub fn short_label(&self) -> String {
+        let subject = subject_name(self.subject_index);
         match &self.operation {
             ClientOperation::Put(text) => format!("{subject}={text}"),
             ClientOperation::Delete => format!("delete {subject}"),
-            ClientOperation::Read(DataServiceKind::SearchIndex) => format!("find {subject}"),
-            ClientOperation::Read(DataServiceKind::Assistant) => format!("ask {subject}"),
+            ClientOperation::Read(ServiceKind::SearchIndex) => format!("find {subject}"),
+            ClientOperation::Read(ServiceKind::Assistant) => format!("ask {subject}"),
             ClientOperation::Read(_) => format!("get {subject}"),
         }
     }
 
     /// The label that users see. The plain label is hashed as part of facts.
     pub(super) fn display_label(&self) -> String {
-        sim::names::DisplayNames::new(super::names::NAMES)
-            .modernize_legacy_wording(&self.hashed_label())
-            .into_owned()
+        sim::names::DisplayNames::new(super::names::NAMES).current_wording(&self.short_label()).into_owned()
     }
 }
 
@@ -62,7 +58,7 @@ enum ReadTarget {
     #[default]
     DerivedCopy,
     /// Reading from the store in order to fill the cache under this lease.
-    StoreWithCacheFillLease(u64),
+    StoreWithLease(u64),
     PrimaryStore,
 }
 
@@ -77,16 +73,16 @@ pub struct ClientState {
     /// How many times the cache has told the pending request to wait.
     cache_wait_response_count: u32,
     /// With `drop_if_older`, the result of the first of two store reads. The second read supplies the version.
-    first_of_two_store_reads: Option<VersionedDocumentRow>,
+    earlier_store_read: Option<VersionedRow>,
     /// The newest version of each document that the client has seen.
-    newest_seen_version_by_document: SortedMap<DocumentId, u64>,
+    newest_seen_versions: SortedMap<DocumentId, u64>,
     /// For the latest response: the requested document, and the document that was actually returned.
     pub told: Option<(DocumentId, DocumentId)>,
 }
 
 impl ClientState {
     fn record_seen_version(&mut self, document: DocumentId, version: u64) {
-        let known = self.newest_seen_version_by_document.entry(document).or_default();
+        let known = self.newest_seen_versions.entry(document).or_default();
         *known = version.max(*known);
     }
 
@@ -98,21 +94,18 @@ impl ClientState {
     }
 }
 
-fn requested_document(request: &Request, context: &Context<'_>) -> DocumentId {
-    DocumentId {
-        customer: context.settings().tenant_index_of(context.me()),
-        subject: request.document_subject_index,
-    }
+fn requested_document(request: &DocumentRequest, context: &Context<'_>) -> DocumentId {
+    DocumentId { customer: context.settings().tenant_index_of(context.me()), subject: request.subject_index }
 }
 
 impl Requests for ClientState {
     type Protocol = DerivedDataLab;
-    type Request = Request;
+    type Request = DocumentRequest;
 
     sim::default_pacing!(Timer, Settings);
 
     /// Parses a command's arguments: `menu=milk` for `put`, otherwise `menu`.
-    fn read(verb: &str, arguments: &[Arc<str>]) -> Result<Request, String> {
+    fn read(verb: &str, arguments: &[Arc<str>]) -> Result<DocumentRequest, String> {
         let operation = match (verb, arguments) {
             ("put", [pair]) => {
                 let (name, text) =
@@ -126,75 +119,74 @@ impl Requests for ClientState {
                     return Err(format!(
                         "“{}” is not valid document text; use one word of at most {MAX_DOCUMENT_TEXT_BYTES} characters, \
                          as in “put c1 menu=milk”",
-                        truncate_for_error(text)
+                        excerpt(text)
                     ));
                 }
-                return Ok(Request {
-                    document_subject_index: parse_subject_index(name)?,
+                return Ok(DocumentRequest {
+                    subject_index: parse_subject_index(name)?,
                     operation: ClientOperation::Put(text.into()),
                 });
             }
             ("put", _) => return Err("expected one DOCUMENT=TEXT, as in “put c1 menu=milk”".to_owned()),
             ("delete", _) => ClientOperation::Delete,
-            ("find", _) => ClientOperation::Read(DataServiceKind::SearchIndex),
-            ("ask", _) => ClientOperation::Read(DataServiceKind::Assistant),
-            _ => ClientOperation::Read(DataServiceKind::Cache),
+            ("find", _) => ClientOperation::Read(ServiceKind::SearchIndex),
+            ("ask", _) => ClientOperation::Read(ServiceKind::Assistant),
+            _ => ClientOperation::Read(ServiceKind::Cache),
         };
         match arguments {
-            [name] => Ok(Request { document_subject_index: parse_subject_index(name)?, operation }),
+            [name] => Ok(DocumentRequest { subject_index: parse_subject_index(name)?, operation }),
             _ => Err(format!("expected one document, as in “{verb} c1 menu”")),
         }
     }
 
     /// Picks a random request. Every write has a unique text, which makes histories easy to check.
-    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<Request> {
+    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<DocumentRequest> {
         let mut draw = context.new_rng();
         let settings = context.settings();
-        let document_subject_index = draw.random_range(0..settings.documents.max(1));
+        let subject_index = draw.random_range(0..settings.documents.max(1));
         let operation = match (draw.random_range(0..100) < settings.reads_share, draw.random_range(0..4)) {
-            (true, 0) => ClientOperation::Read(DataServiceKind::SearchIndex),
-            (true, 1) => ClientOperation::Read(DataServiceKind::Assistant),
-            (true, _) => ClientOperation::Read(DataServiceKind::Cache),
+            (true, 0) => ClientOperation::Read(ServiceKind::SearchIndex),
+            (true, 1) => ClientOperation::Read(ServiceKind::Assistant),
+            (true, _) => ClientOperation::Read(ServiceKind::Cache),
             (false, 0) => ClientOperation::Delete,
             (false, _) => ClientOperation::Put(unique_value(client.memory.next_unique_write_number(context))),
         };
-        Some(Request { document_subject_index, operation })
+        Some(DocumentRequest { subject_index, operation })
     }
 
-    fn begin(&mut self, request: &Request, context: &mut Context<'_>) -> (OperationId, ActorId) {
+    fn begin(&mut self, request: &DocumentRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let number = self.next_unique_write_number(context);
         self.issued_request_count += 1;
-        (self.read_target, self.cache_wait_response_count, self.first_of_two_store_reads) =
-            Default::default();
+        (self.read_target, self.cache_wait_response_count, self.earlier_store_read) = Default::default();
         context.cancel_timer(Timer::RetryCacheLookup);
         let (function, node) = match &request.operation {
             ClientOperation::Put(text) => {
                 self.pending_write_text = Arc::clone(text);
-                ("put", DataServiceKind::PrimaryStore)
+                ("put", ServiceKind::PrimaryStore)
             }
             ClientOperation::Delete => {
                 self.pending_write_text = format!("{DELETION_VALUE_PREFIX}{number}").into();
-                ("write", DataServiceKind::PrimaryStore)
+                ("write", ServiceKind::PrimaryStore)
             }
             ClientOperation::Read(kind) => ("get", *kind),
         };
         let input = (function != "get").then(|| self.pending_write_text.to_value());
         let key = requested_document(request, context).to_string();
         let id = context.invoke_operation(function, &key, input, request.display_label());
-        context.report_fact(Fact::Asked { text: request.hashed_label().into(), node: node_id_of(node) });
+        context.report_fact(Fact::Asked { text: request.short_label().into(), node: node_id_of(node) });
         (id, node_id_of(node))
     }
 
     /// Sends the pending request. After a timeout, the retry always goes to the store.
     fn send(
         &mut self,
-        pending: &mut OpenRequest<Request>,
+        pending: &mut OpenRequest<DocumentRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
         let (number, document) = (pending.number, requested_document(&pending.request, context));
         if is_retry {
-            (self.read_target, self.first_of_two_store_reads) = (ReadTarget::PrimaryStore, None);
+            (self.read_target, self.earlier_store_read) = (ReadTarget::PrimaryStore, None);
         }
         let message = match (&pending.request.operation, self.read_target) {
             (ClientOperation::Read(_), ReadTarget::DerivedCopy) => Message::Look { number, document },
@@ -207,11 +199,11 @@ impl Requests for ClientState {
             },
         };
         if !matches!(message, Message::Look { .. }) {
-            pending.node = node_id_of(DataServiceKind::PrimaryStore);
+            pending.node = node_id_of(ServiceKind::PrimaryStore);
         }
         if is_retry {
             context.report_fact(Fact::Retried {
-                text: pending.request.hashed_label().into(),
+                text: pending.request.short_label().into(),
                 node: pending.node,
             });
         }
@@ -219,8 +211,8 @@ impl Requests for ClientState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, pending: &OpenRequest<Request>, context: &mut Context<'_>) {
-        context.report_fact(Fact::GaveUp { text: pending.request.hashed_label().into() });
+    fn gave_up(&mut self, pending: &OpenRequest<DocumentRequest>, context: &mut Context<'_>) {
+        context.report_fact(Fact::GaveUp { text: pending.request.short_label().into() });
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
@@ -234,10 +226,10 @@ impl Requests for ClientState {
                 // The client now knows of another client's deletion, so it must not read an older version from a copy.
                 client.memory.record_seen_version(document, known);
                 let (text, answer) =
-                    (pending.request.hashed_label().into(), "there is nothing to delete".into());
+                    (pending.request.short_label().into(), "there is nothing to delete".into());
                 context.report_fact(Fact::Answered { text, answer, node: from, document, source: document });
                 // The request got a response, but it wrote nothing.
-                client.record_response_and_finish_request(
+                client.complete_request(
                     pending.id,
                     OperationOutcome::Failed,
                     Some(Value::Nil),
@@ -249,7 +241,7 @@ impl Requests for ClientState {
                 client,
                 from,
                 document,
-                VersionedDocumentRow { version, ..VersionedDocumentRow::default() },
+                VersionedRow { version, ..VersionedRow::default() },
                 context,
             ),
             Message::Found { source, row, .. } => on_read_response(client, from, source, row, context),
@@ -262,18 +254,18 @@ impl Requests for ClientState {
             Message::Missing { lease, .. } if waits_for_copy => {
                 read_from_store(
                     client,
-                    ReadTarget::StoreWithCacheFillLease(lease),
+                    ReadTarget::StoreWithLease(lease),
                     StoreReadReason::CacheMiss,
                     context,
                 );
             }
             Message::Wait { .. } if waits_for_copy => {
                 client.memory.cache_wait_response_count += 1;
-                if client.memory.cache_wait_response_count > MAX_CACHE_LOOKUP_RETRIES {
+                if client.memory.cache_wait_response_count > MAX_LOOKUP_RETRIES {
                     read_from_store(
                         client,
                         ReadTarget::PrimaryStore,
-                        StoreReadReason::CacheFillWaitTimedOut,
+                        StoreReadReason::FillWaitTimedOut,
                         context,
                     );
                 } else {
@@ -312,7 +304,7 @@ fn on_read_response(
     client: &mut Client<ClientState>,
     from: ActorId,
     source: DocumentId,
-    mut row: VersionedDocumentRow,
+    mut row: VersionedRow,
     context: &mut Context<'_>,
 ) {
     let Some(document) = client.open_request().map(|pending| requested_document(&pending.request, context))
@@ -321,36 +313,29 @@ fn on_read_response(
     };
     let settings = context.settings();
     let (fresh, reads_separately) = (settings.fresh, settings.potholes.drop_if_older);
-    let (is_store, read_target) =
-        (from == node_id_of(DataServiceKind::PrimaryStore), client.memory.read_target);
-    let known = client.memory.newest_seen_version_by_document.get(&document).copied().unwrap_or_default();
-    if !is_store && fresh == FreshnessGuarantee::BoundedStalenessWithSessionGuarantees && row.version < known
-    {
+    let (is_store, read_target) = (from == node_id_of(ServiceKind::PrimaryStore), client.memory.read_target);
+    let known = client.memory.newest_seen_versions.get(&document).copied().unwrap_or_default();
+    if !is_store && fresh == Freshness::BoundedWithSession && row.version < known {
         if read_target == ReadTarget::DerivedCopy {
-            read_from_store(
-                client,
-                ReadTarget::PrimaryStore,
-                StoreReadReason::CopyOlderThanClientHasSeen,
-                context,
-            );
+            read_from_store(client, ReadTarget::PrimaryStore, StoreReadReason::CopyOlderThanSeen, context);
         }
         return;
     }
-    if let ReadTarget::StoreWithCacheFillLease(lease) = read_target
+    if let ReadTarget::StoreWithLease(lease) = read_target
         && is_store
     {
         if reads_separately {
-            let Some(first) = client.memory.first_of_two_store_reads.take() else {
-                client.memory.first_of_two_store_reads = Some(row);
+            let Some(first) = client.memory.earlier_store_read.take() else {
+                client.memory.earlier_store_read = Some(row);
                 return client.send_open_request(false, context);
             };
-            row = VersionedDocumentRow { version: row.version, ..first };
+            row = VersionedRow { version: row.version, ..first };
         }
         context.rule("read", || {
             let how = if reads_separately { ", having read the text and the version separately" } else { "" };
             format!("sends “{row}” to the cache as version {} of {document}{how}", row.version)
         });
-        context.send(node_id_of(DataServiceKind::Cache), Message::Keep { document, row: row.clone(), lease });
+        context.send(node_id_of(ServiceKind::Cache), Message::Keep { document, row: row.clone(), lease });
     }
     complete_request(client, from, source, row, context);
 }
@@ -359,7 +344,7 @@ fn complete_request(
     client: &mut Client<ClientState>,
     from: ActorId,
     source: DocumentId,
-    row: VersionedDocumentRow,
+    row: VersionedRow,
     context: &mut Context<'_>,
 ) {
     let Some(pending) = client.take_open_request() else { return };
@@ -370,15 +355,9 @@ fn complete_request(
     }
     client.memory.told = Some((document, source));
     let answer = if reads { row.to_string() } else { "ok".to_owned() }.into();
-    let text = pending.request.hashed_label().into();
+    let text = pending.request.short_label().into();
     context.report_fact(Fact::Answered { text, answer, node: from, document, source });
-    client.record_response_and_finish_request(
-        pending.id,
-        OperationOutcome::Ok,
-        reads.then(|| row.to_value()),
-        from,
-        context,
-    );
+    client.complete_request(pending.id, OperationOutcome::Ok, reads.then(|| row.to_value()), from, context);
 }
 
 /// Returns the command that a user would type to issue the same operation.
@@ -398,7 +377,7 @@ crate::deprecated::aliases!(derived::client);
 mod tests {
     use super::*;
 
-    fn request(verb: &str, words: &str) -> Result<Request, String> {
+    fn request(verb: &str, words: &str) -> Result<DocumentRequest, String> {
         ClientState::read(verb, &words.split_whitespace().map(Into::into).collect::<Vec<_>>())
     }
 
@@ -411,7 +390,7 @@ mod tests {
             ("find", "menu", "find menu"),
             ("ask", "hours", "ask hours"),
         ] {
-            assert_eq!(request(verb, words).unwrap().hashed_label(), label);
+            assert_eq!(request(verb, words).unwrap().short_label(), label);
         }
     }
 

@@ -1,7 +1,7 @@
 //! The data model: each tenant has one document per subject.
 
 use serde::Serialize;
-use sim::client::truncate_for_error;
+use sim::client::excerpt;
 use sim::timeline_data::{ToValue, Value};
 use std::fmt;
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use std::sync::Arc;
 /// Tenant names. No tenant may see another tenant's documents.
 const TENANT_NAMES: [&str; 4] = ["cafe", "club", "shop", "zoo"];
 /// The subjects of documents, which also serve as their names.
-pub const DOCUMENT_SUBJECT_NAMES: [&str; 4] = ["menu", "offer", "rules", "hours"];
+pub const SUBJECT_NAMES: [&str; 4] = ["menu", "offer", "rules", "hours"];
 
 /// Identifies a document by the indices of its tenant (`customer`) and its subject. It is displayed as `cafe/menu`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display, sim::ToValue)]
@@ -17,7 +17,7 @@ pub const DOCUMENT_SUBJECT_NAMES: [&str; 4] = ["menu", "offer", "rules", "hours"
 pub struct DocumentId {
     /// The index of the tenant that owns the document.
     pub customer: u8,
-    /// The index of the document's name in [`DOCUMENT_SUBJECT_NAMES`].
+    /// The index of the document's name in [`SUBJECT_NAMES`].
     pub subject: u8,
 }
 
@@ -32,27 +32,27 @@ impl DocumentId {
 }
 
 pub fn subject_name(subject: u8) -> &'static str {
-    DOCUMENT_SUBJECT_NAMES.get(usize::from(subject)).copied().unwrap_or("nothing")
+    SUBJECT_NAMES.get(usize::from(subject)).copied().unwrap_or("nothing")
 }
 
 pub fn parse_subject_index(name: &str) -> Result<u8, String> {
-    let index = DOCUMENT_SUBJECT_NAMES.iter().position(|subject| *subject == name);
+    let index = SUBJECT_NAMES.iter().position(|subject| *subject == name);
     index.and_then(|index| u8::try_from(index).ok()).ok_or_else(|| {
-        let known = DOCUMENT_SUBJECT_NAMES.join(", ");
-        format!("there is no document “{}”; each tenant's documents are {known}", truncate_for_error(name))
+        let known = SUBJECT_NAMES.join(", ");
+        format!("there is no document “{}”; each tenant's documents are {known}", excerpt(name))
     })
 }
 
 /// A toy embedding: returns the direction of `subject`'s vector under `model`. All models use the same directions in a different
 /// order, so vectors from different models can be compared but the result is meaningless.
-pub fn embed_subject_under_model(model: u64, subject: u8) -> u8 {
-    let turn = model % DOCUMENT_SUBJECT_NAMES.len() as u64;
-    ((u64::from(subject) + turn) % DOCUMENT_SUBJECT_NAMES.len() as u64) as u8
+pub fn subject_embedding(model: u64, subject: u8) -> u8 {
+    let turn = model % SUBJECT_NAMES.len() as u64;
+    ((u64::from(subject) + turn) % SUBJECT_NAMES.len() as u64) as u8
 }
 
 /// One version of a document. The default, version 0, means that the document was never written.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct VersionedDocumentRow {
+pub struct VersionedRow {
     /// The position of this change in the store's log.
     pub version: u64,
     /// The contents. A tombstone has a unique text, so that the history can distinguish deletions.
@@ -61,25 +61,25 @@ pub struct VersionedDocumentRow {
     pub gone: bool,
 }
 
-impl VersionedDocumentRow {
+impl VersionedRow {
     /// Returns true if the document was never written or has been deleted.
     pub fn is_absent_or_deleted(&self) -> bool {
         self.version == 0 || self.gone
     }
 }
 
-impl ToValue for VersionedDocumentRow {
+impl ToValue for VersionedRow {
     fn to_value(&self) -> Value {
         if self.version == 0 { Value::Nil } else { self.text.to_value() }
     }
 }
 
-impl fmt::Display for VersionedDocumentRow {
+impl fmt::Display for VersionedRow {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            VersionedDocumentRow { version: 0, .. } => "nothing",
-            VersionedDocumentRow { gone: true, .. } => "deleted",
-            VersionedDocumentRow { text, .. } => text,
+            VersionedRow { version: 0, .. } => "nothing",
+            VersionedRow { gone: true, .. } => "deleted",
+            VersionedRow { text, .. } => text,
         })
     }
 }
@@ -93,10 +93,9 @@ mod tests {
     #[test]
     fn embeddings_differ_between_subjects_and_consecutive_models() {
         for model in 1..6 {
-            let mut directions: Vec<u8> =
-                (0..4).map(|subject| embed_subject_under_model(model, subject)).collect();
-            assert!((0..4).all(|subject| embed_subject_under_model(model, subject)
-                != embed_subject_under_model(model + 1, subject)));
+            let mut directions: Vec<u8> = (0..4).map(|subject| subject_embedding(model, subject)).collect();
+            assert!((0..4).all(|subject| subject_embedding(model, subject)
+                != subject_embedding(model + 1, subject)));
             directions.sort_unstable();
             assert_eq!(directions, [0, 1, 2, 3]);
         }

@@ -3,54 +3,50 @@
 
 use super::document::DocumentId;
 use serde::Serialize;
-use sim::kit::quote_client_result;
+use sim::kit::quote_result;
 use sim::timeline_data::{Role, RoleCategory};
 use sim::{ActorId, Span};
 use std::sync::Arc;
 
 /// A node's role. The variants are in the order of the node IDs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub enum DataServiceKind {
+pub enum ServiceKind {
     PrimaryStore,
     Cache,
     SearchIndex,
     Assistant,
 }
 
-impl DataServiceKind {
-    /// The noun that sentences use. [`DataServiceKind::id`] is the ID.
+impl ServiceKind {
+    /// The noun that sentences use. [`ServiceKind::id`] is the ID.
     pub(super) fn display_name(self) -> &'static str {
         match self {
-            DataServiceKind::PrimaryStore => "primary store",
-            DataServiceKind::Cache => "cache",
-            DataServiceKind::SearchIndex => "search index",
-            DataServiceKind::Assistant => "AI assistant",
+            ServiceKind::PrimaryStore => "primary store",
+            ServiceKind::Cache => "cache",
+            ServiceKind::SearchIndex => "search index",
+            ServiceKind::Assistant => "AI assistant",
         }
     }
 
-    pub const ALL: [DataServiceKind; 4] = [
-        DataServiceKind::PrimaryStore,
-        DataServiceKind::Cache,
-        DataServiceKind::SearchIndex,
-        DataServiceKind::Assistant,
-    ];
+    pub const ALL: [ServiceKind; 4] =
+        [ServiceKind::PrimaryStore, ServiceKind::Cache, ServiceKind::SearchIndex, ServiceKind::Assistant];
 
-    pub fn of_node(node: ActorId) -> Option<DataServiceKind> {
+    pub fn of_node(node: ActorId) -> Option<ServiceKind> {
         Self::ALL.into_iter().find(|kind| node_id_of(*kind) == node)
     }
 
     pub fn id(self) -> &'static str {
         match self {
-            DataServiceKind::PrimaryStore => "store",
-            DataServiceKind::Cache => "cache",
-            DataServiceKind::SearchIndex => "index",
-            DataServiceKind::Assistant => "assistant",
+            ServiceKind::PrimaryStore => "store",
+            ServiceKind::Cache => "cache",
+            ServiceKind::SearchIndex => "index",
+            ServiceKind::Assistant => "assistant",
         }
     }
 
     pub fn display_role(self) -> Role {
         let rank =
-            if self == DataServiceKind::PrimaryStore { RoleCategory::Leader } else { RoleCategory::Follower };
+            if self == ServiceKind::PrimaryStore { RoleCategory::Leader } else { RoleCategory::Follower };
         Role { rank, label: self.id(), version: 0 }
     }
 }
@@ -60,20 +56,17 @@ pub enum Fact {
     #[says("{}", describe_node_start(me, *kind))]
     #[values(kind.id())]
     #[role(kind.display_role())]
-    Starts { kind: DataServiceKind },
+    Starts { kind: ServiceKind },
 
     /// The store wrote or deleted a document.
-    #[says("{me} stores {} for document {document} as change {version}", describe_document_content(text))]
+    #[says("{me} stores {} for document {document} as change {version}", describe_content(text))]
     Writes { document: DocumentId, text: Arc<str>, version: u64 },
 
     /// A derived copy synced for the first time since it started, and may now serve reads.
     #[says("{me} has caught up with the store's change log, up to position {place}")]
     #[matters]
     CaughtUp { place: u64 },
-    #[says(
-        "{me} applies change {version} and stores {} for document {document}",
-        describe_document_content(text)
-    )]
+    #[says("{me} applies change {version} and stores {} for document {document}", describe_content(text))]
     Takes { document: DocumentId, text: Arc<str>, version: u64 },
     #[says("{me} ignores a late update of document {document} ({text}), because it has a newer version")]
     #[matters]
@@ -92,11 +85,11 @@ pub enum Fact {
     Drops { document: DocumentId },
     #[says("{me} has no cache entry for document {document} and gives {client} a lease to fetch it")]
     Leases { document: DocumentId, client: ActorId },
-    #[says("{me} caches {} for document {document}", describe_document_content(text))]
+    #[says("{me} caches {} for document {document}", describe_content(text))]
     Keeps { document: DocumentId, text: Arc<str> },
     #[says(
         "{me} refuses to cache {} for document {document}, because the client's lease is no longer valid",
-        describe_document_content(text)
+        describe_content(text)
     )]
     #[matters]
     Refuses { document: DocumentId, text: Arc<str> },
@@ -112,9 +105,9 @@ pub enum Fact {
     #[matters]
     Switches { model: u64 },
 
-    #[says("{me} sends the request “{}” to {node}", spell_out_request_label(text))]
+    #[says("{me} sends the request “{}” to {node}", expand_request_label(text))]
     Asked { text: Arc<str>, node: ActorId },
-    #[says("{me} resends the request “{}” to {node}", spell_out_request_label(text))]
+    #[says("{me} resends the request “{}” to {node}", expand_request_label(text))]
     Retried { text: Arc<str>, node: ActorId },
     #[says("{me} reads document {document} from the store, because {}", why.explanation())]
     #[values(document, why.to_string())]
@@ -122,13 +115,13 @@ pub enum Fact {
     /// A client received a response. `source` is the document that was actually returned.
     #[says(
         "{me} receives {} from {node} in response to “{}”",
-        quote_client_result(answer),
-        spell_out_request_label(text)
+        quote_result(answer),
+        expand_request_label(text)
     )]
     #[values(text, answer, node)]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, document: DocumentId, source: DocumentId },
-    #[says("{me} gives up on the request “{}” without learning its outcome", spell_out_request_label(text))]
+    #[says("{me} gives up on the request “{}” without learning its outcome", expand_request_label(text))]
     #[matters]
     GaveUp { text: Arc<str> },
     /// A command asked for what was already the case. It changes nothing, so it adds nothing to the trace hash.
@@ -151,10 +144,10 @@ pub enum StoreReadReason {
     DerivedCopyTooStale,
     /// The client has seen a newer version than the copy returned.
     #[display("it knows something newer than the copy")]
-    CopyOlderThanClientHasSeen,
+    CopyOlderThanSeen,
     /// The lease holder is taking too long to fill the cache.
     #[display("it has waited long enough for the cache")]
-    CacheFillWaitTimedOut,
+    FillWaitTimedOut,
 }
 
 impl StoreReadReason {
@@ -163,24 +156,24 @@ impl StoreReadReason {
         match self {
             StoreReadReason::CacheMiss => "it is not in the cache",
             StoreReadReason::DerivedCopyTooStale => "the derived copy may be too stale",
-            StoreReadReason::CopyOlderThanClientHasSeen => {
+            StoreReadReason::CopyOlderThanSeen => {
                 "the derived copy is older than a version that the client has seen"
             }
-            StoreReadReason::CacheFillWaitTimedOut => "another client is taking too long to fill the cache",
+            StoreReadReason::FillWaitTimedOut => "another client is taking too long to fill the cache",
         }
     }
 }
 
-fn describe_node_start(me: ActorId, kind: DataServiceKind) -> String {
+fn describe_node_start(me: ActorId, kind: ServiceKind) -> String {
     let role = kind.display_name();
     match kind {
-        DataServiceKind::PrimaryStore => format!("{me} starts as the {role}"),
+        ServiceKind::PrimaryStore => format!("{me} starts as the {role}"),
         _ => format!("{me} starts as the {role}, with no data yet"),
     }
 }
 
 /// Describes a document's content, given the text of its row.
-fn describe_document_content(text: &str) -> String {
+fn describe_content(text: &str) -> String {
     match text {
         "deleted" => "a tombstone".to_owned(),
         "nothing" => "an empty result".to_owned(),
@@ -189,7 +182,7 @@ fn describe_document_content(text: &str) -> String {
 }
 
 /// Spells out the hashed label of a request for use in a sentence.
-fn spell_out_request_label(label: &str) -> String {
+fn expand_request_label(label: &str) -> String {
     match label.split_once(' ') {
         None => format!("write {label}"),
         Some(("ask", subject)) => format!("ask about {subject}"),
@@ -199,7 +192,7 @@ fn spell_out_request_label(label: &str) -> String {
 }
 
 /// Returns the ID of the node with the given role.
-pub fn node_id_of(kind: DataServiceKind) -> ActorId {
+pub fn node_id_of(kind: ServiceKind) -> ActorId {
     ActorId::node(kind as u16 + 1)
 }
 

@@ -1,14 +1,14 @@
 //! The thundering herd after a cache invalidation: measured in runs and compared with our own calculation.
 
 use super::fact::Fact;
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::{Span, count_facts};
 
 const NAMES: &[&str] = &["without leases", "with leases"];
-const CACHE_LEASE_OFF_ON_ASSIGNMENTS: [&str; 2] = ["no_lease=on", "no_lease=off"];
+const CACHE_LEASE_SETTINGS: [&str; 2] = ["no_lease=on", "no_lease=off"];
 /// The x values: how many other clients request the document while the first client fetches it.
-const CONCURRENT_EXTRA_READER_COUNTS: [u32; 5] = [0, 3, 6, 9, 12];
+const EXTRA_READER_COUNTS: [u32; 5] = [0, 3, 6, 9, 12];
 
 sim::figures! {
     /// A document is invalidated in the cache. While one client fetches it, n other clients request it too.
@@ -27,19 +27,19 @@ sim::figures! {
             },
             ReferenceCurve { name: NAMES[1], points: &[(0.0, 1.0), (12.0, 1.0)] },
         ],
-        ours: FigureComputationMethod::Computed { names: NAMES, parts: 2 * CONCURRENT_EXTRA_READER_COUNTS.len() as u32, part: measure_thundering_herd },
+        ours: FigureMethod::Computed { names: NAMES, parts: 2 * EXTRA_READER_COUNTS.len() as u32, part: measure_thundering_herd },
         tolerance: "exactly equal",
     }
 }
 
 /// Measures one point: writes a document, which invalidates it, and has clients read it 3 ms apart. Returns the curve, the number
 /// of additional readers and the number of store queries.
-fn measure_thundering_herd(point_index: u32) -> Vec<CurveIndexAndPoint> {
-    let curve = point_index as usize / CONCURRENT_EXTRA_READER_COUNTS.len() % NAMES.len();
-    let others = CONCURRENT_EXTRA_READER_COUNTS[point_index as usize % CONCURRENT_EXTRA_READER_COUNTS.len()];
+fn measure_thundering_herd(point_index: u32) -> Vec<CurvePoint> {
+    let curve = point_index as usize / EXTRA_READER_COUNTS.len() % NAMES.len();
+    let others = EXTRA_READER_COUNTS[point_index as usize % EXTRA_READER_COUNTS.len()];
     let trace = Experiment::new(&super::LAB)
         .set("load=off customers=1 latency_min=10ms latency_max=10ms work=0s")
-        .set(&format!("clients={} {}", others + 1, CACHE_LEASE_OFF_ON_ASSIGNMENTS[curve]))
+        .set(&format!("clients={} {}", others + 1, CACHE_LEASE_SETTINGS[curve]))
         .command("200ms put c1 menu=milk")
         .commands((0..=others).map(|other| format!("{}ms get c{} menu", 1_000 + 3 * other, other + 1)))
         .run(Span::secs(2));
@@ -52,7 +52,7 @@ mod tests {
 
     #[test]
     fn leases_reduce_a_herd_to_one_query() {
-        for part in 0..2 * CONCURRENT_EXTRA_READER_COUNTS.len() as u32 {
+        for part in 0..2 * EXTRA_READER_COUNTS.len() as u32 {
             let [(curve, others, asked)] = measure_thundering_herd(part)[..] else {
                 panic!("no point in part {part}")
             };

@@ -1,9 +1,9 @@
 //! Change data capture by polling. A derived copy requests the changes after its log position, and uses the send time of its
 //! latest answered poll to bound its staleness.
 
-use super::fact::{DataServiceKind, Fact};
+use super::fact::{Fact, ServiceKind};
 use super::message::Message;
-use super::settings::{FreshnessGuarantee, Settings, node_id_of};
+use super::settings::{Freshness, Settings, node_id_of};
 use super::{Context, Timer};
 use serde::Serialize;
 use sim::{ActorId, Span, Time};
@@ -20,7 +20,7 @@ pub struct ChangeLogFollower {
 }
 
 impl ChangeLogFollower {
-    pub fn start(kind: DataServiceKind, context: &mut Context<'_>) -> Self {
+    pub fn start(kind: ServiceKind, context: &mut Context<'_>) -> Self {
         context.report_fact(Fact::Starts { kind });
         let follower = Self { started_at: context.monotonic_time(), ..Self::default() };
         follower.poll_store_for_changes(context);
@@ -41,13 +41,13 @@ impl ChangeLogFollower {
     pub fn poll_store_for_changes(self, context: &mut Context<'_>) {
         let message =
             Message::Since { place: self.applied_change_log_position, asked: context.monotonic_time() };
-        context.send(node_id_of(DataServiceKind::PrimaryStore), message);
+        context.send(node_id_of(ServiceKind::PrimaryStore), message);
         context.set_timer(Timer::PollStoreForChanges, context.settings().poll);
     }
 
     /// Handles the response to the poll sent at `poll_sent_at`, which covers log positions `after_position` (exclusive) to `end_position`. Returns true
     /// if the caller should apply the changes, and false if that would leave a gap.
-    pub fn advance_if_changes_contiguous(
+    pub fn try_advance(
         &mut self,
         poll_sent_at: Time,
         after_position: u64,
@@ -81,19 +81,13 @@ impl ChangeLogFollower {
     }
 
     /// Returns true if the copy is fresh enough to serve a read. Otherwise sends the client a staleness error.
-    pub fn check_fresh_or_reject_read(
-        self,
-        client: ActorId,
-        request_id: u64,
-        context: &mut Context<'_>,
-    ) -> bool {
+    pub fn admit_read(self, client: ActorId, request_id: u64, context: &mut Context<'_>) -> bool {
         let settings = context.settings();
         let age = self.estimated_staleness(context.monotonic_time(), settings);
-        let is_fresh = age.is_some_and(|age| {
-            settings.fresh == FreshnessGuarantee::UnboundedStaleness || age <= settings.max_age
-        });
+        let is_fresh =
+            age.is_some_and(|age| settings.fresh == Freshness::UnboundedStaleness || age <= settings.max_age);
         let (bound, assumes) = (
-            (settings.fresh != FreshnessGuarantee::UnboundedStaleness).then_some(settings.max_age),
+            (settings.fresh != Freshness::UnboundedStaleness).then_some(settings.max_age),
             settings.potholes.silence_is_fresh,
         );
         context.rule("freshness", || {

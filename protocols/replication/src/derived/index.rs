@@ -1,8 +1,8 @@
 //! The search index, which holds a copy of every document. It keeps tombstones so that a late update cannot resurrect a deleted
 //! document.
 
-use super::document::{DocumentId, VersionedDocumentRow};
-use super::fact::{DataServiceKind, Fact};
+use super::document::{DocumentId, VersionedRow};
+use super::fact::{Fact, ServiceKind};
 use super::follower::ChangeLogFollower;
 use super::message::Message;
 use super::{Context, Event, Timer};
@@ -12,16 +12,16 @@ use sim::ordered::SortedMap;
 #[derive(Clone, Debug, Serialize)]
 pub struct SearchIndex {
     pub follower: ChangeLogFollower,
-    row_by_document: SortedMap<DocumentId, VersionedDocumentRow>,
+    row_by_document: SortedMap<DocumentId, VersionedRow>,
 }
 
 impl SearchIndex {
     /// Starts an empty index. `kind` identifies the owner, because the assistant also contains an index.
-    pub fn start(kind: DataServiceKind, context: &mut Context<'_>) -> Self {
+    pub fn start(kind: ServiceKind, context: &mut Context<'_>) -> Self {
         Self { follower: ChangeLogFollower::start(kind, context), row_by_document: SortedMap::new() }
     }
 
-    pub fn row_or_default(&self, document: DocumentId) -> VersionedDocumentRow {
+    pub fn row_or_default(&self, document: DocumentId) -> VersionedRow {
         self.row_by_document.get(&document).cloned().unwrap_or_default()
     }
 
@@ -33,7 +33,7 @@ impl SearchIndex {
         match event {
             Event::Timer(Timer::PollStoreForChanges) => self.follower.poll_store_for_changes(context),
             Event::Message { from, message: Message::Look { number, document } } => {
-                let is_fresh = self.follower.check_fresh_or_reject_read(from, number, context);
+                let is_fresh = self.follower.admit_read(from, number, context);
                 if is_fresh {
                     context.send(
                         from,
@@ -42,13 +42,12 @@ impl SearchIndex {
                 }
             }
             Event::Message { message: Message::Publish { document, row }, .. } => {
-                self.apply_document_change(document, &row, context);
+                self.apply_change(document, &row, context);
             }
             Event::Message { message: Message::Changes { asked, after, upto, rows }, .. } => {
-                let follows = self.follower.advance_if_changes_contiguous(asked, after, upto, context);
+                let follows = self.follower.try_advance(asked, after, upto, context);
                 if follows {
-                    rows.iter()
-                        .for_each(|(document, row)| self.apply_document_change(*document, row, context));
+                    rows.iter().for_each(|(document, row)| self.apply_change(*document, row, context));
                 }
             }
             _ => {}
@@ -56,12 +55,7 @@ impl SearchIndex {
     }
 
     /// Applies a change if it is newer than the stored version. Responses can be reordered or duplicated.
-    fn apply_document_change(
-        &mut self,
-        document: DocumentId,
-        row: &VersionedDocumentRow,
-        context: &mut Context<'_>,
-    ) {
+    fn apply_change(&mut self, document: DocumentId, row: &VersionedRow, context: &mut Context<'_>) {
         let has = self.row_by_document.get(&document).map_or(0, |row| row.version);
         if row.version == has {
             return;

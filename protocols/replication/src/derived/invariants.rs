@@ -9,26 +9,26 @@ pub enum Invariant {
     TenantIsolation,
     /// A client that asks about one document never receives the contents of a different document.
     #[always("the answer is to the question")]
-    ResponseMatchesRequestedDocument,
+    ResponseMatchesRequest,
     /// A derived copy rejects a read because it has not heard from the store recently enough.
     #[sometimes("a copy says that it may be too old", when = Fact::Behind { .. })]
-    StaleCopyReadRejectionObserved,
+    StaleCopyRejected,
     /// The cache rejects a fill because the document changed while the client was fetching it (Nishtala et al. 2013,
     /// section 3.2.1).
     #[sometimes("the cache does not keep a late answer", when = Fact::Refuses { .. })]
-    StaleCacheFillRejectionObserved,
+    StaleFillRejected,
     /// A client stops waiting for another client to fill the cache and reads from the store instead.
-    #[sometimes("a client waits in vain for the cache", when = Fact::Fetches { why: StoreReadReason::CacheFillWaitTimedOut, .. })]
+    #[sometimes("a client waits in vain for the cache", when = Fact::Fetches { why: StoreReadReason::FillWaitTimedOut, .. })]
     CacheWaitTimeoutObserved,
     /// A derived copy ignores an update because a newer version arrived first.
     #[sometimes("a change comes too late for a copy", when = Fact::Late { .. })]
-    IgnoredOutdatedUpdateObserved,
+    OutdatedUpdateIgnored,
     /// The assistant reuses a cached answer for the same tenant and document version.
     #[sometimes("an answer is given again", when = Fact::Reuses { .. })]
     CachedAnswerReuseObserved,
     /// The assistant switches to a new embedding model after re-embedding every document.
     #[sometimes("a new model takes over", when = Fact::Switches { .. })]
-    EmbeddingModelSwitchObserved,
+    ModelSwitchObserved,
     /// A client gives up on a request without learning its outcome.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
     ClientGiveUpObserved,

@@ -1,8 +1,8 @@
 //! The lab's metadata: its description, commands, cast and claimed guarantees.
 
-use super::fact::DataServiceKind;
+use super::fact::ServiceKind;
 use super::invariants::Invariant;
-use super::settings::{FreshnessGuarantee, Potholes, Settings, node_id_of};
+use super::settings::{Freshness, Potholes, Settings, node_id_of};
 use crate::notes::SettingNotes;
 use sim::prelude::*;
 use sim::roster::client_ids;
@@ -25,28 +25,20 @@ pub(super) const ABOUT: LabDescription = LabDescription {
 };
 
 /// The command that upgrades the assistant to the next embedding model.
-pub(super) const UPGRADE_EMBEDDING_MODEL_COMMAND: &str = "upgrade";
+pub(super) const UPGRADE_MODEL_COMMAND: &str = "upgrade";
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
-        "put",
-        "put c1 menu=milk",
-        "The client writes one of its tenant's documents.",
-    ),
-    LabCommandSpec::client_request("delete", "delete c1 menu", "The client deletes a document."),
-    LabCommandSpec::client_request("get", "get c1 menu", "The client reads a document through the cache."),
-    LabCommandSpec::client_request(
-        "find",
-        "find c1 menu",
-        "The client looks up a document in the search index.",
-    ),
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request("put", "put c1 menu=milk", "The client writes one of its tenant's documents."),
+    CommandSpec::request("delete", "delete c1 menu", "The client deletes a document."),
+    CommandSpec::request("get", "get c1 menu", "The client reads a document through the cache."),
+    CommandSpec::request("find", "find c1 menu", "The client looks up a document in the search index."),
+    CommandSpec::request(
         "ask",
         "ask c1 menu",
         "The client asks the AI assistant, which answers by quoting a document.",
     ),
-    LabCommandSpec::operator_command(
-        UPGRADE_EMBEDDING_MODEL_COMMAND,
+    CommandSpec::operator(
+        UPGRADE_MODEL_COMMAND,
         "upgrade n4",
         "The assistant upgrades to the next embedding model.",
     ),
@@ -62,27 +54,21 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |guarantee| GuaranteeClaim::always(guarantee, faults);
     let mut claims = Vec::new();
-    if settings.fresh != FreshnessGuarantee::UnboundedStaleness {
-        claims.push(GuaranteeClaim::within_time_bound(
+    if settings.fresh != Freshness::UnboundedStaleness {
+        claims.push(GuaranteeClaim::time_bounded(
             "bounded-staleness",
-            settings.real_time_staleness_bound(),
+            settings.real_staleness_bound(),
             faults,
         ));
-        claims.push(GuaranteeClaim::within_time_bound(
-            "convergent",
-            settings.real_time_staleness_bound(),
-            faults,
-        ));
+        claims.push(GuaranteeClaim::time_bounded("convergent", settings.real_staleness_bound(), faults));
     }
-    if settings.fresh == FreshnessGuarantee::BoundedStalenessWithSessionGuarantees {
+    if settings.fresh == Freshness::BoundedWithSession {
         claims.extend(["read-your-writes", "monotonic-reads"].map(always));
     }
-    claims.extend(
-        [Invariant::TenantIsolation.name(), Invariant::ResponseMatchesRequestedDocument.name()].map(always),
-    );
+    claims.extend([Invariant::TenantIsolation.name(), Invariant::ResponseMatchesRequest.name()].map(always));
     if settings.can_guarantee_progress() {
         // A client that has just given up waits for its think time before the next request.
-        claims.push(GuaranteeClaim::progress_after_healing(
+        claims.push(GuaranteeClaim::liveness(
             settings.max_recovery_time() + settings.think * 2,
             false,
             faults,
@@ -92,29 +78,26 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 }
 
 /// Clients talk to every node, and the derived copies talk only to the store.
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
-    let nodes = DataServiceKind::ALL.map(node_id_of);
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
+    let nodes = ServiceKind::ALL.map(node_id_of);
     let (store, copies) = nodes.split_at(1);
     let symbols = [ActorIcon::Database, ActorIcon::Cache, ActorIcon::Index, ActorIcon::Accelerator];
-    let cast = ActorRoster::default()
+    let cast = Roster::default()
         .with_group("derived copies", copies)
         .with_connections(store, copies)
         .with_connections(&client_ids(settings.clients), &nodes);
-    let parts = DataServiceKind::ALL.into_iter().zip(symbols);
-    parts.fold(cast, |cast, (kind, symbol)| {
-        cast.with_actor_kind(kind.display_name(), symbol, &[node_id_of(kind)])
-    })
+    let parts = ServiceKind::ALL.into_iter().zip(symbols);
+    parts.fold(cast, |cast, (kind, symbol)| cast.with_kind(kind.display_name(), symbol, &[node_id_of(kind)]))
 }
 
 /// Lays out three columns in the direction of requests: clients, derived copies, store.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
-    let copies = [DataServiceKind::Cache, DataServiceKind::SearchIndex, DataServiceKind::Assistant]
-        .map(node_id_of)
-        .to_vec();
+    let copies =
+        [ServiceKind::Cache, ServiceKind::SearchIndex, ServiceKind::Assistant].map(node_id_of).to_vec();
     ClusterLayout::Columns(vec![
         client_ids(settings.clients),
         copies,
-        vec![node_id_of(DataServiceKind::PrimaryStore)],
+        vec![node_id_of(ServiceKind::PrimaryStore)],
     ])
 }
 
@@ -122,17 +105,21 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
     let mut notes = SettingNotes::new(parameters, super::names::NAMES);
     let Potholes { no_lease, silence_is_fresh, .. } = settings.potholes;
-    if settings.fresh == FreshnessGuarantee::UnboundedStaleness {
-        notes.add_overruled("max_age", "fresh", "derived copies serve reads however stale they are");
+    if settings.fresh == Freshness::UnboundedStaleness {
+        notes.note_if_overridden("max_age", "fresh", "derived copies serve reads however stale they are");
     }
     if no_lease {
-        notes.add_overruled("lease", "no_lease", "every client that misses the cache fetches the document");
+        notes.note_if_overridden(
+            "lease",
+            "no_lease",
+            "every client that misses the cache fetches the document",
+        );
     }
-    if settings.fresh != FreshnessGuarantee::UnboundedStaleness
+    if settings.fresh != Freshness::UnboundedStaleness
         && !silence_is_fresh
         && settings.poll > settings.max_age
     {
-        notes.add(
+        notes.add_note(
             "{poll} is longer than {max_age}, so derived copies become too stale between two polls and \
              clients fall back to the store.",
         );

@@ -1,6 +1,6 @@
 //! The lab's measures and time-series plots.
 
-use super::fact::{DataServiceKind, Fact};
+use super::fact::{Fact, ServiceKind};
 use super::settings::node_id_of;
 use sim::count_facts;
 use sim::figure::PlottedQuantity;
@@ -9,9 +9,9 @@ use sim::timeline_data::OperationRecord;
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::of_successes(trace, end);
+    let answers = ResponseStats::from_successes(trace, end);
     let is_read = |operation: &OperationRecord| operation.function == "get";
-    let store = Some(node_id_of(DataServiceKind::PrimaryStore));
+    let store = Some(node_id_of(ServiceKind::PrimaryStore));
     let store_reads = trace.count_operations(|read| is_read(read) && read.answered_by == store);
 
     /// Requests completed per second.

@@ -1,9 +1,9 @@
 //! Messages between the clients, the store and the derived copies.
 
-use super::document::{DocumentId, VersionedDocumentRow};
+use super::document::{DocumentId, VersionedRow};
 use serde::Serialize;
 use sim::Time;
-use sim::kit::{join_with, strip_incarnation_bits};
+use sim::kit::{join_with, strip_incarnation};
 use std::sync::Arc;
 
 /// A message. `number` is a client's request ID, which retries reuse and responses echo.
@@ -35,7 +35,7 @@ pub enum Message {
     /// The response to a read. `source` is the document that `row` came from.
     #[says("{row}")]
     #[detail("response to request {number}: {}", describe_document_version(*source, row))]
-    Found { number: u64, source: DocumentId, row: VersionedDocumentRow },
+    Found { number: u64, source: DocumentId, row: VersionedRow },
     /// The copy rejects a read because it has not synced with the store recently enough.
     #[says("too stale")]
     #[detail("response to request {number}: this copy may be too stale, so read from the store instead")]
@@ -46,16 +46,16 @@ pub enum Message {
     #[detail(
         "response to request {number}: cache miss; fetch the document from the store and fill the cache using \
          lease {}",
-        strip_incarnation_bits(*lease)
+        strip_incarnation(*lease)
     )]
     Missing { number: u64, lease: u64 },
     #[says("wait")]
     #[detail("response to request {number}: wait, because another client is already fetching the document")]
     Wait { number: u64 },
     #[says("cache fill")]
-    #[detail("cache fill with lease {}: {}", strip_incarnation_bits(*lease), describe_document_version(*document, row))]
+    #[detail("cache fill with lease {}: {}", strip_incarnation(*lease), describe_document_version(*document, row))]
     #[asks]
-    Keep { document: DocumentId, row: VersionedDocumentRow, lease: u64 },
+    Keep { document: DocumentId, row: VersionedRow, lease: u64 },
 
     /// A copy polls the store for changes after position `place`. `asked` is the send time on the copy's clock.
     #[says("poll changes")]
@@ -67,11 +67,11 @@ pub enum Message {
     #[says("{}", if rows.is_empty() { "no changes".to_owned() } else { summarize_document_changes(rows) })]
     #[detail("{}", if rows.is_empty() { format!("no changes after position {after}") } else { format!("the changes from position {after} to position {upto}: {}", format_all_document_changes(rows)) })]
     #[routine(rows.is_empty())]
-    Changes { asked: Time, after: u64, upto: u64, rows: Arc<[(DocumentId, VersionedDocumentRow)]> },
+    Changes { asked: Time, after: u64, upto: u64, rows: Arc<[(DocumentId, VersionedRow)]> },
     /// With dual writes, a change that the store pushes to a copy in place of a change log.
     #[says("{row}")]
     #[detail("change notification: {}", describe_document_version(*document, row))]
-    Publish { document: DocumentId, row: VersionedDocumentRow },
+    Publish { document: DocumentId, row: VersionedRow },
 }
 
 impl Message {
@@ -97,7 +97,7 @@ fn describe_write(document: DocumentId, text: &str, is_deletion: bool) -> String
 }
 
 /// Summarises a batch of changes, as in `milk` or `milk and 2 more`.
-fn summarize_document_changes(rows: &[(DocumentId, VersionedDocumentRow)]) -> String {
+fn summarize_document_changes(rows: &[(DocumentId, VersionedRow)]) -> String {
     match rows {
         [] => String::new(),
         [(_, row)] => row.to_string(),
@@ -106,18 +106,18 @@ fn summarize_document_changes(rows: &[(DocumentId, VersionedDocumentRow)]) -> St
 }
 
 /// Lists every change in a batch, as in `cafe/menu = milk, club/menu = tea`.
-fn format_all_document_changes(rows: &[(DocumentId, VersionedDocumentRow)]) -> String {
+fn format_all_document_changes(rows: &[(DocumentId, VersionedRow)]) -> String {
     join_with(rows.iter().map(|(document, row)| format!("{document} = {row}")), ", ")
 }
 
 /// Describes one version of a document.
-pub(super) fn describe_document_version(document: DocumentId, row: &VersionedDocumentRow) -> String {
+pub(super) fn describe_document_version(document: DocumentId, row: &VersionedRow) -> String {
     match row {
-        VersionedDocumentRow { version: 0, .. } => format!("document {document} does not exist"),
-        VersionedDocumentRow { gone: true, version, .. } => {
+        VersionedRow { version: 0, .. } => format!("document {document} does not exist"),
+        VersionedRow { gone: true, version, .. } => {
             format!("document {document} was deleted in version {version}")
         }
-        VersionedDocumentRow { text, version, .. } => {
+        VersionedRow { text, version, .. } => {
             format!("document {document} contains {text} (version {version})")
         }
     }

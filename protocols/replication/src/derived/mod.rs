@@ -60,8 +60,8 @@ mod whiteboard;
 use assistant::RetrievalAugmentedAssistant;
 use cache::Cache;
 use client::ClientState;
-use fact::DataServiceKind;
 pub use fact::Fact;
+use fact::ServiceKind;
 use index::SearchIndex;
 use message::Message;
 use serde::Serialize;
@@ -103,7 +103,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
-    nodes = DataServiceKind::ALL.len() as u16,
+    nodes = ServiceKind::ALL.len() as u16,
     roles = ["store", "cache", "index", "assistant"],
     setting_notes = lab::setting_notes
 )]
@@ -112,16 +112,14 @@ impl Protocol for DerivedDataLab {
     type Write = DiskRecord;
 
     fn start(stored: &DurableState, recovery: RecoveryInfo, context: &mut Context<'_>) -> Actor {
-        match DataServiceKind::of_node(context.me()) {
+        match ServiceKind::of_node(context.me()) {
             None => Actor::Client(Box::new(Client::start(ClientState::default(), context))),
-            Some(DataServiceKind::PrimaryStore) => {
-                Actor::Store(Box::new(PrimaryStore::start(stored, context)))
+            Some(ServiceKind::PrimaryStore) => Actor::Store(Box::new(PrimaryStore::start(stored, context))),
+            Some(ServiceKind::Cache) => Actor::Cache(Box::new(Cache::start(recovery, context))),
+            Some(ServiceKind::SearchIndex) => {
+                Actor::Index(Box::new(SearchIndex::start(ServiceKind::SearchIndex, context)))
             }
-            Some(DataServiceKind::Cache) => Actor::Cache(Box::new(Cache::start(recovery, context))),
-            Some(DataServiceKind::SearchIndex) => {
-                Actor::Index(Box::new(SearchIndex::start(DataServiceKind::SearchIndex, context)))
-            }
-            Some(DataServiceKind::Assistant) => {
+            Some(ServiceKind::Assistant) => {
                 Actor::Assistant(Box::new(RetrievalAugmentedAssistant::start(stored, context)))
             }
         }
@@ -137,21 +135,17 @@ impl Protocol for DerivedDataLab {
     }
 
     fn who(role: &str, _: &Cluster<'_, Self>) -> Option<ActorId> {
-        DataServiceKind::ALL.iter().find(|kind| kind.id() == role).map(|kind| node_id_of(*kind))
+        ServiceKind::ALL.iter().find(|kind| kind.id() == role).map(|kind| node_id_of(*kind))
     }
 
     fn addressee(verb: &str, actor: ActorId, _: &Cluster<'_, Self>) -> Option<ActorId> {
-        Some(if verb == lab::UPGRADE_EMBEDDING_MODEL_COMMAND {
-            node_id_of(DataServiceKind::Assistant)
-        } else {
-            actor
-        })
+        Some(if verb == lab::UPGRADE_MODEL_COMMAND { node_id_of(ServiceKind::Assistant) } else { actor })
     }
 
     fn check_verb(verb: &str, arguments: &[Arc<str>]) -> Result<(), String> {
         match verb {
-            lab::UPGRADE_EMBEDDING_MODEL_COMMAND if arguments.is_empty() => Ok(()),
-            lab::UPGRADE_EMBEDDING_MODEL_COMMAND => {
+            lab::UPGRADE_MODEL_COMMAND if arguments.is_empty() => Ok(()),
+            lab::UPGRADE_MODEL_COMMAND => {
                 Err("expected nothing after the node's name, as in “upgrade n4”".to_owned())
             }
             _ => ClientState::read(verb, arguments).map(|_| ()),

@@ -26,13 +26,13 @@ impl sim::Monitor<DerivedDataLab> for Monitor {
     ) {
         Invariant::report_coverage(fact, report);
         if let Fact::Answered { document, source, .. } = fact {
-            check_returned_document_was_requested(actor, *document, *source, report);
+            check_requested_document(actor, *document, *source, report);
         }
     }
 }
 
 /// Checks the response to a client that requested `requested` and received `returned`. One response can violate both invariants.
-fn check_returned_document_was_requested(
+fn check_requested_document(
     client: ActorId,
     requested: DocumentId,
     returned: DocumentId,
@@ -43,13 +43,11 @@ fn check_returned_document_was_requested(
         let sentence = format!(
             "{client} belongs to the tenant “{own}”, but received the contents of another tenant's document, {returned}"
         );
-        report.report_violation(Invariant::TenantIsolation, sentence);
+        report.violation(Invariant::TenantIsolation, sentence);
     }
-    report.report_violation_if(
-        returned.subject != requested.subject,
-        Invariant::ResponseMatchesRequestedDocument,
-        || format!("{client} asked for document {requested}, but received the contents of {returned}"),
-    );
+    report.violation_if(returned.subject != requested.subject, Invariant::ResponseMatchesRequest, || {
+        format!("{client} asked for document {requested}, but received the contents of {returned}")
+    });
 }
 
 #[cfg(test)]
@@ -66,9 +64,9 @@ mod tests {
         let document = |customer, subject| DocumentId { customer, subject };
         for (source, broken) in [
             (document(0, 0), &[][..]),
-            (document(0, 1), &[Invariant::ResponseMatchesRequestedDocument]),
+            (document(0, 1), &[Invariant::ResponseMatchesRequest]),
             (document(1, 0), &[Invariant::TenantIsolation]),
-            (document(1, 1), &[Invariant::TenantIsolation, Invariant::ResponseMatchesRequestedDocument]),
+            (document(1, 1), &[Invariant::TenantIsolation, Invariant::ResponseMatchesRequest]),
         ] {
             let mut report = MonitorReport::default();
             let (text, answer) = ("ask menu".into(), "milk".into());

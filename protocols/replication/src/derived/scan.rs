@@ -7,7 +7,7 @@ use sim::protocol::Cluster;
 
 pub(super) fn find_violations(cluster: &Cluster<'_, DerivedDataLab>) -> Vec<(Invariant, String)> {
     let mut violations = Vec::new();
-    for (id, client) in cluster.running_actors(Actor::client) {
+    for (id, client) in cluster.running(Actor::client) {
         let Some((asked, source)) = client.memory.told else { continue };
         if source.customer != cluster.settings.tenant_index_of(id) {
             let sentence = format!("{id} received document {source}, which belongs to another tenant");
@@ -16,7 +16,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, DerivedDataLab>) -> Vec<(Inv
         if source.subject_name() != asked.subject_name() {
             let sentence =
                 format!("{id} asked for the document “{}”, but received {source}", asked.subject_name());
-            violations.push((Invariant::ResponseMatchesRequestedDocument, sentence));
+            violations.push((Invariant::ResponseMatchesRequest, sentence));
         }
     }
     violations

@@ -7,13 +7,13 @@ pub use super::fact::node_id_of;
 
 /// The freshness guarantee for reads from derived copies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
-pub enum FreshnessGuarantee {
+pub enum Freshness {
     /// A copy serves reads only while it knows that its staleness is within the bound.
     #[named("bounded")]
     BoundedStaleness,
     /// Like `Bounded`, but a client that has seen a newer version also falls back to the store.
     #[named("session")]
-    BoundedStalenessWithSessionGuarantees,
+    BoundedWithSession,
     /// A copy serves reads however stale it is, as most real systems do.
     #[named("any")]
     UnboundedStaleness,
@@ -35,7 +35,7 @@ pub struct Settings {
     /// reads.
     #[choice]
     #[live]
-    pub fresh: FreshnessGuarantee,
+    pub fresh: Freshness,
     /// How long a derived copy may keep serving reads after it last confirmed that it was up to date.
     #[span(1s, 10ms..=600s)]
     pub max_age: Span,
@@ -100,12 +100,7 @@ pub struct Potholes {
     pub last_arrival_wins: bool,
     /// The assistant compares queries embedded by the new model with documents embedded by the old model. The vectors
     /// have the same length but belong to different spaces.
-    #[breaks(
-        "Mixed embedding models",
-        Invariant::ResponseMatchesRequestedDocument,
-        "bounded-staleness",
-        "convergent"
-    )]
+    #[breaks("Mixed embedding models", Invariant::ResponseMatchesRequest, "bounded-staleness", "convergent")]
     pub mixed_models: bool,
     /// The assistant reuses a cached answer for any similar question, regardless of which tenant asks it.
     #[breaks(
@@ -118,7 +113,7 @@ pub struct Potholes {
 }
 
 /// How many times a client retries a cache lookup, `CACHE_RETRY_INTERVAL` apart, before it reads from the store.
-pub const MAX_CACHE_LOOKUP_RETRIES: u32 = 10;
+pub const MAX_LOOKUP_RETRIES: u32 = 10;
 pub const CACHE_RETRY_INTERVAL: Span = Span::millis(50);
 
 impl Settings {
@@ -129,7 +124,7 @@ impl Settings {
     }
 
     /// The staleness bound in real time. It allows for a clock that runs 20 % slow and so counts four seconds while five pass.
-    pub fn real_time_staleness_bound(&self) -> Span {
+    pub fn real_staleness_bound(&self) -> Span {
         Span(self.max_age.0 / 4 * 5) + Span::millis(1)
     }
 
@@ -141,7 +136,7 @@ impl Settings {
     /// An upper bound on a client's response time after all faults have healed. The client may wait for a copy or a lease holder
     /// and then query the store, where an fsync that began on a 100 times slower disk still takes its full time.
     pub fn max_recovery_time(&self) -> Span {
-        let waits = (CACHE_RETRY_INTERVAL + self.latency_max * 2) * u64::from(MAX_CACHE_LOOKUP_RETRIES);
+        let waits = (CACHE_RETRY_INTERVAL + self.latency_max * 2) * u64::from(MAX_LOOKUP_RETRIES);
         let store = self.latency_max * 2 + self.sync_max + self.max_queueing_delay();
         self.timeout * 2 + waits + store * 2 + Span::millis(500).max(self.sync_max * 100)
     }

@@ -1,13 +1,13 @@
 //! The primary store, which is the source of truth. It updates a document, its version and the change log in one atomic write.
 
-use super::document::{DocumentId, VersionedDocumentRow};
-use super::fact::{DataServiceKind, Fact};
+use super::document::{DocumentId, VersionedRow};
+use super::fact::{Fact, ServiceKind};
 use super::message::Message;
 use super::settings::node_id_of;
 use super::{Context, Event};
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::{UnsyncedWrites, count_with_noun};
+use sim::kit::{UnsyncedWrites, pluralize};
 use sim::ordered::SortedMap;
 use std::sync::Arc;
 
@@ -15,11 +15,11 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct DurableState {
     /// The position of the latest change in the log.
-    last_change_position: u64,
+    last_position: u64,
     /// The latest version of each document. This doubles as the compacted change log.
-    latest_row_by_document: SortedMap<DocumentId, VersionedDocumentRow>,
+    latest_row_by_document: SortedMap<DocumentId, VersionedRow>,
     /// For deduplicating retries: the ID of each client's latest write request, and the version that it created, if any.
-    write_id_and_version_by_client: SortedMap<ActorId, (u64, Option<u64>)>,
+    last_write_by_client: SortedMap<ActorId, (u64, Option<u64>)>,
     /// The embedding model that the assistant uses.
     pub model: u64,
 }
@@ -31,7 +31,7 @@ pub enum DiskRecord {
         client: ActorId,
         number: u64,
         document: DocumentId,
-        row: VersionedDocumentRow,
+        row: VersionedRow,
     },
     /// Records that a delete found nothing, so that a retry gets the same response.
     Nothing {
@@ -45,27 +45,27 @@ impl DurableState {
     pub fn apply(&mut self, write: &DiskRecord) {
         match write {
             DiskRecord::Change { client, number, document, row } => {
-                self.last_change_position = row.version;
-                self.write_id_and_version_by_client.insert(*client, (*number, Some(row.version)));
+                self.last_position = row.version;
+                self.last_write_by_client.insert(*client, (*number, Some(row.version)));
                 self.latest_row_by_document.insert(*document, row.clone());
             }
             DiskRecord::Nothing { client, number } => {
-                self.write_id_and_version_by_client.insert(*client, (*number, None));
+                self.last_write_by_client.insert(*client, (*number, None));
             }
             DiskRecord::Model(model) => self.model = *model,
         }
     }
 
-    pub fn last_change_position(&self) -> u64 {
-        self.last_change_position
+    pub fn last_position(&self) -> u64 {
+        self.last_position
     }
 
-    pub fn row_or_default(&self, document: DocumentId) -> VersionedDocumentRow {
+    pub fn row_or_default(&self, document: DocumentId) -> VersionedRow {
         self.latest_row_by_document.get(&document).cloned().unwrap_or_default()
     }
 
     /// Returns the latest version of each document that changed after log position `position`, in log order.
-    fn changes_after(&self, position: u64) -> Arc<[(DocumentId, VersionedDocumentRow)]> {
+    fn changes_after(&self, position: u64) -> Arc<[(DocumentId, VersionedRow)]> {
         let rows = self.latest_row_by_document.iter().filter(|(_, row)| row.version > position);
         let mut rows: Vec<_> = rows.map(|(document, row)| (*document, row.clone())).collect();
         rows.sort_unstable_by_key(|(_, row)| row.version);
@@ -76,18 +76,18 @@ impl DurableState {
 #[derive(Clone, Debug, Serialize)]
 pub struct PrimaryStore {
     /// The current state, including writes that are not yet durable.
-    state_including_unsynced: DurableState,
+    working_state: DurableState,
     unsynced_writes: UnsyncedWrites,
 }
 
 impl PrimaryStore {
     pub fn start(stored: &DurableState, context: &mut Context<'_>) -> Self {
-        context.report_fact(Fact::Starts { kind: DataServiceKind::PrimaryStore });
-        Self { state_including_unsynced: stored.clone(), unsynced_writes: UnsyncedWrites::default() }
+        context.report_fact(Fact::Starts { kind: ServiceKind::PrimaryStore });
+        Self { working_state: stored.clone(), unsynced_writes: UnsyncedWrites::default() }
     }
 
-    pub fn state_including_unsynced(&self) -> &DurableState {
-        &self.state_including_unsynced
+    pub fn working_state(&self) -> &DurableState {
+        &self.working_state
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
@@ -98,12 +98,7 @@ impl PrimaryStore {
         };
         let answer = match message {
             Message::Put { number, document, text, gone } => {
-                let done = self
-                    .state_including_unsynced
-                    .write_id_and_version_by_client
-                    .get(&from)
-                    .copied()
-                    .unwrap_or_default();
+                let done = self.working_state.last_write_by_client.get(&from).copied().unwrap_or_default();
                 if done.0 > number {
                     return context.rule("write", || {
                         format!("ignores an old request, because {from} has since sent a newer one")
@@ -111,56 +106,37 @@ impl PrimaryStore {
                 }
                 let version = if done.0 == number {
                     done.1
-                } else if gone
-                    && self.state_including_unsynced.row_or_default(document).is_absent_or_deleted()
-                {
+                } else if gone && self.working_state.row_or_default(document).is_absent_or_deleted() {
                     self.apply_and_persist(DiskRecord::Nothing { client: from, number }, context);
                     None
                 } else {
-                    let row = VersionedDocumentRow {
-                        version: self.state_including_unsynced.last_change_position + 1,
-                        text,
-                        gone,
-                    };
+                    let row = VersionedRow { version: self.working_state.last_position + 1, text, gone };
                     Some(self.commit_change(from, number, document, row, context))
                 };
-                Message::Done {
-                    number,
-                    version,
-                    known: self.state_including_unsynced.row_or_default(document).version,
-                }
+                Message::Done { number, version, known: self.working_state.row_or_default(document).version }
             }
-            Message::Read { number, document } => Message::Found {
-                number,
-                source: document,
-                row: self.state_including_unsynced.row_or_default(document),
-            },
+            Message::Read { number, document } => {
+                Message::Found { number, source: document, row: self.working_state.row_or_default(document) }
+            }
             Message::Since { place, asked } => {
                 let is_sent = context.settings().potholes.dual_write && place > 0;
                 let rows: Arc<[_]> =
-                    if is_sent { [].into() } else { self.state_including_unsynced.changes_after(place) };
+                    if is_sent { [].into() } else { self.working_state.changes_after(place) };
                 context.rule("poll", || {
-                    let (changes, head) = (
-                        count_with_noun(rows.len() as u64, "change"),
-                        self.state_including_unsynced.last_change_position,
-                    );
+                    let (changes, head) =
+                        (pluralize(rows.len() as u64, "change"), self.working_state.last_position);
                     format!("sends {from} {changes} after position {place}; its log ends at position {head}")
                 });
-                Message::Changes {
-                    asked,
-                    after: place,
-                    upto: self.state_including_unsynced.last_change_position,
-                    rows,
-                }
+                Message::Changes { asked, after: place, upto: self.working_state.last_position, rows }
             }
             _ => return,
         };
         // Hold the response until the fsync, so that it never reveals state that a crash could lose.
-        self.unsynced_writes.send_when_durable(from, answer, context);
+        self.unsynced_writes.send_after_sync(from, answer, context);
     }
 
     fn apply_and_persist(&mut self, write: DiskRecord, context: &mut Context<'_>) {
-        self.state_including_unsynced.apply(&write);
+        self.working_state.apply(&write);
         self.unsynced_writes.write_and_sync(write, context);
     }
 
@@ -170,7 +146,7 @@ impl PrimaryStore {
         client: ActorId,
         request_id: u64,
         document: DocumentId,
-        row: VersionedDocumentRow,
+        row: VersionedRow,
         context: &mut Context<'_>,
     ) -> u64 {
         let version = row.version;
@@ -187,10 +163,9 @@ impl PrimaryStore {
             ),
         });
         if notifies {
-            for copy in [DataServiceKind::Cache, DataServiceKind::SearchIndex, DataServiceKind::Assistant]
-                .map(node_id_of)
+            for copy in [ServiceKind::Cache, ServiceKind::SearchIndex, ServiceKind::Assistant].map(node_id_of)
             {
-                self.unsynced_writes.send_when_durable(
+                self.unsynced_writes.send_after_sync(
                     copy,
                     Message::Publish { document, row: row.clone() },
                     context,

@@ -5,23 +5,23 @@
 //! `waits` and `queue` on a client.
 
 use super::assistant::RetrievalAugmentedAssistant;
-use super::document::{DOCUMENT_SUBJECT_NAMES, DocumentId, VersionedDocumentRow};
-use super::fact::DataServiceKind;
+use super::document::{DocumentId, SUBJECT_NAMES, VersionedRow};
+use super::fact::ServiceKind;
 use super::settings::{Settings, node_id_of};
 use super::store::DurableState;
 use super::{Actor, DerivedDataLab};
-use sim::kit::count_with_noun;
 use sim::kit::inspector::*;
+use sim::kit::pluralize;
 
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &DurableState, view: &mut ActorView) {
-    let kind = DataServiceKind::of_node(view.id);
+    let kind = ServiceKind::of_node(view.id);
     if let Some(kind) = kind.filter(|_| state.is_some()) {
         view.role = Some(kind.display_role());
     }
     let position = match state {
         Some(Actor::Store(store)) => {
             view.headline = "Primary store (the source of truth)".to_owned();
-            store.state_including_unsynced().last_change_position()
+            store.working_state().last_position()
         }
         Some(Actor::Cache(cache)) => {
             view.headline = "Cache of recently read documents".to_owned();
@@ -36,27 +36,27 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &Durable
             view.add_field("model", "embedding model", assistant.vectors.model, "switches");
             if let Some(next) = &assistant.next {
                 view.subline = format!("Re-embedding all documents with model {}", next.model);
-                let done = count_with_noun(next.of.len() as u64, "document");
+                let done = pluralize(next.of.len() as u64, "document");
                 view.add_field("next", "re-embedded so far", done, "embeds");
             }
             assistant.index.follower.applied_change_log_position()
         }
         Some(Actor::Client(client)) => {
-            client.fill_view(view, super::client::Request::display_label);
+            client.fill_view(view, super::client::DocumentRequest::display_label);
             if let Some((document, _)) = client.memory.told {
                 view.headline = format!("Client of the tenant “{}”", document.tenant_name());
                 view.badge = document.tenant_name().to_owned();
             }
             return;
         }
-        None if kind == Some(DataServiceKind::PrimaryStore) => stored.last_change_position(),
+        None if kind == Some(ServiceKind::PrimaryStore) => stored.last_position(),
         None => return,
     };
 
     if view.subline.is_empty() {
         view.subline = match kind {
-            Some(DataServiceKind::PrimaryStore) => {
-                format!("Has {} in its change log", count_with_noun(position, "change"))
+            Some(ServiceKind::PrimaryStore) => {
+                format!("Has {} in its change log", pluralize(position, "change"))
             }
             _ => format!("At position {position} of the change log"),
         };
@@ -65,17 +65,17 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &Durable
 }
 
 /// Returns a node's version of `document`, or `None` if the node is a crashed copy or the document is not cached.
-pub(super) fn document_row_on_node(
+pub(super) fn row_on_node(
     cluster: &Cluster<'_, DerivedDataLab>,
-    kind: DataServiceKind,
+    kind: ServiceKind,
     document: DocumentId,
-) -> Option<VersionedDocumentRow> {
+) -> Option<VersionedRow> {
     match cluster.actor_state(node_id_of(kind)) {
-        Some(Actor::Store(store)) => Some(store.state_including_unsynced().row_or_default(document)),
+        Some(Actor::Store(store)) => Some(store.working_state().row_or_default(document)),
         Some(Actor::Cache(cache)) => cache.cached_row(document).cloned(),
         Some(Actor::Index(index)) => Some(index.row_or_default(document)),
         Some(Actor::Assistant(assistant)) => Some(assistant.index.row_or_default(document)),
-        None if kind == DataServiceKind::PrimaryStore => {
+        None if kind == ServiceKind::PrimaryStore => {
             Some(cluster.disk(node_id_of(kind))?.row_or_default(document))
         }
         _ => None,
@@ -84,51 +84,47 @@ pub(super) fn document_row_on_node(
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, DerivedDataLab>) -> Vec<Strip> {
-    let assistant = cluster.actor_state(node_id_of(DataServiceKind::Assistant)).and_then(Actor::assistant);
+pub(super) fn state_strips(cluster: &Cluster<'_, DerivedDataLab>) -> Vec<StatePanel> {
+    let assistant = cluster.actor_state(node_id_of(ServiceKind::Assistant)).and_then(Actor::assistant);
     vec![documents_strip(cluster), cached_answers_strip(assistant)]
 }
 
 /// Returns the documents to display: those in the automatic workload, plus any that were written manually.
-pub(super) fn displayed_documents(
+pub(super) fn shown_documents(
     settings: &Settings,
     is_written: impl Fn(DocumentId) -> bool,
 ) -> Vec<DocumentId> {
-    let of = |customer| {
-        (0..DOCUMENT_SUBJECT_NAMES.len() as u8).map(move |subject| DocumentId { customer, subject })
-    };
+    let of = |customer| (0..SUBJECT_NAMES.len() as u8).map(move |subject| DocumentId { customer, subject });
     let is_shown = |document: &DocumentId| document.subject < settings.documents || is_written(*document);
     (0..settings.customers).flat_map(of).filter(is_shown).collect()
 }
 
 /// Builds the table of documents, one row per node. Entries that differ from the store are outlined.
-fn documents_strip(cluster: &Cluster<'_, DerivedDataLab>) -> Strip {
+fn documents_strip(cluster: &Cluster<'_, DerivedDataLab>) -> StatePanel {
     let is_written = |document| {
-        document_row_on_node(cluster, DataServiceKind::PrimaryStore, document)
-            .is_some_and(|row| row.version > 0)
+        row_on_node(cluster, ServiceKind::PrimaryStore, document).is_some_and(|row| row.version > 0)
     };
-    let all = displayed_documents(cluster.settings, is_written);
-    let row = |kind: DataServiceKind| {
+    let all = shown_documents(cluster.settings, is_written);
+    let row = |kind: ServiceKind| {
         let node = node_id_of(kind);
         let entry = |document: DocumentId| {
-            let Some(row) = document_row_on_node(cluster, kind, document) else {
+            let Some(row) = row_on_node(cluster, kind, document) else {
                 let is_fetched = matches!(cluster.actor_state(node), Some(Actor::Cache(cache)) if cache.has_outstanding_lease(document));
                 let (text, tone) = if is_fetched {
                     ("fetching…", Emphasis::InTransition)
                 } else {
                     ("–", Emphasis::Faint)
                 };
-                return TableEntry::new(text).with_emphasis(tone);
+                return TableEntry::new(text).emphasised(tone);
             };
-            let truth =
-                document_row_on_node(cluster, DataServiceKind::PrimaryStore, document).unwrap_or_default();
+            let truth = row_on_node(cluster, ServiceKind::PrimaryStore, document).unwrap_or_default();
             let tone = match () {
                 () if row.text != truth.text => Emphasis::Divergent,
                 () if row.gone || row.version == 0 => Emphasis::Faint,
                 () => Emphasis::Plain,
             };
             TableEntry::new(row.to_string())
-                .with_emphasis(tone)
+                .emphasised(tone)
                 .with_tooltip(super::message::describe_document_version(document, &row))
         };
         let mut entries: Vec<TableEntry> = all.iter().copied().map(entry).collect();
@@ -138,11 +134,11 @@ fn documents_strip(cluster: &Cluster<'_, DerivedDataLab>) -> Strip {
     let columns = all.iter().map(DocumentId::to_string).chain(["estimated age".to_owned()]);
     let legend = "Outlined entries differ from the primary store. The last column shows each copy's own estimate of \
                   its staleness.";
-    Strip::table("Documents", legend, columns, DataServiceKind::ALL.map(row))
+    StatePanel::table("Documents", legend, columns, ServiceKind::ALL.map(row))
 }
 
 /// Formats a copy's estimate of its own staleness, as in `0.2 s old`.
-pub(super) fn staleness_label(cluster: &Cluster<'_, DerivedDataLab>, kind: DataServiceKind) -> String {
+pub(super) fn staleness_label(cluster: &Cluster<'_, DerivedDataLab>, kind: ServiceKind) -> String {
     let node = node_id_of(kind);
     let follower = match cluster.actor_state(node) {
         Some(Actor::Cache(cache)) => cache.follower,
@@ -151,15 +147,16 @@ pub(super) fn staleness_label(cluster: &Cluster<'_, DerivedDataLab>, kind: DataS
         Some(_) => return String::new(),
         None => return "down".to_owned(),
     };
-    let age =
-        cluster.clock_readings(node).and_then(|(now, _)| follower.estimated_staleness(now, cluster.settings));
+    let age = cluster
+        .monotonic_and_wall_time(node)
+        .and_then(|(now, _)| follower.estimated_staleness(now, cluster.settings));
     age.map_or_else(|| "not synced".to_owned(), |age| format!("{:.1} s old", age.seconds()))
 }
 
 /// Builds the table of the assistant's cached answers.
-fn cached_answers_strip(assistant: Option<&RetrievalAugmentedAssistant>) -> Strip {
+fn cached_answers_strip(assistant: Option<&RetrievalAugmentedAssistant>) -> StatePanel {
     let given = assistant.map_or(&[][..], |assistant| &assistant.given);
-    let row = |given: &super::assistant::CachedAssistantAnswer| {
+    let row = |given: &super::assistant::CachedAnswer| {
         let says =
             assistant.map(|assistant| assistant.index.row_or_default(given.source)).unwrap_or_default();
         let is_over = says.version != given.said.version;
@@ -167,12 +164,12 @@ fn cached_answers_strip(assistant: Option<&RetrievalAugmentedAssistant>) -> Stri
         let customer = DocumentId { customer: given.customer, subject: 0 }.tenant_name();
         let answer = if is_over { "outdated".to_owned() } else { says.to_string() };
         let texts = [given.source.to_string(), answer, given.model.to_string()];
-        let entries = texts.map(|text| TableEntry::new(text).with_emphasis(tone)).into();
-        TableRow { actor: Some(node_id_of(DataServiceKind::Assistant)), name: customer.into(), entries }
+        let entries = texts.map(|text| TableEntry::new(text).emphasised(tone)).into();
+        TableRow { actor: Some(node_id_of(ServiceKind::Assistant)), name: customer.into(), entries }
     };
     let legend = "The answers that the assistant has cached for each tenant. An answer is pale if its source \
                   document has changed since.";
-    Strip::table("Answers", legend, ["source", "answer", "model"], given.iter().map(row))
+    StatePanel::table("Answers", legend, ["source", "answer", "model"], given.iter().map(row))
 }
 
 #[cfg(test)]
@@ -184,11 +181,11 @@ mod tests {
     fn there_is_a_column_for_each_document() {
         let settings = Settings::read(&Parameters::defaults(Settings::PARAMETERS));
         let named = |by_hand: &str| {
-            let all = displayed_documents(&settings, |document| document.to_string() == by_hand);
+            let all = shown_documents(&settings, |document| document.to_string() == by_hand);
             all.iter().map(DocumentId::to_string).collect::<Vec<_>>()
         };
         assert_eq!(named(""), ["cafe/menu", "cafe/offer", "club/menu", "club/offer"]);
         assert_eq!(named("cafe/hours"), ["cafe/menu", "cafe/offer", "cafe/hours", "club/menu", "club/offer"]);
-        assert_eq!(ActorId::node(4), node_id_of(DataServiceKind::Assistant));
+        assert_eq!(ActorId::node(4), node_id_of(ServiceKind::Assistant));
     }
 }

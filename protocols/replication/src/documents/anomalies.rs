@@ -13,7 +13,7 @@ const MAX_EXAMINED_CHANGES: usize = 200;
 
 /// Where an anomaly is shown in a device's document.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum AnomalyDisplayLocation {
+pub(super) enum AnomalyLocation {
     /// In place of this item of the list.
     AtListItem(ChangeId),
     /// On a line of its own.
@@ -23,7 +23,7 @@ pub(super) enum AnomalyDisplayLocation {
 /// Something that a device shows but should not, or the reverse.
 pub(super) struct Anomaly {
     pub device: ActorId,
-    pub location: AnomalyDisplayLocation,
+    pub location: AnomalyLocation,
     /// The change that was lost, undone or misplaced.
     pub change_id: ChangeId,
     /// A short label to show in the document.
@@ -34,7 +34,7 @@ pub(super) struct Anomaly {
 
 impl Anomaly {
     fn on_own_line(device: ActorId, change_id: ChangeId, label: String, explanation: String) -> Self {
-        Self { device, location: AnomalyDisplayLocation::SeparateLine, change_id, label, explanation }
+        Self { device, location: AnomalyLocation::SeparateLine, change_id, label, explanation }
     }
 }
 
@@ -42,9 +42,8 @@ impl Anomaly {
 pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSoFar<'_>) -> Vec<Anomaly> {
     let Some(violation) = past.violation() else { return Vec::new() };
     let (changes, mut found) = (recent_changes(past), Vec::new());
-    let violates = |invariant: Invariant| {
-        violation.id == invariant.name() && violation.at == past.violation_time_or_now()
-    };
+    let violates =
+        |invariant: Invariant| violation.id == invariant.name() && violation.at == past.focus_time();
     let early = past.facts::<Fact>((violation.at, violation.at)).find_map(|(_, device, fact)| match fact {
         Fact::Takes { change, .. } if violates(Invariant::CausalDelivery) => Some((device, change)),
         _ => None,
@@ -58,7 +57,7 @@ pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSo
     }
     for (device, replica) in view::device_replicas(cluster) {
         for change in changes.iter().filter(|change| replica.have.contains(change.id)) {
-            found.extend(describe_applied_but_invisible_change(device, replica, change, &changes));
+            found.extend(find_invisible_change(device, replica, change, &changes));
         }
         let list = &replica.document.list;
         if let Some([before, intruder, after]) = list.find_interleaving()
@@ -70,16 +69,16 @@ pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSo
             let label = format!("{intruder} (interleaved)");
             found.push(Anomaly {
                 device,
-                location: AnomalyDisplayLocation::AtListItem(id),
+                location: AnomalyLocation::AtListItem(id),
                 change_id: id,
                 label,
                 explanation,
             });
         }
         let undelivered = changes.iter().rfind(|change| !replica.have.contains(change.id));
-        if let Some(change) = undelivered.filter(|it| {
-            violates(Invariant::EventualDelivery) && is_too_old_for_transit(past, it, violation.at)
-        }) {
+        if let Some(change) = undelivered
+            .filter(|it| violates(Invariant::EventualDelivery) && should_have_arrived(past, it, violation.at))
+        {
             let edit = change.edit.label();
             let explanation = format!(
                 "{}'s edit “{edit}” has still not reached {device}, long after all faults healed.",
@@ -104,7 +103,7 @@ pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSo
 }
 
 /// Whether a change was made well before `time`, so that it cannot still be in flight.
-fn is_too_old_for_transit(past: &TraceSoFar<'_>, change: &Change, time: Time) -> bool {
+fn should_have_arrived(past: &TraceSoFar<'_>, change: &Change, time: Time) -> bool {
     let since = Time(time.0.saturating_sub(sim::Span::secs(1).0));
     let mut facts = past.facts::<Fact>((since, past.now()));
     !facts.any(|(.., fact)| matches!(fact, Fact::Makes { change: it, .. } if it.id == change.id))
@@ -123,7 +122,7 @@ fn recent_changes<'a>(past: &TraceSoFar<'a>) -> Vec<&'a Change> {
 }
 
 /// Describes how a device's document fails to reflect a change that the device has applied, if it does.
-fn describe_applied_but_invisible_change(
+fn find_invisible_change(
     device: ActorId,
     replica: &Replica,
     change: &Change,
@@ -164,13 +163,13 @@ fn describe_applied_but_invisible_change(
     match &change.edit {
         Edit::Insert { text, .. } if shown(change.id) != Some(text) && !is_deleted() => lost(text),
         Edit::Delete { item, text } if shown(*item).is_some() => {
-            revived(AnomalyDisplayLocation::AtListItem(*item), text)
+            revived(AnomalyLocation::AtListItem(*item), text)
         }
         Edit::Tag { tag } if document.tag_addition_ids(tag).is_empty() && !is_untagged() => {
             lost(&format!("tag {tag}"))
         }
         Edit::Untag { tag, marks } if document.tag_addition_ids(tag).iter().any(|id| marks.contains(id)) => {
-            revived(AnomalyDisplayLocation::SeparateLine, tag)
+            revived(AnomalyLocation::SeparateLine, tag)
         }
         Edit::Count { .. } if document.counter_value() < increments() => {
             let explanation = format!(

@@ -49,7 +49,7 @@ impl VersionVector {
         self.0.iter().zip(&other.0).all(|(mine, theirs)| mine >= theirs)
     }
 
-    pub fn include_change(&mut self, id: ChangeId) {
+    pub fn include(&mut self, id: ChangeId) {
         if let Some(last) = self.0.get_mut(device_index(id.device())) {
             *last = id.number.max(*last);
         }

@@ -4,7 +4,7 @@ use super::message::{DeviceResponse, InsertPosition, Message, UserRequest};
 use super::settings::Settings;
 use super::{Context, DocumentsLab, Fact, Timer};
 use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, UniqueValueGenerator, truncate_for_error};
+use sim::client::{Client, OpenRequest, Requests, UniqueValues, excerpt};
 use sim::rand::RngExt;
 use sim::timeline_data::{OperationOutcome, OperationRecord, ToValue, Value};
 use sim::{ActorId, Message as _, OperationId, Span};
@@ -21,7 +21,7 @@ const WORKLOAD_TAGS: [&str; 3] = ["party", "soon", "cheap"];
 pub struct UserState {
     /// The list from the device's latest response.
     last_seen_list: Arc<[Arc<str>]>,
-    value_generator: UniqueValueGenerator,
+    value_generator: UniqueValues,
 }
 
 impl UserState {
@@ -120,7 +120,7 @@ impl Requests for UserState {
             OperationOutcome::Ok
         };
         context.report_fact(Fact::Answered { text, answer: answer_label, node: from });
-        client.record_response_and_finish_request(pending.id, outcome, output, from, context);
+        client.complete_request(pending.id, outcome, output, from, context);
     }
 }
 
@@ -129,7 +129,7 @@ fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<UserRequest, Stri
     if let Some(long) = arguments.iter().find(|word| word.len() > MAX_WORD_BYTES) {
         return Err(format!(
             "“{}…” is too long; a word can have at most {MAX_WORD_BYTES} characters",
-            truncate_for_error(long)
+            excerpt(long)
         ));
     }
     let arguments: Vec<&str> = arguments.iter().map(|word| &**word).collect();

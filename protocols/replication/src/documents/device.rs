@@ -6,7 +6,7 @@ use super::replica::{DiskRecord, DocumentSnapshot, MergeStrategy, Replica};
 use super::settings::Settings;
 use super::{Context, Event, Fact, Timer, explain};
 use serde::Serialize;
-use sim::kit::{UnsyncedWrites, count_with_noun};
+use sim::kit::{UnsyncedWrites, pluralize};
 use sim::ordered::SortedMap;
 use sim::{ActorId, Time};
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use std::sync::Arc;
 /// The maximum number of list items, including tombstones.
 const MAX_LIST_ITEMS: u64 = 400;
 /// The maximum number of changes in one message, and in the causal delivery buffer.
-pub const MAX_CHANGES_PER_BATCH: usize = 100;
+pub const MAX_BATCH_CHANGES: usize = 100;
 
 /// What another device has reported as durable: the changes that it has, and those that it knows to be stable.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
@@ -32,7 +32,7 @@ pub struct Device {
     buffered_changes: Vec<Arc<Change>>,
     /// For expiring tombstones by age: the version vector at the latest check, the time of that check, and the vector at the
     /// check before.
-    tombstone_check_latest_time_previous: (VersionVector, Time, VersionVector),
+    tombstone_age_marks: (VersionVector, Time, VersionVector),
 }
 
 impl Device {
@@ -40,9 +40,9 @@ impl Device {
         let peers = context.settings().device_ids().filter(|other| *other != context.me());
         let peers = peers.map(|other| (other, PeerState::default())).collect();
         context.set_timer(Timer::AntiEntropy, context.settings().beat);
-        let tombstone_check_latest_time_previous =
+        let tombstone_age_marks =
             (VersionVector::default(), context.monotonic_time(), VersionVector::default());
-        Self { replica: durable.clone(), peers, tombstone_check_latest_time_previous, ..Self::default() }
+        Self { replica: durable.clone(), peers, tombstone_age_marks, ..Self::default() }
     }
 
     pub fn replica(&self) -> &Replica {
@@ -78,14 +78,14 @@ impl Device {
                     }
                 }
                 Message::File { file, wants: wants_reply } => {
-                    self.on_full_document(from, &file, wants_reply, context)
+                    self.on_snapshot(from, &file, wants_reply, context)
                 }
                 Message::Reply { .. } => {}
             },
             Event::Timer(Timer::AntiEntropy) => {
                 self.collect_tombstones(context);
                 let wants_reply = !context.settings().potholes.send_once;
-                context.rule("sync", || format!("sends the other devices its version vector, which covers {}, {} the changes that it lacks", count_with_noun(self.replica.have.change_count(), "change"), if wants_reply { "and requests" } else { "but does not request" }));
+                context.rule("sync", || format!("sends the other devices its version vector, which covers {}, {} the changes that it lacks", pluralize(self.replica.have.change_count(), "change"), if wants_reply { "and requests" } else { "but does not request" }));
                 self.peers.keys().for_each(|other| self.send_version_vector(*other, wants_reply, context));
                 context.set_timer(Timer::AntiEntropy, context.settings().beat);
             }
@@ -106,7 +106,7 @@ impl Device {
             _ if self.replica.full => DeviceResponse::Full { list },
             _ => DeviceResponse::Done { list },
         };
-        self.send_when_durable(from, Message::Reply { number: request_id, answer }, context);
+        self.send_after_sync(from, Message::Reply { number: request_id, answer }, context);
     }
 
     /// Executes a request at most once. A request that changes nothing is recorded too. Otherwise a retry could delete an item
@@ -134,7 +134,7 @@ impl Device {
         let document = &self.replica.document;
         match ask {
             UserRequest::ReadList => None,
-            UserRequest::Add { text, at } => Some(self.build_insert_edit(text, at, context)),
+            UserRequest::Add { text, at } => Some(self.insert_edit(text, at, context)),
             UserRequest::Delete { text } => {
                 let shown = document.list.visible_items();
                 let (item, _) = shown.into_iter().find(|(_, item)| item.text == *text)?;
@@ -154,12 +154,7 @@ impl Device {
         }
     }
 
-    fn build_insert_edit(
-        &self,
-        text: &Arc<str>,
-        position: &InsertPosition,
-        context: &mut Context<'_>,
-    ) -> Edit {
+    fn insert_edit(&self, text: &Arc<str>, position: &InsertPosition, context: &mut Context<'_>) -> Edit {
         let list = &self.replica.document.list;
         let shown = list.visible_items();
         let index = match position {
@@ -205,7 +200,7 @@ impl Device {
         self.unsynced_writes.write_and_sync(write, context);
     }
 
-    fn send_when_durable(&self, to: ActorId, message: Message, context: &mut Context<'_>) {
+    fn send_after_sync(&self, to: ActorId, message: Message, context: &mut Context<'_>) {
         let waits_for_disk = !context.settings().potholes.send_before_durable;
         context.send_when_synced(self.unsynced_writes.pending_sync().filter(|_| waits_for_disk), to, message);
     }
@@ -214,7 +209,7 @@ impl Device {
 
     fn send_version_vector(&self, to: ActorId, wants_reply: bool, context: &mut Context<'_>) {
         let Replica { have, closed, .. } = self.replica;
-        self.send_when_durable(to, Message::Have { have, closed, wants: wants_reply }, context);
+        self.send_after_sync(to, Message::Have { have, closed, wants: wants_reply }, context);
     }
 
     /// Sends a device the changes that its version vector `peer_version` lacks, or the full document if they are no longer in the log.
@@ -224,18 +219,17 @@ impl Device {
         }
         let by_file = context.settings().potholes.newest_file_wins;
         let message =
-            match self.replica.changes_missing_from(peer_version, MAX_CHANGES_PER_BATCH).filter(|_| !by_file)
-            {
+            match self.replica.changes_missing_from(peer_version, MAX_BATCH_CHANGES).filter(|_| !by_file) {
                 Some(changes) => Message::Changes { changes },
                 None => Message::File { file: self.replica.snapshot().into(), wants: !by_file },
             };
         context.rule("send-missing", || match &message {
             Message::Changes { changes } => {
-                format!("sends {to} {} that it may lack", count_with_noun(changes.len() as u64, "change"))
+                format!("sends {to} {} that it may lack", pluralize(changes.len() as u64, "change"))
             }
             _ => format!("sends {to} the full document instead of individual changes"),
         });
-        self.send_when_durable(to, message, context);
+        self.send_after_sync(to, message, context);
     }
 
     fn on_changes(&mut self, from: ActorId, changes: &[Arc<Change>], context: &mut Context<'_>) {
@@ -244,7 +238,7 @@ impl Device {
         let peer = self.peers.entry(from).or_default();
         for change in changes {
             peer.applied_changes = peer.applied_changes.union(&change.seen);
-            peer.applied_changes.include_change(change.id);
+            peer.applied_changes.include(change.id);
         }
         let already_buffered: Vec<ChangeId> = self.buffered_changes.iter().map(|change| change.id).collect();
         self.buffered_changes.extend(changes.iter().cloned());
@@ -261,7 +255,7 @@ impl Device {
                     explain::explain_merge(&self.replica.document, &change, context);
                     self.apply_and_persist(DiskRecord::Take(Arc::clone(&change)), context);
                     context.report_fact(Fact::Takes { change, has: self.replica.have.change_count() });
-                } else if self.buffered_changes.len() < MAX_CHANGES_PER_BATCH
+                } else if self.buffered_changes.len() < MAX_BATCH_CHANGES
                     && !self.buffered_changes.contains(&change)
                 {
                     self.buffered_changes.push(change);
@@ -275,10 +269,10 @@ impl Device {
             context.report_fact(Fact::Waits { change: Arc::clone(change) });
             explain::explain_delivery(&self.replica.have, change, false, context);
         }
-        self.send_version_vector(from, changes.len() == MAX_CHANGES_PER_BATCH, context);
+        self.send_version_vector(from, changes.len() == MAX_BATCH_CHANGES, context);
     }
 
-    fn on_full_document(
+    fn on_snapshot(
         &mut self,
         from: ActorId,
         file: &Arc<DocumentSnapshot>,
@@ -316,7 +310,7 @@ MergeStrategy::UnionRespectingDeletes => format!("merges {from}'s copy, because 
         context.report_fact(Fact::Copied { from, replaced });
         if wants_reply {
             let file = self.replica.snapshot().into();
-            self.send_when_durable(from, Message::File { file, wants: false }, context);
+            self.send_after_sync(from, Message::File { file, wants: false }, context);
         } else {
             self.send_version_vector(from, false, context);
         }
@@ -329,7 +323,7 @@ MergeStrategy::UnionRespectingDeletes => format!("merges {from}'s copy, because 
     fn collect_tombstones(&mut self, context: &mut Context<'_>) {
         let early = context.settings().potholes.forget_deletes_by_age;
         let (closed, stable_everywhere) = if early {
-            let old = self.advance_and_get_expired_changes(context.settings(), context.monotonic_time());
+            let old = self.poll_expired_changes(context.settings(), context.monotonic_time());
             (old, old)
         } else {
             let others = self.peers.values();
@@ -349,7 +343,7 @@ MergeStrategy::UnionRespectingDeletes => format!("merges {from}'s copy, because 
             self.apply_and_persist(DiskRecord::Drop(stable_everywhere), context);
             let count = before - self.replica.document.list.len();
             context.report_fact(Fact::Forgets { count, early });
-            let tombstones = || count_with_noun(count, "tombstone");
+            let tombstones = || pluralize(count, "tombstone");
             context.rule("collect", || match early {
                 true => format!("discards {}, based on age alone", tombstones()),
                 false => format!(
@@ -361,10 +355,10 @@ MergeStrategy::UnionRespectingDeletes => format!("merges {from}'s copy, because 
     }
 
     /// Returns the changes that this device has held for at least the tombstone lifetime.
-    fn advance_and_get_expired_changes(&mut self, settings: &Settings, now: Time) -> VersionVector {
-        let (last, since, old) = self.tombstone_check_latest_time_previous;
+    fn poll_expired_changes(&mut self, settings: &Settings, now: Time) -> VersionVector {
+        let (last, since, old) = self.tombstone_age_marks;
         if now.since(since) >= settings.forget_after {
-            self.tombstone_check_latest_time_previous = (self.replica.have, now, last);
+            self.tombstone_age_marks = (self.replica.have, now, last);
             return last;
         }
         old

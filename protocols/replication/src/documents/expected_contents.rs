@@ -100,7 +100,7 @@ impl ExpectedDocumentContents {
             document.counter_value(),
             self.counter_totals_by_author.latest_per_author(applied).map(|(_, total)| total).sum::<u64>(),
         );
-        report.report_violation_if(shown < counted, Invariant::NoLostEdits, || {
+        report.violation_if(shown < counted, Invariant::NoLostEdits, || {
 format!(
                 "{device} shows a count of {shown}, but the increments that it has received add up to {counted}"
             )
@@ -129,7 +129,7 @@ format!(
                          removed it since",
                         id.device()
                     );
-                    report.report_violation(Invariant::NoLostEdits, sentence);
+                    report.violation(Invariant::NoLostEdits, sentence);
                 }
                 (None, Some((id, _))) if is_shown => {
                     let removal = match id.device() {
@@ -137,7 +137,7 @@ format!(
                         remover => format!("it knows that {remover} removed that tag"),
                     };
                     let sentence = format!("{device} still shows the tag “{name}”, although {removal}");
-                    report.report_violation(Invariant::DeletedStaysDeleted, sentence);
+                    report.violation(Invariant::DeletedStaysDeleted, sentence);
                 }
                 _ => {}
             }
@@ -160,14 +160,14 @@ format!(
                     let sentence = format!(
                         "{device} has no value for the key “{key}”, although {author} set it to {value}"
                     );
-                    report.report_violation(Invariant::NoLostEdits, sentence);
+                    report.violation(Invariant::NoLostEdits, sentence);
                 }
                 Some(shown) if put.seen.contains(shown.id) => {
                     let sentence = format!(
                         "{device} shows {key}={}, although {author} had seen that value and replaced it with {value}",
                         shown.value
                     );
-                    report.report_violation(Invariant::CausallyLaterWriteWins, sentence);
+                    report.violation(Invariant::LaterWriteWins, sentence);
                 }
                 Some(_) => {}
             }

@@ -3,7 +3,7 @@
 use super::Context;
 use super::change::{Change, ChildSide, Edit, VersionVector};
 use super::document::Document;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 
 /// Explains why a device that has the changes in `applied` applies another device's change, or buffers it.
 pub(super) fn explain_delivery(
@@ -15,7 +15,7 @@ pub(super) fn explain_delivery(
     context.rule("deliver", || {
         let (id, label) = (change.id, change.edit.label());
         let missing = change.seen.count_missing_from(applied);
-        let lacks = format!("it lacks {} that the author had seen", count_with_noun(missing, "change"));
+        let lacks = format!("it lacks {} that the author had seen", pluralize(missing, "change"));
         match (is_applied, missing) {
             (true, 0) => format!(
                 "applies change {id} (“{label}”), because it has every change that the author had seen"

@@ -1,10 +1,10 @@
 //! Facts that devices and users report. They feed monitors, measures and lesson conditions.
 
 use super::change::Change;
-use super::names::display_text_for_hashed;
+use super::names::current_wording;
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::quote_client_result;
+use sim::kit::quote_result;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
@@ -26,24 +26,20 @@ pub enum Fact {
     #[matters]
     Copied { from: ActorId, replaced: bool },
     /// A device garbage-collected `count` tombstones. `early` is true if it went by their age alone.
-    #[says("{}", describe_tombstone_collection(me, *count, *early))]
+    #[says("{}", describe_tombstone_gc(me, *count, *early))]
     #[values(count)]
     Forgets { count: u64, early: bool },
     #[says("{me} recognises request {number} as a duplicate")]
     Recognised { number: u64 },
 
-    #[says("{me} sends the request “{}” to {node}", display_text_for_hashed(text))]
+    #[says("{me} sends the request “{}” to {node}", current_wording(text))]
     Asked { text: Arc<str>, node: ActorId },
-    #[says("{me} resends the request “{}” to {node}", display_text_for_hashed(text))]
+    #[says("{me} resends the request “{}” to {node}", current_wording(text))]
     Retried { text: Arc<str>, node: ActorId },
-    #[says(
-        "{me} receives {} from {node} in response to “{}”",
-        quote_client_result(answer),
-        display_text_for_hashed(text)
-    )]
+    #[says("{me} receives {} from {node} in response to “{}”", quote_result(answer), current_wording(text))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
-    #[says("{me} gives up on the request “{}” without learning its outcome", display_text_for_hashed(text))]
+    #[says("{me} gives up on the request “{}” without learning its outcome", current_wording(text))]
     #[matters]
     GaveUp { text: Arc<str> },
 }
@@ -56,8 +52,8 @@ fn describe_snapshot_merge(me: ActorId, from: ActorId, replaced: bool) -> String
     }
 }
 
-fn describe_tombstone_collection(me: ActorId, count: u64, by_age_alone: bool) -> String {
-    let tombstones = sim::kit::count_with_noun(count, "tombstone");
+fn describe_tombstone_gc(me: ActorId, count: u64, by_age_alone: bool) -> String {
+    let tombstones = sim::kit::pluralize(count, "tombstone");
     if by_age_alone {
         format!("{me} garbage-collects {tombstones} based on age alone")
     } else {

@@ -2,7 +2,7 @@
 
 use super::change::{ChangeId, ChildSide, TreePosition, VersionVector};
 use super::list::{ListCrdt, ListItem};
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod};
+use sim::figure::{Axis, CurvePoint, FigureMethod};
 use sim::{ActorId, bars};
 
 const INTERLEAVING_CURVE_NAME: &str = "letters torn apart";
@@ -23,13 +23,13 @@ sim::figures! {
         x: Axis::categories("ordering rule", &ORDERING_RULE_LABELS),
         y: Axis::linear("letter pairs split by interleaving (of 6)", ""),
         published: &[bars!(INTERLEAVING_CURVE_NAME => 6.0, 0.0)],
-        ours: FigureComputationMethod::Computed { names: &[INTERLEAVING_CURVE_NAME], parts: 2, part: count_split_letter_pairs },
+        ours: FigureMethod::Computed { names: &[INTERLEAVING_CURVE_NAME], parts: 2, part: measure_interleaving },
         tolerance: "exactly equal",
     }
 }
 
 /// Returns the merged text after both devices have typed their word, under RGA's ordering or Fugue's.
-fn merge_concurrently_typed_words(newest_first: bool) -> String {
+fn merge_typed_words(newest_first: bool) -> String {
     let mut all = ListCrdt::default();
     for (device, word) in (1..).map(ActorId::node).zip(CONCURRENTLY_TYPED_WORDS) {
         let (mut own, mut seen) = (ListCrdt::default(), VersionVector::default());
@@ -43,14 +43,14 @@ fn merge_concurrently_typed_words(newest_first: bool) -> String {
             let item = ListItem::new(id, letter.to_string().into(), spot, number, seen, number > 1);
             own.insert(id, item.clone());
             all.insert(id, item);
-            seen.include_change(id);
+            seen.include(id);
         }
     }
     all.visible_items().iter().map(|(_, item)| &*item.text).collect()
 }
 
-fn count_split_letter_pairs(rule_index: u32) -> Vec<CurveIndexAndPoint> {
-    let text = merge_concurrently_typed_words(rule_index == 0);
+fn measure_interleaving(rule_index: u32) -> Vec<CurvePoint> {
+    let text = merge_typed_words(rule_index == 0);
     let pairs = CONCURRENTLY_TYPED_WORDS.iter().flat_map(|word| (1..word.len()).map(|at| &word[at - 1..=at]));
     vec![(0, f64::from(rule_index), pairs.filter(|pair| !text.contains(pair)).count() as f64)]
 }
@@ -61,12 +61,9 @@ mod tests {
 
     #[test]
     fn rga_interleaves_words_and_fugue_does_not() {
-        assert_eq!(
-            (&*merge_concurrently_typed_words(true), &*merge_concurrently_typed_words(false)),
-            ("RmIiClEk", "milkRICE")
-        );
+        assert_eq!((&*merge_typed_words(true), &*merge_typed_words(false)), ("RmIiClEk", "milkRICE"));
         for (part, published) in (0..).zip(FIGURES[0].published[0].points) {
-            assert_eq!(count_split_letter_pairs(part), [(0, published.0, published.1)]);
+            assert_eq!(measure_interleaving(part), [(0, published.0, published.1)]);
         }
     }
 }

@@ -16,10 +16,10 @@ pub enum Invariant {
     NoLostEdits,
     /// If a user overwrites a value after seeing it, no device that has received the new value shows the old one.
     #[always("later beats earlier")]
-    CausallyLaterWriteWins,
+    LaterWriteWins,
     /// Two items that one user inserted next to each other are never separated by a concurrent insertion.
     #[always("words stay whole")]
-    ConcurrentInsertsNeverInterleave,
+    NoInterleaving,
     /// A device that has received a deletion does not show the deleted item or the removed tag.
     #[always("deleted stays deleted")]
     DeletedStaysDeleted,

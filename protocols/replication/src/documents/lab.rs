@@ -2,8 +2,7 @@
 
 use super::invariants::Invariant;
 use super::invariants::Invariant::{
-    CausalDelivery, CausallyLaterWriteWins, ConcurrentInsertsNeverInterleave, DeletedStaysDeleted,
-    NoLostEdits, StrongConvergence,
+    CausalDelivery, DeletedStaysDeleted, LaterWriteWins, NoInterleaving, NoLostEdits, StrongConvergence,
 };
 use super::settings::Settings;
 use crate::notes::SettingNotes;
@@ -26,22 +25,22 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request(
         "add",
         "add c1 milk [top]",
         "The user adds an item at the end of the list, at the “top”, or after another item (“after tea”).",
     ),
-    LabCommandSpec::client_request("delete", "delete c1 milk", "The user deletes an item from the list."),
-    LabCommandSpec::client_request("look", "read c1", "The user reads the list on their own device."),
-    LabCommandSpec::client_request(
+    CommandSpec::request("delete", "delete c1 milk", "The user deletes an item from the list."),
+    CommandSpec::request("look", "read c1", "The user reads the list on their own device."),
+    CommandSpec::request(
         "put",
         "put c1 shop=corner",
         "The user sets a key to a value. Of two concurrent values, only one is kept.",
     ),
-    LabCommandSpec::client_request("tag", "tag c1 party", "The user adds a tag to the document."),
-    LabCommandSpec::client_request("untag", "untag c1 party", "The user removes a tag from the document."),
-    LabCommandSpec::client_request(
+    CommandSpec::request("tag", "tag c1 party", "The user adds a tag to the document."),
+    CommandSpec::request("untag", "untag c1 party", "The user removes a tag from the document."),
+    CommandSpec::request(
         "count",
         "count c1 [2]",
         "The user increments the counter by the given amount (1 by default).",
@@ -55,11 +54,13 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 }
 
 /// Devices sync with each other, and each user works on one device.
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (devices, users) = (node_ids(1, settings.nodes), client_ids(settings.nodes));
-    let cast = ActorRoster::default()
-        .with_actor_kind("device", ActorIcon::MobileDevice, &devices)
-        .with_actor_kind("user", ActorIcon::Client, &users);
+    let cast = Roster::default().with_kind("device", ActorIcon::MobileDevice, &devices).with_kind(
+        "user",
+        ActorIcon::Client,
+        &users,
+    );
     let cast = cast.with_connections(&devices, &devices);
     users.iter().zip(&devices).fold(cast, |cast, (user, device)| cast.with_connections(&[*user], &[*device]))
 }
@@ -68,19 +69,12 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);
     let mut claims = Vec::from(
-        [
-            StrongConvergence,
-            CausalDelivery,
-            NoLostEdits,
-            CausallyLaterWriteWins,
-            ConcurrentInsertsNeverInterleave,
-            DeletedStaysDeleted,
-        ]
-        .map(always),
+        [StrongConvergence, CausalDelivery, NoLostEdits, LaterWriteWins, NoInterleaving, DeletedStaysDeleted]
+            .map(always),
     );
     if settings.can_guarantee_progress() {
         claims.push(always(Invariant::EventualDelivery));
-        claims.push(GuaranteeClaim::progress_after_healing(settings.max_recovery_time(), false, faults));
+        claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, faults));
     }
     claims
 }
@@ -90,7 +84,7 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let mut notes = SettingNotes::new(parameters, super::names::NAMES);
     if !settings.potholes.forget_deletes_by_age {
         let behaviour = "a device keeps each tombstone until every device has received it";
-        notes.add_overruled("forget_after", "forget_deletes_by_age", behaviour);
+        notes.note_if_overridden("forget_after", "forget_deletes_by_age", behaviour);
     }
     notes.into_sentences()
 }

@@ -332,7 +332,7 @@ mod tests {
             put(&mut list, id(1, 1), "a", None, &closed);
             list.delete(id(1, 1), id(2, 1));
             list.delete(id(1, 1), id(1, 2));
-            closed.include_change(known);
+            closed.include(known);
             assert_eq!(list.removable_tombstones(&closed), [id(1, 1)]);
             assert_eq!(list.position_after(None, &closed).parent, None);
         }
@@ -362,7 +362,7 @@ mod tests {
                     all.insert(id, item);
                 }
             }
-            closed.include_change(id);
+            closed.include(id);
             if number % 5 == 0 {
                 list.remove_tombstones(&closed);
                 assert!(list.len() < 2 * list.visible_items().len() as u64 + 1, "{} are kept", list.len());

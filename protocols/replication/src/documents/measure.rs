@@ -8,7 +8,7 @@ use sim::{Trace, count_facts};
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::of_successes(trace, end);
+    let answers = ResponseStats::from_successes(trace, end);
 
     /// Requests completed per second.
     answered in "1/s" = answers.successes_per_second();

@@ -5,7 +5,7 @@ use super::document::format_list;
 use super::replica::DocumentSnapshot;
 use serde::Serialize;
 use sim::Message as _;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use std::sync::Arc;
 
 /// The position at which to add a list item.
@@ -40,7 +40,7 @@ pub enum UserRequest {
 impl UserRequest {
     /// The label that users see. The plain label is hashed as part of facts.
     pub(super) fn display_label(&self) -> String {
-        super::names::display_text_for_hashed(&self.label()).into_owned()
+        super::names::current_wording(&self.label()).into_owned()
     }
 }
 
@@ -85,8 +85,8 @@ pub enum Message {
     Changes { changes: Arc<[Arc<Change>]> },
     /// The sender's version vector (`have`) and the changes that it knows to be stable (`closed`). `wants` requests the missing
     /// changes.
-    #[says("has {}", count_with_noun(have.change_count(), "change"))]
-    #[detail("the sender's version vector covers {changes}{and_requests_the_rest}", changes = count_with_noun(have.change_count(), "change"), and_requests_the_rest = if *wants { "; the sender requests the missing changes" } else { "" })]
+    #[says("has {}", pluralize(have.change_count(), "change"))]
+    #[detail("the sender's version vector covers {changes}{and_requests_the_rest}", changes = pluralize(have.change_count(), "change"), and_requests_the_rest = if *wants { "; the sender requests the missing changes" } else { "" })]
     #[routine]
     Have { have: VersionVector, closed: VersionVector, wants: bool },
     /// The full document. `wants` asks the receiver to send its own in return.

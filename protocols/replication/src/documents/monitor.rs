@@ -35,7 +35,7 @@ struct UserSession {
     /// The ID of the pending request.
     pending_request_id: u64,
     /// The change that executes the pending request, if it adds something, and whether a crash has undone it.
-    pending_change_and_was_undone: Option<(Arc<Change>, bool)>,
+    pending_change: Option<(Arc<Change>, bool)>,
     /// The latest such change that the device has acknowledged.
     last_acked_change: Option<Arc<Change>>,
 }
@@ -45,11 +45,11 @@ pub struct Monitor {
     settings: Settings,
     tracked_items: Arc<SortedMap<ChangeId, TrackedListItem>>,
     /// Items that are no longer in `tracked_items` because every device has received their deletion, each with that deletion.
-    collected_items_and_deletions: ChunkedVec<(ChangeId, ChangeId)>,
+    collected_tombstones: ChunkedVec<(ChangeId, ChangeId)>,
     expected_contents: ExpectedDocumentContents,
     /// The session of each device.
     sessions: SortedMap<ActorId, UserSession>,
-    latest_state_by_device: SortedMap<ActorId, ObservedDeviceState>,
+    device_states: SortedMap<ActorId, ObservedDeviceState>,
     /// The changes that all devices must have by each deadline.
     delivery_deadlines: DeadlineQueue<VersionVector>,
 }
@@ -59,16 +59,16 @@ impl sim::Monitor<DocumentsLab> for Monitor {
         Self {
             settings: settings.clone(),
             tracked_items: Arc::default(),
-            collected_items_and_deletions: ChunkedVec::new(),
+            collected_tombstones: ChunkedVec::new(),
             expected_contents: ExpectedDocumentContents::default(),
             sessions: SortedMap::new(),
-            latest_state_by_device: SortedMap::new(),
+            device_states: SortedMap::new(),
             delivery_deadlines: DeadlineQueue::default(),
         }
     }
 
     fn due(&self) -> Option<Time> {
-        self.delivery_deadlines.earliest()
+        self.delivery_deadlines.earliest_deadline()
     }
 
     fn on_due(&mut self, at: Time, report: &mut MonitorReport) {
@@ -88,18 +88,14 @@ impl sim::Monitor<DocumentsLab> for Monitor {
         match fact {
             Fact::Makes { change, .. } => {
                 self.on_local_change(change);
-                self.latest_state_by_device
-                    .entry(actor)
-                    .or_default()
-                    .applied_changes
-                    .include_change(change.id);
+                self.device_states.entry(actor).or_default().applied_changes.include(change.id);
                 self.set_delivery_deadline(at, change.id);
             }
             Fact::Takes { change, .. } => self.on_remote_change(actor, change, report),
             Fact::Asked { node, .. } => {
                 if let Some(Actor::Person(person)) = state {
                     let session = self.sessions.entry(*node).or_default();
-                    (session.pending_request_id, session.pending_change_and_was_undone) =
+                    (session.pending_request_id, session.pending_change) =
                         (person.last_request_number(), None);
                 }
             }
@@ -109,17 +105,17 @@ impl sim::Monitor<DocumentsLab> for Monitor {
         // The remaining checks are for facts that change a device's document.
         let Some(Actor::Device(device)) = state else { return };
         match fact {
-            Fact::Makes { change, .. } => check_local_write_replaced_register(change, device, report),
+            Fact::Makes { change, .. } => check_register_write(change, device, report),
             Fact::Takes { change, .. } => {
                 if let Edit::Untag { tag, .. } = &change.edit {
-                    report.report_goal_reached_if(
+                    report.goal_reached_if(
                         !device.replica().document.tag_addition_ids(tag).is_empty(),
                         Invariant::ConcurrentTagAddWinObserved,
                     );
                 }
             }
             Fact::Copied { .. } => {
-                self.latest_state_by_device.entry(actor).or_default().applied_changes = device.replica().have
+                self.device_states.entry(actor).or_default().applied_changes = device.replica().have
             }
             Fact::Forgets { .. } => {}
             _ => return,
@@ -152,20 +148,16 @@ impl Monitor {
         let applied_changes = device.replica().have;
         let is_rolled_back = |id: ChangeId| id.device() == actor && !applied_changes.contains(id);
         self.expected_contents.roll_back(actor, &applied_changes);
-        if self.collected_items_and_deletions.iter().any(|(_, by)| is_rolled_back(*by)) {
-            self.collected_items_and_deletions = self
-                .collected_items_and_deletions
-                .iter()
-                .filter(|(_, by)| !is_rolled_back(*by))
-                .copied()
-                .collect();
+        if self.collected_tombstones.iter().any(|(_, by)| is_rolled_back(*by)) {
+            self.collected_tombstones =
+                self.collected_tombstones.iter().filter(|(_, by)| !is_rolled_back(*by)).copied().collect();
         }
         let items = Arc::make_mut(&mut self.tracked_items);
         items.retain(|id, tracked| {
             tracked.deleted_by.retain(|by| !is_rolled_back(*by));
             !is_rolled_back(*id)
         });
-        self.latest_state_by_device.insert(
+        self.device_states.insert(
             actor,
             ObservedDeviceState {
                 applied_changes,
@@ -173,7 +165,7 @@ impl Monitor {
             },
         );
         let session = self.sessions.entry(actor).or_default();
-        if let Some((change, undone)) = &mut session.pending_change_and_was_undone {
+        if let Some((change, undone)) = &mut session.pending_change {
             *undone |= is_rolled_back(change.id);
         }
         if let Some(change) = session.last_acked_change.take_if(|change| is_rolled_back(change.id)) {
@@ -185,7 +177,7 @@ impl Monitor {
     fn on_user_response(&mut self, device: ActorId, answer: &str, report: &mut MonitorReport) {
         let session = self.sessions.entry(device).or_default();
         let is_done = answer == DeviceResponse::Done { list: Arc::default() }.label();
-        match session.pending_change_and_was_undone.take().filter(|_| is_done) {
+        match session.pending_change.take().filter(|_| is_done) {
             Some((change, true)) => self.report_if_lost_in_restart(&change, report),
             Some((change, false)) => session.last_acked_change = Some(change),
             None => {}
@@ -194,13 +186,13 @@ impl Monitor {
 
     /// A device has restarted without a change that it acknowledged. The change is lost unless another device has it.
     fn report_if_lost_in_restart(&self, change: &Change, report: &mut MonitorReport) {
-        if self.latest_state_by_device.values().all(|last| !last.applied_changes.contains(change.id)) {
+        if self.device_states.values().all(|last| !last.applied_changes.contains(change.id)) {
             let device = change.id.device();
             let sentence = format!(
                 "{device} acknowledged the change “{}” but lost it in a restart, and no other device has received it",
                 change.edit.label()
             );
-            report.report_violation(Invariant::NoLostEdits, sentence);
+            report.violation(Invariant::NoLostEdits, sentence);
         }
     }
 
@@ -211,11 +203,11 @@ impl Monitor {
         if change.request == session.pending_request_id
             && !matches!(change.edit, Edit::Delete { .. } | Edit::Untag { .. })
         {
-            session.pending_change_and_was_undone = Some((Arc::clone(change), false));
+            session.pending_change = Some((Arc::clone(change), false));
         }
         let heard = |id: ChangeId| {
-            self.latest_state_by_device.len() >= self.settings.nodes.into()
-                && self.latest_state_by_device.values().all(|it| it.applied_changes.contains(id))
+            self.device_states.len() >= self.settings.nodes.into()
+                && self.device_states.values().all(|it| it.applied_changes.contains(id))
         };
         let is_over = |tracked: &TrackedListItem| {
             !tracked.deleted_by.is_empty() && tracked.deleted_by.iter().all(|by| heard(*by))
@@ -223,7 +215,7 @@ impl Monitor {
         let items = Arc::make_mut(&mut self.tracked_items);
         items.retain(|id, tracked| {
             let Some(by) = tracked.deleted_by.first().filter(|_| is_over(tracked)) else { return true };
-            self.collected_items_and_deletions.push((*id, *by));
+            self.collected_tombstones.push((*id, *by));
             false
         });
         match &change.edit {
@@ -240,49 +232,48 @@ impl Monitor {
     }
 
     fn on_remote_change(&mut self, actor: ActorId, change: &Change, report: &mut MonitorReport) {
-        let last = self.latest_state_by_device.entry(actor).or_default();
+        let last = self.device_states.entry(actor).or_default();
         if !last.applied_changes.dominates(&change.seen) {
             let author = change.id.device();
             let sentence = format!(
                 "{actor} applied {author}'s change “{}” before receiving all the changes that {author} had seen",
                 change.edit.label()
             );
-            report.report_violation(Invariant::CausalDelivery, sentence);
+            report.violation(Invariant::CausalDelivery, sentence);
         }
-        report.report_goal_reached_if(
+        report.goal_reached_if(
             last.applied_changes.sequence_of(actor) > change.seen.sequence_of(actor),
             Invariant::ConcurrentEditsObserved,
         );
-        last.applied_changes.include_change(change.id);
+        last.applied_changes.include(change.id);
     }
 
     // --- eventual delivery ---
 
     /// Sets a deadline, once all faults have healed, by which every device must have every existing change.
     fn restart_delivery_deadlines(&mut self, at: Time) {
-        let have = self.latest_state_by_device.values().map(|last| last.applied_changes);
+        let have = self.device_states.values().map(|last| last.applied_changes);
         let all = have.clone().fold(VersionVector::default(), |all, have| all.union(&have));
         let lacks = have.map(|have| all.count_missing_from(&have)).max().unwrap_or_default();
-        self.delivery_deadlines.restart(at + self.settings.max_convergence_time(lacks), all);
+        self.delivery_deadlines.resume_with_backlog(at + self.settings.max_convergence_time(lacks), all);
     }
 
     fn set_delivery_deadline(&mut self, at: Time, id: ChangeId) {
         let mut change = VersionVector::default();
-        change.include_change(id);
+        change.include(id);
         self.delivery_deadlines.push(at + self.settings.max_convergence_time(0), change);
     }
 
     fn check_delivery_deadlines(&mut self, at: Time, report: &mut MonitorReport) {
         while let Some(all) = self.delivery_deadlines.pop_overdue(at) {
-            let late =
-                self.latest_state_by_device.iter().find(|(_, last)| !last.applied_changes.dominates(&all));
+            let late = self.device_states.iter().find(|(_, last)| !last.applied_changes.dominates(&all));
             if let Some((device, last)) = late {
                 let lacks =
                     |author: &ActorId| all.sequence_of(*author) > last.applied_changes.sequence_of(*author);
                 let author = self.settings.device_ids().find(lacks).unwrap_or(*device);
                 let sentence =
                     format!("{device} still lacks a change from {author}, long after all faults healed");
-                report.report_violation(Invariant::EventualDelivery, sentence);
+                report.violation(Invariant::EventualDelivery, sentence);
             }
         }
     }
@@ -291,7 +282,7 @@ impl Monitor {
     /// check, because the state already reflects them all.
     fn check_document(&mut self, actor: ActorId, device: &Device, report: &mut MonitorReport) {
         let (document, have) = (&device.replica().document, device.replica().have);
-        if self.latest_state_by_device.get(&actor).is_none_or(|last| last.applied_changes != have) {
+        if self.device_states.get(&actor).is_none_or(|last| last.applied_changes != have) {
             return;
         }
         // Both sequences are in ID order.
@@ -309,7 +300,7 @@ impl Monitor {
                     format!("{actor} knows that {deleter} deleted it")
                 };
                 let sentence = format!("“{text}” is still on {actor}'s list, although {reason}");
-                report.report_violation(Invariant::DeletedStaysDeleted, sentence);
+                report.violation(Invariant::DeletedStaysDeleted, sentence);
             } else if tracked.deleted_by.is_empty() && shown != Some(text) {
                 let author = id.device();
                 let origin = if author == actor {
@@ -320,22 +311,19 @@ impl Monitor {
                 let sentence = format!(
                     "“{text}” is missing from {actor}'s list, although {origin} and no device deleted it"
                 );
-                report.report_violation(Invariant::NoLostEdits, sentence);
+                report.violation(Invariant::NoLostEdits, sentence);
             }
         }
         let untracked = document.list.in_list_order().filter(|(id, _)| !self.tracked_items.contains_key(id));
         for (id, text) in untracked.filter_map(|(id, item)| Some((id, item.visible_text()?))) {
-            if let Some((_, by)) = self
-                .collected_items_and_deletions
-                .iter()
-                .rev()
-                .find(|(item, by)| *item == id && have.contains(*by))
+            if let Some((_, by)) =
+                self.collected_tombstones.iter().rev().find(|(item, by)| *item == id && have.contains(*by))
             {
                 let sentence = format!(
                     "“{text}” has reappeared on {actor}'s list, although every device had received {}'s deletion of it",
                     by.device()
                 );
-                report.report_violation(Invariant::DeletedStaysDeleted, sentence);
+                report.violation(Invariant::DeletedStaysDeleted, sentence);
             }
         }
         self.expected_contents.check_document(actor, document, have, report);
@@ -344,28 +332,28 @@ impl Monitor {
                 "“{stranger}” was inserted concurrently between “{one}” and “{other}”, which one user had added \
                  next to each other"
             );
-            report.report_violation(Invariant::ConcurrentInsertsNeverInterleave, sentence);
+            report.violation(Invariant::NoInterleaving, sentence);
         }
         let contents: Arc<str> = document.format_contents().into();
         let differs = |(_, last): &(&ActorId, &ObservedDeviceState)| {
             last.applied_changes == have && last.visible_contents != contents
         };
         if let Some((other, last)) =
-            self.latest_state_by_device.iter().filter(|(other, _)| **other != actor).find(differs)
+            self.device_states.iter().filter(|(other, _)| **other != actor).find(differs)
         {
             let sentence = format!(
                 "{actor} and {other} have received the same changes, but {actor} shows “{contents}” and {other} \
                      shows “{}”",
                 last.visible_contents
             );
-            report.report_violation(Invariant::StrongConvergence, sentence);
+            report.violation(Invariant::StrongConvergence, sentence);
         }
-        self.latest_state_by_device.entry(actor).or_default().visible_contents = contents;
+        self.device_states.entry(actor).or_default().visible_contents = contents;
     }
 }
 
 /// Checks that a local write to a register replaced the value that its author had seen.
-fn check_local_write_replaced_register(change: &Change, device: &Device, report: &mut MonitorReport) {
+fn check_register_write(change: &Change, device: &Device, report: &mut MonitorReport) {
     let Edit::Put { key, value, .. } = &change.edit else { return };
     if let Some(stays) = device.replica().document.map.get(key).filter(|entry| entry.id != change.id) {
         let (me, other) = (change.id.device(), stays.id.device());
@@ -373,7 +361,7 @@ fn check_local_write_replaced_register(change: &Change, device: &Device, report:
             "{me} set the key “{key}” to {value}, but still shows {}, the older value that {other} had set",
             stays.value
         );
-        report.report_violation(Invariant::CausallyLaterWriteWins, sentence);
+        report.violation(Invariant::LaterWriteWins, sentence);
     }
 }
 

@@ -10,7 +10,7 @@ pub(super) const NAMES: &[Name] = &[
     Name::setting("beat", "Sync interval").with_alias("sync_interval"),
     Name::setting("forget_after", "Tombstone lifetime")
         .with_alias("tombstone_ttl")
-        .with_real_system_setting("Cassandra: gc_grace_seconds"),
+        .with_equivalent("Cassandra: gc_grace_seconds"),
     // Potholes
     Name::pothole("newest_file_wins", "With CRDT merging", "Newest file wins"),
     Name::pothole("winner_by_wall_clock", "With Lamport timestamps", "With wall-clock timestamps"),
@@ -34,12 +34,12 @@ pub(super) const NAMES: &[Name] = &[
     Name::guarantee("every change arrives", "Eventual delivery", "Change never delivered")
         .with_alias("eventual-delivery"),
     // Coverage goals
-    Name::coverage_goal("two change it at once", "Two devices edit concurrently"),
-    Name::coverage_goal("a change waits", "A change waits for its dependencies"),
-    Name::coverage_goal("a tag outlives its removal", "A tag survives a concurrent removal"),
-    Name::coverage_goal("a deleted item is forgotten", "A tombstone is garbage-collected"),
-    Name::coverage_goal("a repeated request is recognised", "A duplicate request is detected"),
-    Name::coverage_goal("somebody gives up", "A client gives up"),
+    Name::goal("two change it at once", "Two devices edit concurrently"),
+    Name::goal("a change waits", "A change waits for its dependencies"),
+    Name::goal("a tag outlives its removal", "A tag survives a concurrent removal"),
+    Name::goal("a deleted item is forgotten", "A tombstone is garbage-collected"),
+    Name::goal("a repeated request is recognised", "A duplicate request is detected"),
+    Name::goal("somebody gives up", "A client gives up"),
     // Measures
     Name::measure("behind", "Propagation delay").with_alias("propagation_delay"),
     Name::measure("waited", "Buffered changes").with_alias("buffered"),
@@ -79,29 +79,25 @@ pub(super) const NAMES: &[Name] = &[
     // Timers
     Name::timer("beat", "sync").with_alias("sync"),
     // Commands
-    Name::lab_command(
+    Name::command(
         "add",
         "Add an item",
         "{who} adds {1} to the list {2} {3} | {who} adds {1} at the {2} of the list | {who} adds {1} to the list",
     ),
-    Name::lab_command("delete", "Delete an item", "{who} deletes {1} from the list"),
-    Name::lab_command("look", "Read", "{who} reads the list").with_alias("read"),
-    Name::lab_command("put", "Set a value", "{who} sets {1}"),
-    Name::lab_command("tag", "Add a tag", "{who} adds the tag “{1}”"),
-    Name::lab_command("untag", "Remove a tag", "{who} removes the tag “{1}”"),
-    Name::lab_command(
-        "count",
-        "Increment",
-        "{who} increments the counter by {1} | {who} increments the counter",
-    ),
+    Name::command("delete", "Delete an item", "{who} deletes {1} from the list"),
+    Name::command("look", "Read", "{who} reads the list").with_alias("read"),
+    Name::command("put", "Set a value", "{who} sets {1}"),
+    Name::command("tag", "Add a tag", "{who} adds the tag “{1}”"),
+    Name::command("untag", "Remove a tag", "{who} removes the tag “{1}”"),
+    Name::command("count", "Increment", "{who} increments the counter by {1} | {who} increments the counter"),
     // Released texts that are hashed or that goals can match
-    Name::reworded_text("look", "read"),
-    Name::reworded_text("count {}", "count +{}"),
+    Name::reworded("look", "read"),
+    Name::reworded("count {}", "count +{}"),
     // Legends of figures and charts.
-    Name::reworded_text("letters torn apart", "adjacent letters split by interleaving"),
+    Name::reworded("letters torn apart", "adjacent letters split by interleaving"),
 ];
 
 /// The current wording of a hashed text.
-pub(super) fn display_text_for_hashed(text: &str) -> Cow<'_, str> {
-    DisplayNames::new(NAMES).modernize_legacy_wording(text)
+pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
+    DisplayNames::new(NAMES).current_wording(text)
 }

@@ -65,7 +65,7 @@ pub struct Replica {
     /// The changes that other devices may lack, in causal order.
     change_log: Arc<Vec<Arc<Change>>>,
     /// The changes that are no longer in the log, and so can be sent only as part of a snapshot.
-    changes_pruned_from_log: VersionVector,
+    pruned_changes: VersionVector,
 }
 
 impl Replica {
@@ -78,8 +78,8 @@ impl Replica {
             DiskRecord::Take(change) => self.apply_change(change),
             DiskRecord::Heard { request, full } => (self.request, self.full) = (*request, *full),
             DiskRecord::Close(upto) => {
-                (self.closed, self.changes_pruned_from_log) =
-                    (self.closed.union(upto), self.changes_pruned_from_log.union(upto));
+                (self.closed, self.pruned_changes) =
+                    (self.closed.union(upto), self.pruned_changes.union(upto));
                 Arc::make_mut(&mut self.change_log).retain(|change| !upto.contains(change.id));
             }
             DiskRecord::Drop(covered) => {
@@ -91,7 +91,7 @@ impl Replica {
 
     fn apply_change(&mut self, change: &Arc<Change>) {
         Arc::make_mut(&mut self.document).apply(change);
-        self.have.include_change(change.id);
+        self.have.include(change.id);
         self.time = self.time.max(change.time);
         self.typed = matches!(change.edit, Edit::Insert { .. }).then_some(change.id);
         Arc::make_mut(&mut self.change_log).push(Arc::clone(change));
@@ -113,7 +113,7 @@ impl Replica {
         }
         // Changes received in a snapshot cannot be forwarded individually.
         if !self.have.dominates(&snapshot.have) {
-            self.changes_pruned_from_log = self.changes_pruned_from_log.union(&snapshot.have);
+            self.pruned_changes = self.pruned_changes.union(&snapshot.have);
         }
         (self.have, self.time) = (self.have.union(&snapshot.have), self.time.max(snapshot.time));
         self.typed = None;
@@ -123,7 +123,7 @@ impl Replica {
         DocumentSnapshot {
             document: Arc::clone(&self.document),
             have: self.have,
-            gone: self.changes_pruned_from_log,
+            gone: self.pruned_changes,
             time: self.time,
         }
     }
@@ -135,7 +135,7 @@ impl Replica {
         peer_version: &VersionVector,
         limit: usize,
     ) -> Option<Arc<[Arc<Change>]>> {
-        if !peer_version.dominates(&self.changes_pruned_from_log) {
+        if !peer_version.dominates(&self.pruned_changes) {
             return None;
         }
         // Search from the end, because the missing changes are usually the latest ones.

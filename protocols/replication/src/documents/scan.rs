@@ -10,7 +10,7 @@ use sim::protocol::Cluster;
 /// Returns the invariants that the current state violates.
 pub(super) fn find_violations(cluster: &Cluster<'_, DocumentsLab>) -> Vec<(Invariant, String)> {
     let devices: Vec<(ActorId, &Replica)> =
-        cluster.running_actors(Actor::device).map(|(id, it)| (id, it.replica())).collect();
+        cluster.running(Actor::device).map(|(id, it)| (id, it.replica())).collect();
     let mut violations = Vec::new();
     for (at, (a, one)) in devices.iter().enumerate() {
         let others = devices[at + 1..].iter().filter(|(_, other)| other.have == one.have);
@@ -22,7 +22,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, DocumentsLab>) -> Vec<(Invar
         }
         if is_interleaved(&one.document.list) {
             violations
-                .push((Invariant::ConcurrentInsertsNeverInterleave, format!("on {a}, a concurrent insertion separates two items that one user added next to each other")));
+                .push((Invariant::NoInterleaving, format!("on {a}, a concurrent insertion separates two items that one user added next to each other")));
         }
     }
     violations

@@ -1,9 +1,9 @@
 //! The lab's settings and potholes (injected bugs), and the time bounds derived from them.
 
-use super::device::MAX_CHANGES_PER_BATCH;
+use super::device::MAX_BATCH_CHANGES;
 use super::invariants::Invariant::{
-    CausalDelivery, CausallyLaterWriteWins, ConcurrentInsertsNeverInterleave, DeletedStaysDeleted,
-    EventualDelivery, NoLostEdits, StrongConvergence,
+    CausalDelivery, DeletedStaysDeleted, EventualDelivery, LaterWriteWins, NoInterleaving, NoLostEdits,
+    StrongConvergence,
 };
 use sim::{ActorId, Span};
 
@@ -47,21 +47,15 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// Devices exchange the whole document and keep whichever copy was modified last, instead of merging the copies.
-    #[breaks(
-        "Newest file wins",
-        NoLostEdits,
-        DeletedStaysDeleted,
-        StrongConvergence,
-        CausallyLaterWriteWins
-    )]
+    #[breaks("Newest file wins", NoLostEdits, DeletedStaysDeleted, StrongConvergence, LaterWriteWins)]
     pub newest_file_wins: bool,
     /// Of two values for a key, devices keep the one with the later wall-clock timestamp, even though their clocks are
     /// skewed.
-    #[breaks("Last write wins by wall clock", CausallyLaterWriteWins)]
+    #[breaks("Last write wins by wall clock", LaterWriteWins)]
     pub winner_by_wall_clock: bool,
     /// Items inserted at the same position are ordered by timestamp, newest first, as in RGA. Concurrent runs of
     /// insertions can then interleave.
-    #[breaks("Order insertions newest first", ConcurrentInsertsNeverInterleave)]
+    #[breaks("Order insertions newest first", NoInterleaving)]
     pub insert_newest_first: bool,
     /// A device discards a tombstone after a fixed time, even if other devices have not received the deletion.
     #[breaks("Expire tombstones by age", DeletedStaysDeleted, StrongConvergence)]
@@ -73,7 +67,7 @@ pub struct Potholes {
         StrongConvergence,
         NoLostEdits,
         DeletedStaysDeleted,
-        CausallyLaterWriteWins
+        LaterWriteWins
     )]
     pub send_before_durable: bool,
     /// A device applies each change as soon as it arrives, even if the changes that it depends on are missing.
@@ -111,7 +105,7 @@ impl Settings {
     pub fn max_convergence_time(&self, missing_change_count: u64) -> Span {
         self.slowest_fsync()
             + self.beat * 2
-            + self.max_response_time() * (missing_change_count / MAX_CHANGES_PER_BATCH as u64 + 4)
+            + self.max_response_time() * (missing_change_count / MAX_BATCH_CHANGES as u64 + 4)
             + Span::secs(1)
     }
 

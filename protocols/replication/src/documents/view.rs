@@ -71,16 +71,16 @@ pub(super) fn device_replicas<'a>(
     devices.map(|(id, device, disk)| (id, device.map_or(disk, Device::replica)))
 }
 
-pub(super) fn state_strips(cluster: &Cluster<'_, DocumentsLab>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, DocumentsLab>) -> Vec<StatePanel> {
     vec![lists_strip(cluster), tags_and_registers_strip(cluster)]
 }
 
-fn lists_strip(cluster: &Cluster<'_, DocumentsLab>) -> Strip {
+fn lists_strip(cluster: &Cluster<'_, DocumentsLab>) -> StatePanel {
     let row = |(id, replica): (ActorId, &Replica)| {
         let entry = |(of, item): (super::change::ChangeId, &super::list::ListItem)| {
             let entry = TableEntry::new(Arc::clone(&item.text)).with_version(of.device().number().into());
             match item.first_deleting_change() {
-                Some(by) => entry.with_emphasis(Emphasis::Faint).with_tooltip(format!(
+                Some(by) => entry.emphasised(Emphasis::Faint).with_tooltip(format!(
                     "{}, deleted by {}",
                     item.text,
                     by.device()
@@ -95,10 +95,10 @@ fn lists_strip(cluster: &Cluster<'_, DocumentsLab>) -> Strip {
     rows.iter_mut().for_each(|row| row.entries.resize(longest, TableEntry::default()));
     let legend = "Each list runs from left to right. The number and colour show which device added an item. Pale \
                   items are tombstones.";
-    Strip::table("Lists", legend, 1..=longest, rows)
+    StatePanel::table("Lists", legend, 1..=longest, rows)
 }
 
-fn tags_and_registers_strip(cluster: &Cluster<'_, DocumentsLab>) -> Strip {
+fn tags_and_registers_strip(cluster: &Cluster<'_, DocumentsLab>) -> StatePanel {
     let keys: SortedSet<_> =
         device_replicas(cluster).flat_map(|(_, replica)| replica.document.map.keys().cloned()).collect();
     let row = |(id, replica): (ActorId, &Replica)| {
@@ -117,5 +117,5 @@ fn tags_and_registers_strip(cluster: &Cluster<'_, DocumentsLab>) -> Strip {
     };
     let columns = ["tags", "count"].into_iter().chain(keys.iter().map(|key| &**key));
     let legend = "The tags, the counter and the key-value pairs, as each device shows them.";
-    Strip::table("Tags, count, values", legend, columns, device_replicas(cluster).map(row))
+    StatePanel::table("Tags, count, values", legend, columns, device_replicas(cluster).map(row))
 }

@@ -1,14 +1,14 @@
 //! The lab's whiteboard: each device's document, which the user can edit, next to the history of edits and syncs.
 
-use super::anomalies::{self, Anomaly, AnomalyDisplayLocation};
+use super::anomalies::{self, Anomaly, AnomalyLocation};
 use super::change::{Change, ChangeId};
 use super::replica::Replica;
 use super::{Actor, DocumentsLab, Fact, view};
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::prelude::drawing::*;
 
 /// How much of the run the history covers.
-const SHOWN_TIMELINE_DURATION: Span = Span::secs(5);
+const TIMELINE_SPAN: Span = Span::secs(5);
 /// The most lines that fit in a device's box.
 const MAX_LINES_PER_CARD: usize = 12;
 /// With more edits than this in view, the history leaves out the deliveries.
@@ -39,7 +39,7 @@ fn device_colour(device: ActorId) -> ItemStyle {
 }
 
 /// Whether a text can be part of a command without quoting.
-fn is_alphanumeric_word(text: &str) -> bool {
+fn is_alphanumeric(text: &str) -> bool {
     text.chars().all(char::is_alphanumeric)
 }
 
@@ -57,15 +57,15 @@ fn draw_device_card(
         Some(_) => (String::new(), ItemStyle::Plain),
         None => (", down".to_owned(), ItemStyle::Down),
     };
-    let head = DiagramItem::new(&format!("device {device}{status}"), style).select_on_click(device);
+    let head = DiagramItem::new(&format!("device {device}{status}"), style).selecting(device);
     let (document, user) = (&replica.document, ActorId::client(device.number()));
     let ask = |text: &str, prompt: &str, verb: &str, prefix: &str| {
         DiagramItem::new(text, ItemStyle::Plain)
             .tooltip(prompt)
-            .on_click(ClickAction::PromptThenRun(format!("{verb} {user} {prefix}{{}}")))
+            .with_click_action(ClickAction::PromptForCommand(format!("{verb} {user} {prefix}{{}}")))
     };
 
-    let extra = anomalies.iter().filter(|it| it.location == AnomalyDisplayLocation::SeparateLine);
+    let extra = anomalies.iter().filter(|it| it.location == AnomalyLocation::SeparateLine);
     let mut rest: Vec<DiagramItem> = extra
         .take(2)
         .map(|it| DiagramItem::new(&it.label, ItemStyle::Violation).tooltip(&it.explanation))
@@ -74,11 +74,7 @@ fn draw_device_card(
     for (key, entry) in document.map.iter().take(2) {
         let text = format!("{key} = {}", entry.value);
         let line = ask(&text, &format!("New value for {key}"), "put", &format!("{key}="));
-        rest.push(if is_alphanumeric_word(key) {
-            line
-        } else {
-            DiagramItem::new(&line.text, ItemStyle::Plain)
-        });
+        rest.push(if is_alphanumeric(key) { line } else { DiagramItem::new(&line.text, ItemStyle::Plain) });
     }
     let tags: Vec<&str> = document.tags().map(|tag| &**tag).collect();
     if !tags.is_empty() {
@@ -86,7 +82,7 @@ fn draw_device_card(
     }
     let counter = DiagramItem::new(&format!("counter: {}", document.counter_value()), ItemStyle::Plain)
         .tooltip("Increment the counter");
-    rest.push(counter.on_click(ClickAction::RunCommand(format!("count {user}"))));
+    rest.push(counter.with_click_action(ClickAction::RunCommand(format!("count {user}"))));
     let mut lines = draw_list_lines(replica, user, anomalies, MAX_LINES_PER_CARD - rest.len());
     lines.append(&mut rest);
     if lines.len() + 2 <= MAX_LINES_PER_CARD {
@@ -109,8 +105,7 @@ fn draw_list_lines(
     let shows_tombstones = list.len() <= max_lines as u64;
     let items: Vec<_> =
         list.in_list_order().filter(|(_, item)| shows_tombstones || item.visible_text().is_some()).collect();
-    let anomaly =
-        |id: ChangeId| anomalies.iter().find(|it| it.location == AnomalyDisplayLocation::AtListItem(id));
+    let anomaly = |id: ChangeId| anomalies.iter().find(|it| it.location == AnomalyLocation::AtListItem(id));
     let count = if items.len() > max_lines { max_lines - 1 } else { items.len() };
     let first_anomaly = items.iter().position(|(id, _)| anomaly(*id).is_some());
     let first = first_anomaly.map_or(0, |index| index.saturating_sub(count / 2));
@@ -122,15 +117,15 @@ fn draw_list_lines(
             (_, Some(_)) => DiagramItem::new(text, device_colour(id.device())),
             (_, None) => DiagramItem::new(&format!("{text} (tombstone)"), ItemStyle::Faint),
         };
-        if item.visible_text().is_some() && is_alphanumeric_word(text) {
+        if item.visible_text().is_some() && is_alphanumeric(text) {
             line = line
                 .tooltip(&format!("Delete “{text}”, which {} added", id.device()))
-                .on_click(ClickAction::RunCommand(format!("delete {user} {text}")));
+                .with_click_action(ClickAction::RunCommand(format!("delete {user} {text}")));
         }
         lines.push(line);
     }
     if count < items.len() {
-        let hidden = count_with_noun((items.len() - count) as u64, "more item");
+        let hidden = pluralize((items.len() - count) as u64, "more item");
         lines.push(DiagramItem::new(&format!("and {hidden}"), ItemStyle::Faint));
     }
     lines
@@ -143,11 +138,9 @@ fn draw_history_panel(
     anomaly: Option<&Anomaly>,
 ) -> Panel {
     // Without background load there are few edits, so a longer period fits.
-    let is_long =
-        !cluster.settings.load && past.violation_time_or_now() >= Time::ZERO + SHOWN_TIMELINE_DURATION;
-    let period =
-        past.time_window(if is_long { SHOWN_TIMELINE_DURATION * 2 } else { SHOWN_TIMELINE_DURATION });
-    let mut lanes = LaneDiagram::new(period);
+    let is_long = !cluster.settings.load && past.focus_time() >= Time::ZERO + TIMELINE_SPAN;
+    let period = past.time_window(if is_long { TIMELINE_SPAN * 2 } else { TIMELINE_SPAN });
+    let mut lanes = Swimlanes::new(period);
     lanes.lanes.extend(
         cluster
             .settings

@@ -9,7 +9,7 @@
 //! new one.
 
 use super::clock::{Dot, VectorClock};
-use super::fact::{Fact, QuorumGuarantees, ResponseVersionInfo};
+use super::fact::{Fact, QuorumGuarantees, ResponseVersion};
 use super::members::MembershipView;
 use super::message::{self, ClientResponse, KeyOperation, Message};
 use super::node::ring_from_members;
@@ -17,10 +17,10 @@ use super::ring::key_ring_position;
 use super::settings::{Settings, Workload};
 use super::store::Key;
 use super::version::ConflictResolution;
-use super::{Context, Dynamo, Timer};
+use super::{Context, DynamoLab, Timer};
 use crate::arguments::{parse_key_value, require_non_empty, split_off_target_node};
 use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, UniqueValueGenerator, next_node, random_among};
+use sim::client::{Client, OpenRequest, Requests, UniqueValues, next_node, random_among};
 use sim::ordered::SortedMap;
 use sim::rand::RngExt;
 use sim::timeline_data::{OperationOutcome, Value};
@@ -36,7 +36,7 @@ const MAX_MERGED_SIBLING_ITEMS: usize = 8;
 
 /// An operation that a command or the workload asks a client to perform.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Request {
+pub struct ClientRequest {
     pub key: Key,
     /// The operation to perform on the key.
     pub what: ClientOperation,
@@ -52,7 +52,7 @@ pub enum ClientOperation {
     Put(Option<Arc<str>>),
 }
 
-impl Request {
+impl ClientRequest {
     /// Returns whether the request is a read, and the value that it writes (`None` for a read or a deletion).
     fn is_read_and_written_value(&self) -> (bool, Option<&Arc<str>>) {
         match &self.what {
@@ -89,7 +89,7 @@ impl ValuesToOverwrite {
         self.own_written_values.retain(|written| Some(written) == value);
     }
 
-    fn read_and_written_value_lists(&self) -> [Value; 2] {
+    fn to_history_values(&self) -> [Value; 2] {
         [&self.last_read_values[..], &self.own_written_values[..]]
             .map(|values| Value::List(values.iter().cloned().map(Value::Text).collect()))
     }
@@ -103,24 +103,24 @@ pub struct ClientState {
     /// The same contexts, as values.
     values_to_overwrite_by_key: SortedMap<Key, ValuesToOverwrite>,
     /// The number of write IDs that the client has assigned for each key.
-    write_id_count_by_key: SortedMap<Key, u64>,
+    write_counter_by_key: SortedMap<Key, u64>,
     /// The IDs of the client's acknowledged writes.
     pub acknowledged: SortedMap<Key, VectorClock>,
-    value_generator: UniqueValueGenerator,
+    value_generator: UniqueValues,
 }
 
 impl ClientState {
     /// Assigns the ID of the next write to `key`. That write supersedes all the client's earlier writes, including abandoned ones
     /// whose outcome is unknown.
     fn assign_write_id(&mut self, key: &Key, me: ActorId) {
-        let count = self.write_id_count_by_key.entry(Arc::clone(key)).or_default();
+        let count = self.write_counter_by_key.entry(Arc::clone(key)).or_default();
         *count += 1;
         let name = Dot { who: me, count: *count };
-        self.contexts.entry(Arc::clone(key)).or_default().include_earlier_dots_of_actor(name);
+        self.contexts.entry(Arc::clone(key)).or_default().fill_gaps_before(name);
     }
 
     /// Adds an acknowledged write to the client's causal context.
-    fn record_ack(&mut self, request: &Request, dot: Dot) {
+    fn record_ack(&mut self, request: &ClientRequest, dot: Dot) {
         for clocks in [&mut self.contexts, &mut self.acknowledged] {
             clocks.entry(Arc::clone(&request.key)).or_default().insert(dot);
         }
@@ -131,18 +131,18 @@ impl ClientState {
 
     /// Adds the result of a read to the client's causal context.
     fn record_read(&mut self, key: &Key, values: &Arc<[Arc<str>]>, clock: &VectorClock) {
-        self.contexts.entry(Arc::clone(key)).or_default().join(clock);
+        self.contexts.entry(Arc::clone(key)).or_default().merge(clock);
         self.values_to_overwrite_by_key.entry(Arc::clone(key)).or_default().last_read_values =
             Arc::clone(values);
     }
 
     /// Builds the operation to send. A write's ID and context stay the same across retries.
-    fn build_operation(&self, me: ActorId, request: &Request) -> KeyOperation {
+    fn build_operation(&self, me: ActorId, request: &ClientRequest) -> KeyOperation {
         let key = &request.key;
         match &request.what {
             ClientOperation::Get { .. } => KeyOperation::Get,
             ClientOperation::Put(value) => {
-                let count = self.write_id_count_by_key.get(key).copied().unwrap_or_default();
+                let count = self.write_counter_by_key.get(key).copied().unwrap_or_default();
                 let past = self.contexts.get(key).cloned().unwrap_or_default();
                 KeyOperation::Put { value: value.clone(), name: Dot { who: me, count }, past }
             }
@@ -151,7 +151,7 @@ impl ClientState {
 
     /// Returns a write's input for the history. With siblings, it also lists the values that the write replaces; otherwise a
     /// write replaces everything.
-    fn write_arguments_for_history(
+    fn history_arguments(
         &mut self,
         key: &Key,
         value: Option<&Arc<str>>,
@@ -160,7 +160,7 @@ impl ClientState {
         let mut input: Vec<Value> = value.cloned().map(Value::Text).into_iter().collect();
         if conflicts == ConflictResolution::KeepSiblings {
             let known = self.values_to_overwrite_by_key.entry(Arc::clone(key)).or_default();
-            input.extend(known.read_and_written_value_lists());
+            input.extend(known.to_history_values());
             known.record_write(value);
         }
         input
@@ -168,24 +168,24 @@ impl ClientState {
 }
 
 impl Requests for ClientState {
-    type Protocol = Dynamo;
-    type Request = Request;
+    type Protocol = DynamoLab;
+    type Request = ClientRequest;
 
-    sim::default_pacing!(Timer, Settings, |settings| settings.load != Workload::Off);
+    sim::default_pacing!(Timer, Settings, |settings| settings.load != Workload::ManualOnly);
 
-    fn read(verb: &str, arguments: &[Arc<str>]) -> Result<Request, String> {
+    fn read(verb: &str, arguments: &[Arc<str>]) -> Result<ClientRequest, String> {
         parse_request(verb, arguments)
     }
 
     /// Picks a random request. A write is preceded by a read, as the interface intends (§4.4), so the put replaces what was read.
     /// Every value is unique, which makes histories easy to check.
-    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<Request> {
+    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<ClientRequest> {
         let mut draw = context.new_rng();
         let settings = context.settings();
         let (kind, key) = (draw.random_range(0..100), draw.random_range(0..u64::from(settings.keys)));
         let probes = settings.load == Workload::WriteThenReadBack;
         let key = if probes { read_back_probe_key(context.me()) } else { settings.workload_key(key).into() };
-        let request = |operation| Request { key: Arc::clone(&key), what: operation, only: None };
+        let request = |operation| ClientRequest { key: Arc::clone(&key), what: operation, only: None };
         if !probes && kind < settings.reads_share {
             return Some(request(ClientOperation::Get { merge: settings.reconcile }));
         }
@@ -200,13 +200,13 @@ impl Requests for ClientState {
         Some(request(ClientOperation::Get { merge: false }))
     }
 
-    fn begin(&mut self, request: &Request, context: &mut Context<'_>) -> (OperationId, ActorId) {
+    fn begin(&mut self, request: &ClientRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let (key, (reads, value)) = (&request.key, request.is_read_and_written_value());
         let (function, input) = if reads {
             ("get", Vec::new())
         } else {
             self.assign_write_id(key, context.me());
-            let input = self.write_arguments_for_history(key, value, context.settings().conflicts);
+            let input = self.history_arguments(key, value, context.settings().conflicts);
             (if value.is_some() { "put" } else { "delete" }, input)
         };
         let id = context.invoke_operation(function, key, input, request.label());
@@ -216,7 +216,7 @@ impl Requests for ClientState {
     /// Sends the pending request. Unless it is pinned to one node, it times out and is retried on the next node.
     fn send(
         &mut self,
-        pending: &mut OpenRequest<Request>,
+        pending: &mut OpenRequest<ClientRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -236,12 +236,13 @@ impl Requests for ClientState {
             context.report_fact(Fact::Asked { text, node: pending.node, key, reads, value });
         }
         let ask = self.build_operation(context.me(), request);
-        context.send(pending.node, Message::Request(message::Request { number: pending.number, key, ask }));
+        context
+            .send(pending.node, Message::Request(message::KeyRequest { number: pending.number, key, ask }));
         request.only.is_none().then_some(context.settings().timeout)
     }
 
     /// Abandons a request. A read has had no effect, but a write may have reached any node.
-    fn gave_up(&mut self, pending: &OpenRequest<Request>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &OpenRequest<ClientRequest>, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.label().into() });
     }
 
@@ -270,17 +271,17 @@ impl Requests for ClientState {
         };
         match answer {
             ClientResponse::Stored { dot } => {
-                answered(ResponseVersionInfo::Wrote(dot));
+                answered(ResponseVersion::Wrote(dot));
                 client.memory.record_ack(&pending.request, dot);
                 on_write_acknowledged(client, &pending, from, context);
             }
             ClientResponse::Found { values, clock } => {
-                answered(ResponseVersionInfo::Saw(clock.clone(), Arc::clone(&values)));
+                answered(ResponseVersion::Saw(clock.clone(), Arc::clone(&values)));
                 client.memory.record_read(&pending.request.key, &values, &clock);
                 if pending.request.what == (ClientOperation::Get { merge: true }) && values.len() > 1 {
-                    client.push_request_to_front(reconcile(&pending.request.key, &values, context));
+                    client.push_request_to_front(reconciling_request(&pending.request.key, &values, context));
                 }
-                client.record_response_and_finish_request(
+                client.complete_request(
                     pending.id,
                     OperationOutcome::Ok,
                     [read_result_for_history(&values)],
@@ -296,18 +297,12 @@ impl Requests for ClientState {
 /// Completes an acknowledged write.
 fn on_write_acknowledged(
     client: &mut Client<ClientState>,
-    pending: &OpenRequest<Request>,
+    pending: &OpenRequest<ClientRequest>,
     coordinator: ActorId,
     context: &mut Context<'_>,
 ) {
     if context.settings().load != Workload::WriteThenReadBack || client.next_queued_request().is_some() {
-        return client.record_response_and_finish_request(
-            pending.id,
-            OperationOutcome::Ok,
-            None,
-            coordinator,
-            context,
-        );
+        return client.complete_request(pending.id, OperationOutcome::Ok, None, coordinator, context);
     }
     // A probe skips its think time, and reads its write back after the probe delay.
     context.complete_operation(pending.id, OperationOutcome::Ok, None, Some(coordinator));
@@ -317,13 +312,13 @@ fn on_write_acknowledged(
 }
 
 /// Returns the request that writes back the union of the siblings that a read returned.
-fn reconcile(key: &Key, siblings: &[Arc<str>], context: &mut Context<'_>) -> Request {
+fn reconciling_request(key: &Key, siblings: &[Arc<str>], context: &mut Context<'_>) -> ClientRequest {
     let text = union_of_siblings(siblings);
     context.report_fact(Fact::Reconciled { key: Arc::clone(key), text: Arc::clone(&text) });
     context.rule("request", || {
         format!("writes back the union, because its read returned {} siblings", siblings.len())
     });
-    Request { key: Arc::clone(key), what: ClientOperation::Put(Some(text)), only: None }
+    ClientRequest { key: Arc::clone(key), what: ClientOperation::Put(Some(text)), only: None }
 }
 
 /// Makes a probing client read back the value that it wrote.
@@ -331,7 +326,7 @@ pub(super) fn read_back_own_write(client: &mut Client<ClientState>, context: &mu
     if client.open_request().is_none() {
         let operation = ClientOperation::Get { merge: false };
         client.start_request(
-            Request { key: read_back_probe_key(context.me()), what: operation, only: None },
+            ClientRequest { key: read_back_probe_key(context.me()), what: operation, only: None },
             context,
         );
     }
@@ -382,7 +377,7 @@ fn pick_contact_node(key: &str, context: &mut Context<'_>) -> ActorId {
 }
 
 /// Parses a command's arguments: `list=milk` or `x`, optionally followed by `to n1`.
-fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<Request, String> {
+fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<ClientRequest, String> {
     let (arguments, only) = split_off_target_node(arguments)?;
     let key = || match arguments {
         [] => Ok(DEFAULT_KEY.into()),
@@ -400,7 +395,7 @@ fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<Request, String> 
             return Err("expected one KEY=VALUE, as in “put c1 list=milk” or “put c1 list=milk to n1”".into());
         }
     };
-    Ok(Request { key, what: operation, only })
+    Ok(ClientRequest { key, what: operation, only })
 }
 
 crate::deprecated::aliases!(dynamo::client);
@@ -410,17 +405,17 @@ mod tests {
     use super::*;
     use sim::client::unique_value;
 
-    fn request(verb: &str, words: &str) -> Result<Request, String> {
+    fn request(verb: &str, words: &str) -> Result<ClientRequest, String> {
         parse_request(verb, &words.split_whitespace().map(Into::into).collect::<Vec<_>>())
     }
 
     #[test]
     fn manual_requests_are_parsed() {
-        let put = Request { key: "x".into(), what: ClientOperation::Put(Some("1".into())), only: None };
+        let put = ClientRequest { key: "x".into(), what: ClientOperation::Put(Some("1".into())), only: None };
         assert_eq!(request("put", "x=1"), Ok(put.clone()));
         let only = Some(ActorId::node(1));
         for words in ["x=1 to n1", "x=1 @n1", "x=1 @ n1"] {
-            assert_eq!(request("put", words), Ok(Request { only, ..put.clone() }), "{words}");
+            assert_eq!(request("put", words), Ok(ClientRequest { only, ..put.clone() }), "{words}");
         }
         assert_eq!(
             request("del", "").map(|it| (it.key, it.what)),

@@ -34,50 +34,50 @@ pub struct Dot {
 struct ClockEntry {
     actor: ActorId,
     /// All sequence numbers up to this one are included.
-    contiguous_count: u64,
+    contiguous_up_to: u64,
     /// Further included sequence numbers, in order. There is a gap before the first.
-    counters_after_gap: SmallVec<[u64; 1]>,
+    counters_past_gap: SmallVec<[u64; 1]>,
 }
 
 impl ClockEntry {
     fn contains(&self, count: u64) -> bool {
-        count <= self.contiguous_count || self.counters_after_gap.binary_search(&count).is_ok()
+        count <= self.contiguous_up_to || self.counters_past_gap.binary_search(&count).is_ok()
     }
 
     fn insert(&mut self, count: u64) {
-        if count <= self.contiguous_count {
+        if count <= self.contiguous_up_to {
             return;
         }
-        if let Err(index) = self.counters_after_gap.binary_search(&count) {
-            self.counters_after_gap.insert(index, count);
+        if let Err(index) = self.counters_past_gap.binary_search(&count) {
+            self.counters_past_gap.insert(index, count);
         }
         self.absorb_contiguous_counters();
     }
 
     fn include_up_to(&mut self, upto: u64) {
-        self.contiguous_count = self.contiguous_count.max(upto);
+        self.contiguous_up_to = self.contiguous_up_to.max(upto);
         self.absorb_contiguous_counters();
     }
 
     /// Adds all the writes of another entry for the same actor.
-    fn join(&mut self, other: &ClockEntry) {
+    fn merge(&mut self, other: &ClockEntry) {
         // The lists can be long if a clock misses one write out of many. A stable sort merges two sorted runs in linear time.
-        self.counters_after_gap.extend_from_slice(&other.counters_after_gap);
-        self.counters_after_gap.sort();
-        self.counters_after_gap.dedup();
-        self.include_up_to(other.contiguous_count);
+        self.counters_past_gap.extend_from_slice(&other.counters_past_gap);
+        self.counters_past_gap.sort();
+        self.counters_past_gap.dedup();
+        self.include_up_to(other.contiguous_up_to);
     }
 
     fn absorb_contiguous_counters(&mut self) {
         let mut closed = 0;
-        for count in &self.counters_after_gap {
-            if *count > self.contiguous_count + 1 {
+        for count in &self.counters_past_gap {
+            if *count > self.contiguous_up_to + 1 {
                 break;
             }
-            self.contiguous_count = self.contiguous_count.max(*count);
+            self.contiguous_up_to = self.contiguous_up_to.max(*count);
             closed += 1;
         }
-        self.counters_after_gap.drain(..closed);
+        self.counters_past_gap.drain(..closed);
     }
 }
 
@@ -105,10 +105,8 @@ impl VectorClock {
     fn entry_mut(&mut self, actor: ActorId) -> &mut ClockEntry {
         let index = self.all.partition_point(|entry| entry.actor < actor);
         if self.all.get(index).is_none_or(|entry| entry.actor != actor) {
-            self.all.insert(
-                index,
-                ClockEntry { actor, contiguous_count: 0, counters_after_gap: SmallVec::new() },
-            );
+            self.all
+                .insert(index, ClockEntry { actor, contiguous_up_to: 0, counters_past_gap: SmallVec::new() });
         }
         &mut self.all[index]
     }
@@ -123,16 +121,16 @@ impl VectorClock {
 
     /// Adds every earlier write of `dot`'s actor. This is correct for a client, which knows its own writes, and unavoidable for a
     /// vector with one counter per coordinator.
-    pub fn include_earlier_dots_of_actor(&mut self, dot: Dot) {
+    pub fn fill_gaps_before(&mut self, dot: Dot) {
         if dot.count > 1 {
             self.entry_mut(dot.who).include_up_to(dot.count - 1);
         }
     }
 
     /// Adds every write in `other`.
-    pub fn join(&mut self, other: &VectorClock) {
+    pub fn merge(&mut self, other: &VectorClock) {
         for theirs in &other.all {
-            self.entry_mut(theirs.actor).join(theirs);
+            self.entry_mut(theirs.actor).merge(theirs);
         }
     }
 
@@ -145,9 +143,9 @@ impl VectorClock {
     pub fn dots_missing_from<'a>(&'a self, other: &'a VectorClock) -> impl Iterator<Item = Dot> + 'a {
         self.all.iter().flat_map(move |ours| {
             let theirs = other.entry(ours.actor);
-            let reached = theirs.map_or(0, |theirs| theirs.contiguous_count);
+            let reached = theirs.map_or(0, |theirs| theirs.contiguous_up_to);
             let actor = ours.actor;
-            let below = (reached + 1..=ours.contiguous_count).chain(ours.counters_after_gap.iter().copied());
+            let below = (reached + 1..=ours.contiguous_up_to).chain(ours.counters_past_gap.iter().copied());
             below
                 .filter(move |count| theirs.is_none_or(|theirs| !theirs.contains(*count)))
                 .map(move |count| Dot { who: actor, count })
@@ -176,7 +174,7 @@ impl VectorClock {
 
     /// Returns the number of writes in the clock, which determines its colour on screen.
     pub fn write_count(&self) -> u64 {
-        self.all.iter().map(|entry| entry.contiguous_count + entry.counters_after_gap.len() as u64).sum()
+        self.all.iter().map(|entry| entry.contiguous_up_to + entry.counters_past_gap.len() as u64).sum()
     }
 }
 
@@ -184,8 +182,8 @@ impl VectorClock {
 impl ToValue for VectorClock {
     fn to_value(&self) -> Value {
         let one = |entry: &ClockEntry| {
-            let counts = std::iter::once(entry.contiguous_count)
-                .chain(entry.counters_after_gap.iter().copied())
+            let counts = std::iter::once(entry.contiguous_up_to)
+                .chain(entry.counters_past_gap.iter().copied())
                 .map(Value::from);
             Value::List(std::iter::once(Value::Actor(entry.actor)).chain(counts).collect())
         };
@@ -195,8 +193,8 @@ impl ToValue for VectorClock {
 
 impl fmt::Display for ClockEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let contiguous = (self.contiguous_count > 0).then_some(&self.contiguous_count);
-        write!(f, "{}:{}", self.actor, join_with(contiguous.into_iter().chain(&self.counters_after_gap), ","))
+        let contiguous = (self.contiguous_up_to > 0).then_some(&self.contiguous_up_to);
+        write!(f, "{}:{}", self.actor, join_with(contiguous.into_iter().chain(&self.counters_past_gap), ","))
     }
 }
 
@@ -242,10 +240,10 @@ mod tests {
     fn claiming_hides_a_gap() {
         let mut clock: VectorClock = [dot(1, 3)].into_iter().collect();
         assert!(!clock.contains(dot(1, 2)));
-        clock.include_earlier_dots_of_actor(dot(1, 3));
+        clock.fill_gaps_before(dot(1, 3));
         assert_eq!(clock.to_string(), "n1:3");
         let mut first = VectorClock::new();
-        first.include_earlier_dots_of_actor(dot(1, 1));
+        first.fill_gaps_before(dot(1, 1));
         assert!(first.is_empty());
     }
 
@@ -263,10 +261,10 @@ mod tests {
             prop_assert_eq!(one.dominates(&two), a.is_superset(&b));
             prop_assert_eq!(one.dots_missing_from(&two).collect::<SortedSet<_>>(), &a - &b);
             let mut joined = one.clone();
-            joined.join(&two);
+            joined.merge(&two);
             prop_assert_eq!(&joined, &clock(&(&a | &b)), "the same set is the same clock, however it came about");
             let mut other_way = two;
-            other_way.join(&one);
+            other_way.merge(&one);
             prop_assert_eq!(other_way, joined);
         }
     }

@@ -1,35 +1,33 @@
 //! The coordinator's side of a put or get (§4.5, §4.6, §5).
 //!
-//! A request has one [`PerOwnerRequestState`] for each of the key's N replicas, called *owners* here. A put creates a version, sends it to all of
+//! A request has one [`ReplicaRequest`] for each of the key's N replicas, called *owners* here. A put creates a version, sends it to all of
 //! them, and is acknowledged once W have stored it. A get queries all of them, and merges and returns the first R responses. An
 //! owner that does not respond is replaced by the next node in the preference list, which stores the version as a hint for that
 //! owner. A sloppy quorum counts such a fallback's response and a strict quorum does not ([`Node::counts_towards_quorum`]).
 
 use super::clock::Dot;
 use super::fact::Fact;
-use super::message::{ClientResponse, KeyOperation, Message, Request, StoreReason, format_read_values};
+use super::message::{ClientResponse, KeyOperation, KeyRequest, Message, StoreReason, format_read_values};
 use super::node::{DeferredAction, Node};
-use super::replica::EntryStorageOptions;
+use super::replica::StoreOptions;
 use super::ring::key_ring_position;
 use super::settings::{CoordinatorSelection, ReadRepair};
 use super::store::{DiskRecord, Key};
 use super::version::{TOMBSTONE_TEXT, Version, VersionSet};
 use super::{Context, Timer};
 use sim::ActorId;
-use sim::kit::join_with_and;
+use sim::kit::join_and;
 use smallvec::SmallVec;
 use std::sync::Arc;
 
-pub use super::in_flight::{
-    CoordinatedOperation, CoordinatedRequest, LatestClientRequest, PerOwnerRequestState,
-};
+pub use super::in_flight::{CoordinatedRequest, LatestRequest, QuorumOperation, ReplicaRequest};
 
-impl PerOwnerRequestState {
+impl ReplicaRequest {
     fn record_response_from(&mut self, node: ActorId) {
         if self.owner == node {
-            self.has_owner_responded = true;
+            self.owner_responded = true;
         } else {
-            self.has_fallback_responded = true;
+            self.fallback_responded = true;
         }
     }
 
@@ -44,16 +42,16 @@ impl PerOwnerRequestState {
     }
 
     fn has_response(&self) -> bool {
-        self.has_owner_responded || self.has_fallback_responded
+        self.owner_responded || self.fallback_responded
     }
 }
 
 impl CoordinatedRequest {
     fn new(
         client: ActorId,
-        request: &Request,
-        operation: CoordinatedOperation,
-        replica_requests: SmallVec<[PerOwnerRequestState; 3]>,
+        request: &KeyRequest,
+        operation: QuorumOperation,
+        replica_requests: SmallVec<[ReplicaRequest; 3]>,
     ) -> Self {
         let (request_id, key, label) = (request.number, Arc::clone(&request.key), request.label().into());
         Self { client, request_id, key, label, operation, replica_requests, has_replied_to_client: false }
@@ -61,10 +59,10 @@ impl CoordinatedRequest {
 
     /// Returns true if the client has its response and every replica, or its fallback, has responded.
     fn is_complete(&self) -> bool {
-        self.has_replied_to_client && self.replica_requests.iter().all(PerOwnerRequestState::has_response)
+        self.has_replied_to_client && self.replica_requests.iter().all(ReplicaRequest::has_response)
     }
 
-    fn replica_request_for(&mut self, node: ActorId) -> Option<&mut PerOwnerRequestState> {
+    fn replica_request_mut(&mut self, node: ActorId) -> Option<&mut ReplicaRequest> {
         self.replica_requests.iter_mut().find(|leg| leg.owner == node || leg.node == node)
     }
 }
@@ -77,13 +75,13 @@ impl Node {
     pub(super) fn on_request(
         &mut self,
         client: ActorId,
-        request: Request,
+        request: KeyRequest,
         is_forwarded: bool,
         context: &mut Context<'_>,
     ) {
-        match self.latest_request_by_client.get(&client) {
+        match self.latest_requests.get(&client) {
             Some(recent) if recent.request_id > request.number => return,
-            Some(LatestClientRequest { request_id, response }) if *request_id == request.number => {
+            Some(LatestRequest { request_id, response }) if *request_id == request.number => {
                 if let Some(response) = response.clone() {
                     context.send(client, Message::Reply { number: request.number, answer: response });
                 }
@@ -98,18 +96,17 @@ impl Node {
         {
             if let Some(owner) = owners.iter().find(|owner| !self.suspected_peers.contains(owner)) {
                 context.rule("route", || {
-                    let (key, owners) = (&request.key, join_with_and(&owners));
+                    let (key, owners) = (&request.key, join_and(&owners));
                     format!("forwards the request to {owner}, because key “{key}” is stored on {owners}")
                 });
                 return context.send(*owner, Message::Forward { client, request });
             }
             context.rule("route", || {
-                let (key, owners) = (&request.key, join_with_and(&owners));
+                let (key, owners) = (&request.key, join_and(&owners));
                 format!("coordinates the request itself, because it suspects every replica of key “{key}” ({owners})")
             });
         }
-        self.latest_request_by_client
-            .insert(client, LatestClientRequest { request_id: request.number, response: None });
+        self.latest_requests.insert(client, LatestRequest { request_id: request.number, response: None });
         match request.ask {
             KeyOperation::Get => self.coordinate_get(client, &request, context),
             KeyOperation::Put { .. } => self.coordinate_put(client, &request, context),
@@ -118,21 +115,21 @@ impl Node {
 
     /// Creates one leg per owner of `key`. If fallbacks count towards the quorum, a suspected owner is replaced by one
     /// immediately.
-    fn plan_replica_requests(&self, key: &Key, context: &Context<'_>) -> SmallVec<[PerOwnerRequestState; 3]> {
-        let mut legs: SmallVec<[PerOwnerRequestState; 3]> = SmallVec::new();
+    fn plan_replica_requests(&self, key: &Key, context: &Context<'_>) -> SmallVec<[ReplicaRequest; 3]> {
+        let mut legs: SmallVec<[ReplicaRequest; 3]> = SmallVec::new();
         for owner in self.replicas_of(key, context) {
-            let mut leg = PerOwnerRequestState {
+            let mut leg = ReplicaRequest {
                 owner,
                 node: owner,
-                has_owner_responded: false,
-                has_fallback_responded: false,
+                owner_responded: false,
+                fallback_responded: false,
                 returned_versions: None,
                 is_repair_sent: false,
                 is_repair_acked: false,
             };
             if self.suspected_peers.contains(&owner)
                 && context.settings().counts_fallbacks_in_quorum()
-                && let Some(fallback) = self.next_fallback_node(key, &legs, context)
+                && let Some(fallback) = self.next_fallback(key, &legs, context)
             {
                 leg.node = fallback;
             }
@@ -142,12 +139,7 @@ impl Node {
     }
 
     /// Returns the first node after the owners in the preference list that is neither suspected nor already used by `legs`.
-    fn next_fallback_node(
-        &self,
-        key: &Key,
-        legs: &[PerOwnerRequestState],
-        context: &Context<'_>,
-    ) -> Option<ActorId> {
+    fn next_fallback(&self, key: &Key, legs: &[ReplicaRequest], context: &Context<'_>) -> Option<ActorId> {
         let mut candidates = self
             .ring
             .preference_list(key_ring_position(key))
@@ -158,42 +150,38 @@ impl Node {
     }
 
     fn track_request(&mut self, message_id: u64, pending: CoordinatedRequest, context: &mut Context<'_>) {
-        self.coordinated_requests_by_message_id.insert(message_id, pending);
+        self.in_flight_requests.insert(message_id, pending);
         context.set_timer(Timer::Patience(message_id), context.settings().patience);
         context.set_timer(Timer::Deadline(message_id), context.settings().deadline);
     }
 
     fn forget_request(&mut self, message_id: u64, context: &mut Context<'_>) {
-        self.coordinated_requests_by_message_id.remove(&message_id);
+        self.in_flight_requests.remove(&message_id);
         context.cancel_timer(Timer::Patience(message_id));
         context.cancel_timer(Timer::Deadline(message_id));
     }
 
     /// Returns true if `leg` has a response that counts towards the quorum.
-    fn counts_towards_quorum(leg: &PerOwnerRequestState, context: &Context<'_>) -> bool {
-        leg.has_owner_responded
-            || (leg.has_fallback_responded && context.settings().counts_fallbacks_in_quorum())
+    fn counts_towards_quorum(leg: &ReplicaRequest, context: &Context<'_>) -> bool {
+        leg.owner_responded || (leg.fallback_responded && context.settings().counts_fallbacks_in_quorum())
     }
 
     fn quorum_members(pending: &CoordinatedRequest, context: &Context<'_>) -> SmallVec<[ActorId; 3]> {
         let counted = pending.replica_requests.iter().filter(|leg| Self::counts_towards_quorum(leg, context));
-        counted.map(|leg| if leg.has_owner_responded { leg.owner } else { leg.node }).collect()
+        counted.map(|leg| if leg.owner_responded { leg.owner } else { leg.node }).collect()
     }
 
     /// Returns the quorum size: R or W, capped at the key's number of owners.
     fn quorum_size(pending: &CoordinatedRequest, context: &Context<'_>) -> u16 {
         let settings = context.settings();
-        let wanted = if matches!(pending.operation, CoordinatedOperation::Put { .. }) {
-            settings.w
-        } else {
-            settings.r
-        };
+        let wanted =
+            if matches!(pending.operation, QuorumOperation::Put { .. }) { settings.w } else { settings.r };
         wanted.min(u16::try_from(pending.replica_requests.len()).unwrap_or(u16::MAX)).max(1)
     }
 
     // --- put ---
 
-    fn coordinate_put(&mut self, client: ActorId, request: &Request, context: &mut Context<'_>) {
+    fn coordinate_put(&mut self, client: ActorId, request: &KeyRequest, context: &mut Context<'_>) {
         let KeyOperation::Put { value, name: client_dot, past: causal_context } = request.ask.clone() else {
             return;
         };
@@ -206,7 +194,7 @@ impl Node {
         let mut past = causal_context.clone();
         // With one counter per coordinator, the new version appears to supersede all earlier writes through this node.
         if potholes.no_dots {
-            past.include_earlier_dots_of_actor(dot);
+            past.fill_gaps_before(dot);
         }
         let text: Arc<str> = value.clone().unwrap_or_else(|| TOMBSTONE_TEXT.into());
         context.report_fact(Fact::Made {
@@ -228,14 +216,9 @@ impl Node {
         let stores_locally = own_leg.is_some();
         if let Some(leg) = own_leg {
             let hint_owner = (leg.owner != self.id).then_some(leg.owner);
-            self.merge_and_store(
-                &key,
-                &entry,
-                EntryStorageOptions { hint_owner, new_write_counter },
-                context,
-            );
+            self.merge_and_store(&key, &entry, StoreOptions { hint_owner, new_write_counter }, context);
         } else if let Some(count) = new_write_counter {
-            self.apply_and_write_to_disk(DiskRecord::Issued { key: Arc::clone(&key), count }, context);
+            self.apply_and_persist(DiskRecord::Issued { key: Arc::clone(&key), count }, context);
         }
         self.start_sync(context);
         for leg in &legs {
@@ -245,7 +228,7 @@ impl Node {
         }
         self.track_request(
             message_id,
-            CoordinatedRequest::new(client, request, CoordinatedOperation::Put { dot, entry }, legs),
+            CoordinatedRequest::new(client, request, QuorumOperation::Put { dot, entry }, legs),
             context,
         );
         if stores_locally {
@@ -265,12 +248,7 @@ impl Node {
     ) {
         let hint_owner = (node != owner).then_some(owner);
         if node == self.id {
-            self.merge_and_store(
-                key,
-                entry,
-                EntryStorageOptions { hint_owner, new_write_counter: None },
-                context,
-            );
+            self.merge_and_store(key, entry, StoreOptions { hint_owner, new_write_counter: None }, context);
             self.start_sync(context);
             return self.defer_until_synced(DeferredAction::AckOwnWrite(message_id), context);
         }
@@ -284,11 +262,11 @@ impl Node {
 
     /// Handles a node's acknowledgement of a put, a read repair or a handoff.
     pub(super) fn on_store_ack(&mut self, from: ActorId, message_id: u64, context: &mut Context<'_>) {
-        let Some(pending) = self.coordinated_requests_by_message_id.get_mut(&message_id) else {
+        let Some(pending) = self.in_flight_requests.get_mut(&message_id) else {
             return self.on_handoff_ack(from, message_id, context);
         };
-        let writes = matches!(pending.operation, CoordinatedOperation::Put { .. });
-        let Some(leg) = pending.replica_request_for(from) else { return };
+        let writes = matches!(pending.operation, QuorumOperation::Put { .. });
+        let Some(leg) = pending.replica_request_mut(from) else { return };
         if writes {
             leg.record_response_from(from);
             self.check_write_quorum(message_id, context);
@@ -299,37 +277,30 @@ impl Node {
     }
 
     fn check_write_quorum(&mut self, message_id: u64, context: &mut Context<'_>) {
-        let Some(pending) = self.coordinated_requests_by_message_id.get(&message_id) else { return };
-        let CoordinatedOperation::Put { dot, .. } = pending.operation else { return };
+        let Some(pending) = self.in_flight_requests.get(&message_id) else { return };
+        let QuorumOperation::Put { dot, .. } = pending.operation else { return };
         let counted = Self::quorum_members(pending, context);
         if !pending.has_replied_to_client && counted.len() >= usize::from(Self::quorum_size(pending, context))
         {
             let (client, key, text) = (pending.client, Arc::clone(&pending.key), Arc::clone(&pending.label));
             let needed = Self::quorum_size(pending, context);
             context.rule("quorum", || {
-                format!(
-                    "has a write quorum, because W = {needed} and the write is on {}",
-                    join_with_and(&counted)
-                )
+                format!("has a write quorum, because W = {needed} and the write is on {}", join_and(&counted))
             });
             context.report_fact(Fact::Acknowledged { client, key, text, by: counted });
-            self.reply_to_client(message_id, ClientResponse::Stored { dot }, context);
+            self.reply(message_id, ClientResponse::Stored { dot }, context);
         }
-        if self
-            .coordinated_requests_by_message_id
-            .get(&message_id)
-            .is_some_and(CoordinatedRequest::is_complete)
-        {
+        if self.in_flight_requests.get(&message_id).is_some_and(CoordinatedRequest::is_complete) {
             self.forget_request(message_id, context);
         }
     }
 
-    fn reply_to_client(&mut self, message_id: u64, answer: ClientResponse, context: &mut Context<'_>) {
-        let Some(pending) = self.coordinated_requests_by_message_id.get_mut(&message_id) else { return };
+    fn reply(&mut self, message_id: u64, answer: ClientResponse, context: &mut Context<'_>) {
+        let Some(pending) = self.in_flight_requests.get_mut(&message_id) else { return };
         pending.has_replied_to_client = true;
         let (client, number) = (pending.client, pending.request_id);
         if let Some(recent) =
-            self.latest_request_by_client.get_mut(&client).filter(|recent| recent.request_id == number)
+            self.latest_requests.get_mut(&client).filter(|recent| recent.request_id == number)
         {
             recent.response = Some(answer.clone());
         }
@@ -338,11 +309,11 @@ impl Node {
 
     // --- get ---
 
-    fn coordinate_get(&mut self, client: ActorId, request: &Request, context: &mut Context<'_>) {
+    fn coordinate_get(&mut self, client: ActorId, request: &KeyRequest, context: &mut Context<'_>) {
         let key = Arc::clone(&request.key);
         let (message_id, legs) = (self.next_message_id(), self.plan_replica_requests(&key, context));
         let asked: SmallVec<[ActorId; 3]> = legs.iter().map(|leg| leg.node).collect();
-        let kind = CoordinatedOperation::Get { found: VersionSet::default(), repairing: false };
+        let kind = QuorumOperation::Get { found: VersionSet::default(), repairing: false };
         self.track_request(message_id, CoordinatedRequest::new(client, request, kind, legs), context);
         for node in asked {
             self.fetch_from_replica(message_id, node, &key, context);
@@ -351,7 +322,7 @@ impl Node {
 
     fn fetch_from_replica(&mut self, message_id: u64, node: ActorId, key: &Key, context: &mut Context<'_>) {
         if node == self.id {
-            let entry = Arc::new(self.durable.entry_merged_with_hints(key, context.settings().conflicts));
+            let entry = Arc::new(self.durable.entry_with_hints(key, context.settings().conflicts));
             self.defer_until_synced(DeferredAction::AnswerOwnRead(message_id, entry), context);
         } else {
             context.send(node, Message::Fetch { id: message_id, key: Arc::clone(key) });
@@ -365,14 +336,14 @@ impl Node {
         entry: Arc<VersionSet>,
         context: &mut Context<'_>,
     ) {
-        let Some(pending) = self.coordinated_requests_by_message_id.get_mut(&message_id) else { return };
-        let CoordinatedOperation::Get { found, repairing } = &mut pending.operation else { return };
+        let Some(pending) = self.in_flight_requests.get_mut(&message_id) else { return };
+        let QuorumOperation::Get { found, repairing } = &mut pending.operation else { return };
         // A response that arrives during read repair is left out of the result, because the repaired replicas would lack it.
         if !*repairing {
             found.merge(&entry, context.settings().conflicts);
         }
         if let Some(leg) = pending
-            .replica_request_for(from)
+            .replica_request_mut(from)
             .filter(|leg| leg.returned_versions.is_none() || leg.owner == from)
         {
             leg.node = from;
@@ -384,10 +355,10 @@ impl Node {
 
     /// Responds to a get once R nodes have responded. With blocking read repair, it also waits until W nodes have the result.
     fn check_read_quorum(&mut self, message_id: u64, context: &mut Context<'_>) {
-        let Some(pending) = self.coordinated_requests_by_message_id.get_mut(&message_id) else { return };
+        let Some(pending) = self.in_flight_requests.get_mut(&message_id) else { return };
         let needed = usize::from(Self::quorum_size(pending, context));
         let counted = Self::quorum_members(pending, context);
-        let CoordinatedOperation::Get { repairing, .. } = &mut pending.operation else { return };
+        let QuorumOperation::Get { repairing, .. } = &mut pending.operation else { return };
         if !pending.has_replied_to_client && counted.len() >= needed {
             if context.settings().read_repair == ReadRepair::BeforeResponse {
                 *repairing = true;
@@ -396,16 +367,12 @@ impl Node {
                 }
             }
             context.rule("quorum", || {
-                let responders = join_with_and(&counted);
+                let responders = join_and(&counted);
                 format!("has a read quorum, because R = {needed} and it has the response of {responders}")
             });
             self.reply_to_get(message_id, counted, context);
         }
-        if self
-            .coordinated_requests_by_message_id
-            .get(&message_id)
-            .is_some_and(CoordinatedRequest::is_complete)
-        {
+        if self.in_flight_requests.get(&message_id).is_some_and(CoordinatedRequest::is_complete) {
             self.finish_get_and_read_repair(message_id, context);
         }
     }
@@ -416,21 +383,21 @@ impl Node {
         responders: SmallVec<[ActorId; 3]>,
         context: &mut Context<'_>,
     ) {
-        let Some(pending) = self.coordinated_requests_by_message_id.get(&message_id) else { return };
-        let CoordinatedOperation::Get { found, .. } = &pending.operation else { return };
+        let Some(pending) = self.in_flight_requests.get(&message_id) else { return };
+        let QuorumOperation::Get { found, .. } = &pending.operation else { return };
         let values: Arc<[Arc<str>]> = found.visible_values(context.settings().conflicts).into();
         let answer = ClientResponse::Found { values: Arc::clone(&values), clock: found.combined_clock() };
         let (client, key, text) =
             (pending.client, Arc::clone(&pending.key), format_read_values(&values).into());
         context.report_fact(Fact::Read { client, key, text, by: responders });
-        self.reply_to_client(message_id, answer, context);
+        self.reply(message_id, answer, context);
     }
 
     /// Ends an answered get: merges all the responses and repairs the stale owners (§5).
     fn finish_get_and_read_repair(&mut self, message_id: u64, context: &mut Context<'_>) {
         let conflicts = context.settings().conflicts;
-        if let Some(pending) = self.coordinated_requests_by_message_id.get_mut(&message_id)
-            && let CoordinatedOperation::Get { found, .. } = &mut pending.operation
+        if let Some(pending) = self.in_flight_requests.get_mut(&message_id)
+            && let QuorumOperation::Get { found, .. } = &mut pending.operation
         {
             for response in pending.replica_requests.iter().filter_map(|leg| leg.returned_versions.as_ref()) {
                 found.merge(response, conflicts);
@@ -442,19 +409,15 @@ impl Node {
 
     /// Returns true if a write quorum has the get's merged result.
     fn is_result_on_write_quorum(&self, message_id: u64, context: &Context<'_>) -> bool {
-        let Some(pending) = self.coordinated_requests_by_message_id.get(&message_id) else { return true };
-        let (have, wanted) = self.repaired_and_required_counts(pending, context);
+        let Some(pending) = self.in_flight_requests.get(&message_id) else { return true };
+        let (have, wanted) = self.read_repair_progress(pending, context);
         have >= usize::from(wanted)
     }
 
     /// Returns how many nodes have the get's merged result, and how many must have it.
-    fn repaired_and_required_counts(
-        &self,
-        pending: &CoordinatedRequest,
-        context: &Context<'_>,
-    ) -> (usize, u16) {
-        let CoordinatedOperation::Get { found, .. } = &pending.operation else { return (0, 0) };
-        let has = |leg: &&PerOwnerRequestState| {
+    fn read_repair_progress(&self, pending: &CoordinatedRequest, context: &Context<'_>) -> (usize, u16) {
+        let QuorumOperation::Get { found, .. } = &pending.operation else { return (0, 0) };
+        let has = |leg: &&ReplicaRequest| {
             Self::counts_towards_quorum(leg, context) && !leg.is_stale(found, context)
         };
         let legs = u16::try_from(pending.replica_requests.len()).unwrap_or(u16::MAX);
@@ -463,15 +426,15 @@ impl Node {
 
     /// Read repair: sends the merged result to the owners whose responses lacked part of it.
     fn send_read_repairs(&mut self, message_id: u64, context: &mut Context<'_>) {
-        if context.settings().read_repair == ReadRepair::Off {
+        if context.settings().read_repair == ReadRepair::Disabled {
             return;
         }
-        let Some(pending) = self.coordinated_requests_by_message_id.get_mut(&message_id) else { return };
-        let CoordinatedOperation::Get { found, .. } = &pending.operation else { return };
+        let Some(pending) = self.in_flight_requests.get_mut(&message_id) else { return };
+        let QuorumOperation::Get { found, .. } = &pending.operation else { return };
         let (key, entry) = (Arc::clone(&pending.key), Arc::new(found.clone()));
         let mut behind: SmallVec<[ActorId; 3]> = SmallVec::new();
         for leg in
-            pending.replica_requests.iter_mut().filter(|leg| leg.has_owner_responded && !leg.is_repair_sent)
+            pending.replica_requests.iter_mut().filter(|leg| leg.owner_responded && !leg.is_repair_sent)
         {
             if leg.is_stale(&entry, context) {
                 leg.is_repair_sent = true;
@@ -484,7 +447,7 @@ impl Node {
                 format!("finds that {node}'s response lacks part of the merged result, “{entry}”")
             });
             if node == self.id {
-                self.merge_and_store(&key, &entry, EntryStorageOptions::default(), context);
+                self.merge_and_store(&key, &entry, StoreOptions::default(), context);
                 self.start_sync(context);
                 self.defer_until_synced(DeferredAction::AckOwnWrite(message_id), context);
             } else {
@@ -501,10 +464,10 @@ impl Node {
 
     /// Handles the replica timeout: suspects the nodes that have not responded, and tries the next nodes in the preference list.
     pub(super) fn on_replica_timeout(&mut self, message_id: u64, context: &mut Context<'_>) {
-        let Some(pending) = self.coordinated_requests_by_message_id.get(&message_id).cloned() else { return };
+        let Some(pending) = self.in_flight_requests.get(&message_id).cloned() else { return };
         let silent = pending.replica_requests.iter().filter(|leg| !leg.has_response());
         silent.for_each(|leg| self.mark_suspected(leg.node, context));
-        let writes = matches!(pending.operation, CoordinatedOperation::Put { .. });
+        let writes = matches!(pending.operation, QuorumOperation::Put { .. });
         if pending.has_replied_to_client && !writes {
             return self.finish_get_and_read_repair(message_id, context);
         }
@@ -516,9 +479,9 @@ impl Node {
                 continue;
             }
             // A write leaves a hint even if it does not count towards the quorum. A read has no use for such a response.
-            if !legs[index].has_fallback_responded
+            if !legs[index].fallback_responded
                 && (writes || counts_fallbacks)
-                && let Some(fallback) = self.next_fallback_node(&pending.key, &legs, context)
+                && let Some(fallback) = self.next_fallback(&pending.key, &legs, context)
             {
                 legs[index].node = fallback;
                 asked.push((legs[index].owner, fallback));
@@ -527,7 +490,7 @@ impl Node {
                 asked.push((legs[index].owner, legs[index].owner));
             }
         }
-        if let Some(pending) = self.coordinated_requests_by_message_id.get_mut(&message_id) {
+        if let Some(pending) = self.in_flight_requests.get_mut(&message_id) {
             // Resend unacknowledged read repairs.
             legs.iter_mut().for_each(|leg| leg.is_repair_sent = false);
             pending.replica_requests = legs;
@@ -538,27 +501,27 @@ impl Node {
                 false => format!("sends the request to the fallback node {node} instead of replica {owner}"),
             });
             match &pending.operation {
-                CoordinatedOperation::Put { entry, .. } => {
+                QuorumOperation::Put { entry, .. } => {
                     self.store_on_replica(message_id, node, owner, &pending.key, entry, context)
                 }
-                CoordinatedOperation::Get { .. } => {
+                QuorumOperation::Get { .. } => {
                     self.fetch_from_replica(message_id, node, &pending.key, context)
                 }
             }
         }
-        if matches!(pending.operation, CoordinatedOperation::Get { repairing: true, .. }) {
+        if matches!(pending.operation, QuorumOperation::Get { repairing: true, .. }) {
             self.send_read_repairs(message_id, context);
         }
     }
 
     /// Handles the quorum timeout by failing the request. A write may still have reached some nodes, and is not rolled back.
     pub(super) fn on_quorum_timeout(&mut self, message_id: u64, context: &mut Context<'_>) {
-        let Some(pending) = self.coordinated_requests_by_message_id.get(&message_id) else { return };
+        let Some(pending) = self.in_flight_requests.get(&message_id) else { return };
         if !pending.has_replied_to_client {
             // R nodes may have responded while their merged result is not yet on W nodes.
             let (had, needed) =
-                match matches!(pending.operation, CoordinatedOperation::Get { repairing: true, .. }) {
-                    true => self.repaired_and_required_counts(pending, context),
+                match matches!(pending.operation, QuorumOperation::Get { repairing: true, .. }) {
+                    true => self.read_repair_progress(pending, context),
                     false => {
                         (Self::quorum_members(pending, context).len(), Self::quorum_size(pending, context))
                     }
@@ -569,9 +532,9 @@ impl Node {
             context.rule("quorum", || {
                 format!("stops waiting at the deadline, with {had} of {needed} required for a quorum")
             });
-            self.reply_to_client(message_id, ClientResponse::Unavailable { had, needed }, context);
+            self.reply(message_id, ClientResponse::Unavailable { had, needed }, context);
             // Execute a retry afresh. A write keeps its identity, because the client assigned its ID.
-            self.latest_request_by_client.remove(&client);
+            self.latest_requests.remove(&client);
         }
         self.forget_request(message_id, context);
     }

@@ -4,7 +4,7 @@ use super::clock::{Dot, VectorClock};
 use super::store::Key;
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::{count_with_noun, join_with_and, quote_client_result};
+use sim::kit::{join_and, pluralize, quote_result};
 use sim::names::DisplayNames;
 use sim::timeline_data::{Role, RoleCategory};
 use smallvec::SmallVec;
@@ -17,19 +17,19 @@ pub(super) const NON_MEMBER_ROLE: Role =
 /// What a response tells a client about versions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::ToValue)]
 #[value(self.to_clock())]
-pub enum ResponseVersionInfo {
+pub enum ResponseVersion {
     /// The ID of the client's acknowledged write.
     Wrote(Dot),
     /// The vector clock and the values that a read returned.
     Saw(VectorClock, Arc<[Arc<str>]>),
 }
 
-impl ResponseVersionInfo {
+impl ResponseVersion {
     /// Returns the writes that the client has learned of.
     pub(super) fn to_clock(&self) -> VectorClock {
         match self {
-            ResponseVersionInfo::Wrote(dot) => VectorClock::from_iter([*dot]),
-            ResponseVersionInfo::Saw(clock, _) => clock.clone(),
+            ResponseVersion::Wrote(dot) => VectorClock::from_iter([*dot]),
+            ResponseVersion::Saw(clock, _) => clock.clone(),
         }
     }
 }
@@ -60,19 +60,19 @@ pub enum Fact {
     #[role(MEMBER_ROLE)]
     #[minor]
     #[named("serves")]
-    IsRingMember,
+    InRing,
     #[says("{me} is not a member of the ring")]
     #[role(NON_MEMBER_ROLE)]
     #[named("retired")]
-    IsNotRingMember,
-    #[says("{me} learns that {} has joined the ring", name_or_pronoun(me, *node))]
+    NotInRing,
+    #[says("{me} learns that {} has joined the ring", node_name_or_it(me, *node))]
     #[matters]
     Joined { node: ActorId },
-    #[says("{me} learns that {} has left the ring", name_or_pronoun(me, *node))]
+    #[says("{me} learns that {} has left the ring", node_name_or_it(me, *node))]
     #[matters]
     Left { node: ActorId },
     /// A node rejected a command.
-    #[says("{me} rejects the command: {}", DisplayNames::new(super::names::NAMES).modernize_legacy_wording(reason))]
+    #[says("{me} rejects the command: {}", DisplayNames::new(super::names::NAMES).current_wording(reason))]
     #[matters]
     Declined { reason: Arc<str> },
     #[says("{me} gets no response from {node} and suspects that it has failed")]
@@ -106,26 +106,26 @@ pub enum Fact {
     #[says("{me} purges the tombstone for key “{key}”")]
     #[matters]
     Forgot { key: Key, knew: VectorClock },
-    #[says("{me} holds {}", count_with_noun(*count, "hint"))]
+    #[says("{me} holds {}", pluralize(*count, "hint"))]
     Hints { count: u64 },
     /// A coordinator sent a read repair to a stale replica.
     #[says("{me} performs a read repair of key “{key}” on {}", if me == *node { "its own stale replica".to_owned() } else { format!("the stale replica {node}") })]
     #[matters]
     Repaired { key: Key, node: ActorId },
-    #[says("{me} compares Merkle trees with {node} and finds differences in {}", count_with_noun(*parts, "key range"))]
+    #[says("{me} compares Merkle trees with {node} and finds differences in {}", pluralize(*parts, "key range"))]
     #[matters]
     Differs { node: ActorId, parts: u64 },
     #[says("{me} acknowledges {client}'s request “{text}” after storing the write {on_replicas}", on_replicas = describe_replicas(me, "on", by))]
     #[values(client, text, by[..])]
     Acknowledged { client: ActorId, key: Key, text: Arc<str>, by: SmallVec<[ActorId; 3]> },
-    #[says("{me} returns {result} to {client} after reading {from_replicas}", result = quote_client_result(text), from_replicas = describe_replicas(me, "from", by))]
+    #[says("{me} returns {result} to {client} after reading {from_replicas}", result = quote_result(text), from_replicas = describe_replicas(me, "from", by))]
     #[values(client, text, by[..])]
     Read { client: ActorId, key: Key, text: Arc<str>, by: SmallVec<[ActorId; 3]> },
-    #[says("{me} returns an error for {client}'s request “{text}”, because it got {} but needs {needed} for a quorum", count_with_noun(u64::from(*had), "response"))]
+    #[says("{me} returns an error for {client}'s request “{text}”, because it got {} but needs {needed} for a quorum", pluralize(u64::from(*had), "response"))]
     #[values(client, text, had)]
     #[matters]
     Unavailable { client: ActorId, text: Arc<str>, had: u16, needed: u16 },
-    #[says("{me} recovers {} from disk{}", count_with_noun(*keys, "key"), if *torn { " and discards a torn record" } else { "" })]
+    #[says("{me} recovers {} from disk{}", pluralize(*keys, "key"), if *torn { " and discards a torn record" } else { "" })]
     #[values(keys)]
     Recovered { keys: u64, torn: bool },
     #[says("{me} sends the request “{text}” to {node}")]
@@ -133,7 +133,7 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId, key: Key, reads: bool, value: Option<Arc<str>> },
     #[says("{me} resends the request “{text}” to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{me} receives {} from {node} in response to “{text}”", quote_client_result(answer))]
+    #[says("{me} receives {} from {node} in response to “{text}”", quote_result(answer))]
     #[values(text, answer, node, key, learned)]
     #[matters]
     Answered {
@@ -141,7 +141,7 @@ pub enum Fact {
         answer: Arc<str>,
         node: ActorId,
         key: Key,
-        learned: ResponseVersionInfo,
+        learned: ResponseVersion,
         promised: QuorumGuarantees,
     },
     #[says("{me} merges the siblings of key “{key}” and writes back {text}")]
@@ -169,7 +169,7 @@ fn describe_stored_entry(text: &str) -> String {
     match text {
         super::version::TOMBSTONE_TEXT => "a tombstone".to_owned(),
         _ if text.contains(" | ") => {
-            format!("sibling versions ({})", join_with_and(text.split(" | ").map(describe_stored_entry)))
+            format!("sibling versions ({})", join_and(text.split(" | ").map(describe_stored_entry)))
         }
         _ => text.to_owned(),
     }
@@ -185,7 +185,7 @@ fn describe_hint_delivery(me: ActorId, owner: ActorId, key: &Key, has_key_moved:
     }
 }
 
-fn name_or_pronoun(me: ActorId, node: ActorId) -> String {
+fn node_name_or_it(me: ActorId, node: ActorId) -> String {
     if me == node { "it".to_owned() } else { node.to_string() }
 }
 
@@ -194,8 +194,8 @@ fn describe_replicas(me: ActorId, preposition: &str, used: &[ActorId]) -> String
     let others: Vec<_> = used.iter().filter(|node| **node != me).collect();
     match (used.contains(&me), others.is_empty()) {
         (true, true) => "locally".to_owned(),
-        (true, false) => format!("locally and {preposition} {}", join_with_and(others)),
-        (false, _) => format!("{preposition} {}", join_with_and(others)),
+        (true, false) => format!("locally and {preposition} {}", join_and(others)),
+        (false, _) => format!("{preposition} {}", join_and(others)),
     }
 }
 

@@ -6,9 +6,7 @@
 //! ([`super::staleness_model`]).
 
 use super::staleness_model;
-use sim::figure::{
-    Axis, CurveIndexAndPoint, CurveSetup, FigureComputationMethod, ReferenceCurve, SummaryStatistic,
-};
+use sim::figure::{Axis, CurvePoint, CurveScenario, FigureMethod, ReferenceCurve, Statistic};
 use sim::{Span, bars};
 
 const PBS_CITATION: &str =
@@ -51,7 +49,7 @@ const PBS_TABLE_ROW_LABELS: &[&str] = &[
 /// write.
 macro_rules! probes {
     ($name:literal, $r:literal, $w:literal) => {
-        CurveSetup {
+        CurveScenario {
             name: $name,
             set: &[
                 "load=probe",
@@ -87,11 +85,11 @@ sim::figures! {
         x: Axis::linear("time since the write was acknowledged", "ms"),
         y: Axis::linear("fresh reads", "%"),
         published: &[ReferenceCurve { name: "R = 1, W = 1", points: &[(0.0, 97.4), (5.0, 99.999)] }],
-        ours: FigureComputationMethod::Along {
+        ours: FigureMethod::Along {
             parameter: "lag",
             values: &["0ms", "0.5ms", "1ms", "2ms", "3ms", "5ms"],
             measure: "fresh",
-            summary: SummaryStatistic::Mean,
+            summary: Statistic::Mean,
             settings: &[
                 probes!("R = 1, W = 1", "r=1", "w=1"),
                 probes!("R = 1, W = 2", "r=1", "w=2"),
@@ -124,10 +122,10 @@ sim::figures! {
             bars!("fresh after" => 1.85, 1.79, 0.0, 0.0, 0.0, 0.0, 45.5, 43.3, 13.6, 0.0, 0.0, 0.0,
                 1364.0, 1352.0, 202.0, 0.0, 0.0, 0.0, 113.0, 0.0, 30.2, 0.0, 0.0, 0.0),
         ],
-        ours: FigureComputationMethod::Computed {
+        ours: FigureMethod::Computed {
             names: &["read", "write", "fresh after"],
             parts: 4,
-            part: latency_and_staleness_points,
+            part: measure_pbs_table,
         },
         tolerance: "latencies within 10 %; time until reads are fresh at most 5 % lower or 33 % higher",
     }
@@ -141,7 +139,7 @@ sim::figures! {
         x: Axis::categories("system", &staleness_model::NAMES),
         y: Axis::linear("fresh reads", "%"),
         published: &[bars!("R = 1, W = 1" => 97.4, 43.9, 89.3, 33.0)],
-        ours: FigureComputationMethod::Computed { names: &["R = 1, W = 1"], parts: 4, part: immediate_freshness_points },
+        ours: FigureMethod::Computed { names: &["R = 1, W = 1"], parts: 4, part: measure_fresh_at_commit },
         tolerance: "within 1 percentage point",
     }
 
@@ -155,7 +153,7 @@ sim::figures! {
         x: Axis::linear("replicas", ""),
         y: Axis::linear("fresh reads", "%"),
         published: &[ReferenceCurve { name: "R = 1, W = 1", points: &[(2.0, 57.5), (3.0, 43.9), (10.0, 21.1)] }],
-        ours: FigureComputationMethod::Computed { names: &["R = 1, W = 1"], parts: 9, part: freshness_by_replica_count },
+        ours: FigureMethod::Computed { names: &["R = 1, W = 1"], parts: 9, part: freshness_by_replica_count },
         tolerance: "within 1 percentage point",
     }
 
@@ -175,17 +173,17 @@ sim::figures! {
             },
             ReferenceCurve { name: "R = 1, W = 2", points: &[(1.0, 66.67), (2.0, 88.89), (3.0, 96.3), (5.0, 99.59)] },
         ],
-        ours: FigureComputationMethod::Computed { names: &["R = 1, W = 1", "R = 1, W = 2"], parts: 20, part: k_staleness_points },
+        ours: FigureMethod::Computed { names: &["R = 1, W = 1", "R = 1, W = 2"], parts: 20, part: measure_k_staleness },
         tolerance: "within 1 percentage point",
     }
 }
 
 /// Computes the six rows of table 4 for the fitted system that `part_index` selects.
-fn latency_and_staleness_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
+fn measure_pbs_table(part_index: u32) -> Vec<CurvePoint> {
     let fit_index = part_index as usize;
     let all = staleness_model::run_trials(fit_index, &READ_WRITE_QUORUM_SIZES, MONTE_CARLO_TRIALS);
     let row = |index: usize| (fit_index * READ_WRITE_QUORUM_SIZES.len() + index) as f64;
-    let of = |(index, trials): (usize, &staleness_model::StalenessTrialResults)| {
+    let of = |(index, trials): (usize, &staleness_model::StalenessResults)| {
         let high = |values: &[f64]| staleness_model::quantile(values, 0.999);
         [
             (0, row(index), high(&trials.reads)),
@@ -196,19 +194,19 @@ fn latency_and_staleness_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
     all.iter().enumerate().flat_map(of).collect()
 }
 
-fn immediate_freshness_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
+fn measure_fresh_at_commit(part_index: u32) -> Vec<CurvePoint> {
     let trials =
         staleness_model::run_trials(part_index as usize, &READ_WRITE_QUORUM_SIZES[..1], MONTE_CARLO_TRIALS);
     trials.iter().map(|trials| (0, f64::from(part_index), 100.0 * trials.fresh_fraction_after(0.0))).collect()
 }
 
-fn freshness_by_replica_count(part_index: u32) -> Vec<CurveIndexAndPoint> {
+fn freshness_by_replica_count(part_index: u32) -> Vec<CurvePoint> {
     let copies = part_index + 2;
     let trials = staleness_model::run_trials_with_replicas(1, copies as usize, MONTE_CARLO_TRIALS / 2);
     vec![(0, f64::from(copies), 100.0 * trials.fresh_fraction_after(0.0))]
 }
 
-fn k_staleness_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
+fn measure_k_staleness(part_index: u32) -> Vec<CurvePoint> {
     let (curve, versions) = (part_index as usize / 10, u64::from(part_index % 10) + 1);
     let share =
         staleness_model::k_staleness_probability(3, 1, 1 + curve as u64, versions, MONTE_CARLO_TRIALS);

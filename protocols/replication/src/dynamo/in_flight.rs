@@ -12,15 +12,15 @@ use std::sync::Arc;
 
 /// The state of a request with respect to one of the key's owners.
 #[derive(Clone, Debug, Serialize)]
-pub struct PerOwnerRequestState {
+pub struct ReplicaRequest {
     /// The replica that this part of the request is for.
     pub owner: ActorId,
     /// The node that was asked most recently: the owner or a fallback.
     pub node: ActorId,
     /// True if the replica itself has responded.
-    pub(super) has_owner_responded: bool,
+    pub(super) owner_responded: bool,
     /// True if a fallback node has responded in the replica's place.
-    pub(super) has_fallback_responded: bool,
+    pub(super) fallback_responded: bool,
     /// For a get, the entry that the node returned.
     pub(super) returned_versions: Option<Arc<VersionSet>>,
     /// True if a read repair has been sent to the owner.
@@ -31,7 +31,7 @@ pub struct PerOwnerRequestState {
 
 /// The operation being coordinated.
 #[derive(Clone, Debug, Serialize)]
-pub enum CoordinatedOperation {
+pub enum QuorumOperation {
     /// A write, with the new version as it is sent to the replicas.
     Put { dot: Dot, entry: Arc<VersionSet> },
     /// A read of all versions.
@@ -51,15 +51,15 @@ pub struct CoordinatedRequest {
     pub(super) key: Key,
     /// The request's label, for display.
     pub(super) label: Arc<str>,
-    pub(super) operation: CoordinatedOperation,
-    pub(super) replica_requests: SmallVec<[PerOwnerRequestState; 3]>,
+    pub(super) operation: QuorumOperation,
+    pub(super) replica_requests: SmallVec<[ReplicaRequest; 3]>,
     /// True once the client has its response. The request then stays only to update the remaining owners.
     pub(super) has_replied_to_client: bool,
 }
 
 /// A client's latest request, remembered for deduplication.
 #[derive(Clone, Debug, Serialize)]
-pub struct LatestClientRequest {
+pub struct LatestRequest {
     pub(super) request_id: u64,
     /// The response, or `None` while the request is in progress.
     pub(super) response: Option<ClientResponse>,

@@ -11,7 +11,7 @@ pub enum Invariant {
     /// A node that has seen a version overwritten or deleted never stores it again, unless the node has since lost the
     /// key in a crash or handed it off.
     #[always("what is replaced or deleted stays gone")]
-    ReplacedVersionNeverReturns,
+    NoResurrectedVersion,
     /// Within a bounded time after all faults heal, every write that is on any node reaches all N replicas of its key
     /// (§4.7).
     #[always("the owners of a key become alike", once_mended)]
@@ -19,11 +19,11 @@ pub enum Invariant {
     /// With R + W > N, no faults and no membership changes, a read reflects every write that was acknowledged before it
     /// began.
     #[always("while nothing fails, a read covers all acknowledged before it")]
-    FreshReadsWithoutFaults,
+    FaultFreeReadsFresh,
     /// With a strict quorum, R + W > N and no membership changes, a read reflects every write that was acknowledged
     /// before it began, despite faults.
     #[always("a read covers all acknowledged before it", only_claimed)]
-    FreshReadsDespiteFaults,
+    FreshDespiteFaults,
     /// With a strict quorum, R + W > N, blocking read repair and no membership changes, a read reflects everything that
     /// earlier reads returned.
     #[always("a read covers all that was read before it", only_claimed)]
@@ -37,7 +37,7 @@ pub enum Invariant {
     SiblingsObserved,
     /// A client reads siblings and writes back their union.
     #[sometimes("siblings are reconciled", when = Fact::Reconciled { .. })]
-    SiblingReconciliationObserved,
+    ReconciliationObserved,
     /// A node outside the first N of the preference list counts towards a sloppy quorum (§4.6).
     #[sometimes("a fallback is counted")]
     FallbackInQuorumObserved,
@@ -70,7 +70,7 @@ pub enum Invariant {
     SuspicionClearingObserved,
     /// Two coordinators execute the same retried put, which still creates only one version.
     #[sometimes("a retried write is kept twice")]
-    DoubleExecutedPutObserved,
+    DuplicatePutObserved,
     /// A node restarts without a write that it had not yet synced to disk.
     #[sometimes("an unsynced write is lost")]
     UnsyncedWriteLossObserved,

@@ -23,34 +23,30 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request(
         "put",
         "put c1 list=milk [to n1]",
         "The client writes a value, replacing the versions that it has seen. With “to n1”, it sends the request \
          only to that node.",
     ),
-    LabCommandSpec::client_request(
+    CommandSpec::request(
         "get",
         "get c1 [list] [to n1]",
         "The client reads a key and gets nothing, one value or several siblings.",
     ),
-    LabCommandSpec::client_request(
+    CommandSpec::request(
         "del",
         "del c1 [list] [to n1]",
         "The client deletes the versions of a key that it has seen.",
     ),
-    LabCommandSpec::client_request(
+    CommandSpec::request(
         "merge",
         "merge c1 [list] [to n1]",
         "The client reads a key and, if it finds siblings, writes back their union.",
     ),
-    LabCommandSpec::operator_command(
-        "join",
-        "join n6",
-        "The node joins the ring and takes over its share of the keys.",
-    ),
-    LabCommandSpec::operator_command("leave", "leave n3", "The node leaves the ring and hands off its keys."),
+    CommandSpec::operator("join", "join n6", "The node joins the ring and takes over its share of the keys."),
+    CommandSpec::operator("leave", "leave n3", "The node leaves the ring and hands off its keys."),
 ];
 
 pub(super) const PLOTS: &[Plot] = &[Plot {
@@ -86,7 +82,7 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
 ///
 /// Deletions: a node that is down for longer than the tombstone grace period resurrects values deleted in the meantime. If
 /// tombstones expire, nothing is claimed, and the operator must repair each node in time. Nothing is claimed under Cassandra's
-/// rule either ([`Settings::guarantees_permanent_deletions`]).
+/// rule either ([`Settings::guarantees_deletions`]).
 ///
 /// Reads: R + W > N implies fresh reads only if both quorums come from the same N nodes. For a sloppy quorum, that holds only
 /// while no node is suspected. No quorum setting is linearizable, because one reader may see an unacknowledged write that the
@@ -101,19 +97,19 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let always =
         |invariant: Invariant, tolerated: &[FaultClass]| GuaranteeClaim::always(invariant.name(), tolerated);
     let mut claims = vec![always(Invariant::AckedWriteSurvives, &tolerated)];
-    if settings.guarantees_permanent_deletions() {
+    if settings.guarantees_deletions() {
         claims.extend([
-            always(Invariant::ReplacedVersionNeverReturns, &tolerated),
+            always(Invariant::NoResurrectedVersion, &tolerated),
             always(Invariant::ReplacedValueNeverRead, &tolerated),
         ]);
     }
-    if settings.guarantees_convergence() && settings.has_timeouts_above_round_trip() {
+    if settings.guarantees_convergence() && settings.timeouts_exceed_rtt() {
         claims.push(always(Invariant::ReplicasConverge, &tolerated));
     }
     // Once its tombstone is purged, a read can miss an acknowledged deletion.
     let keeps_tombstones = settings.grace == Span::ZERO;
     if keeps_tombstones && settings.guarantees_fresh_reads() {
-        claims.push(always(Invariant::FreshReadsDespiteFaults, &faults));
+        claims.push(always(Invariant::FreshDespiteFaults, &faults));
     }
     if keeps_tombstones && settings.guarantees_monotonic_reads() {
         claims.push(always(Invariant::MonotonicReads, &faults));
@@ -121,11 +117,11 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     if keeps_tombstones
         && settings.claims_quorum_overlap()
         && settings.guarantees_siblings_kept()
-        && settings.has_timeouts_above_round_trip()
+        && settings.timeouts_exceed_rtt()
     {
-        claims.push(always(Invariant::FreshReadsWithoutFaults, &[]));
+        claims.push(always(Invariant::FaultFreeReadsFresh, &[]));
     }
-    if settings.has_timeouts_above_round_trip()
+    if settings.timeouts_exceed_rtt()
         && settings.timeout >= settings.patience
         && settings.give_up > settings.timeout
     {
@@ -139,13 +135,13 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
             + settings.deadline * 2
             + settings.think
             + settings.max_message_latency() * 10;
-        claims.push(GuaranteeClaim::progress_after_healing(within, partial_heal, &tolerated));
+        claims.push(GuaranteeClaim::liveness(within, partial_heal, &tolerated));
     }
     claims
 }
 
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
-    ActorRoster::default().with_actor_kind(
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
+    Roster::default().with_kind(
         "replica",
         ActorIcon::Database,
         &node_ids(1, settings.nodes + settings.spares),
@@ -158,19 +154,20 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let effective = Settings::of(parameters);
     let node_count = settings.nodes + settings.spares;
     if settings.n > node_count {
-        notes
-            .add("{n} exceeds {nodes}, so each key is stored on every member and has fewer than n replicas.");
+        notes.add_note(
+            "{n} exceeds {nodes}, so each key is stored on every member and has fewer than n replicas.",
+        );
     }
     let limit = if settings.n <= node_count { "{n}" } else { "{nodes}" };
     for (quorum, size, request) in [("{r}", effective.r, "read"), ("{w}", effective.w, "write")] {
         if size > settings.n.min(node_count) {
-            notes.add(&format!(
+            notes.add_note(&format!(
                 "{quorum} exceeds {limit}, so a {request} waits only for the replicas that exist."
             ));
         }
     }
     if settings.deadline < settings.patience {
-        notes.add(
+        notes.add_note(
             "{deadline} is shorter than {patience}, so the run raises quorum_timeout to the value of \
              replica_timeout.",
         );
@@ -199,7 +196,7 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
         (settings.load != Workload::WriteThenReadBack, "lag", "load", only_probes),
     ];
     for (_, setting_id, overruling_id, behaviour) in overruled.into_iter().filter(|(applies, ..)| *applies) {
-        notes.add_overruled(setting_id, overruling_id, behaviour);
+        notes.note_if_overridden(setting_id, overruling_id, behaviour);
     }
     notes.into_sentences()
 }
@@ -210,12 +207,12 @@ mod tests {
     use super::*;
 
     const SURVIVES: &str = Invariant::AckedWriteSurvives.name();
-    const GONE: &str = Invariant::ReplacedVersionNeverReturns.name();
+    const GONE: &str = Invariant::NoResurrectedVersion.name();
     const UNDONE: &str = Invariant::ReplacedValueNeverRead.name();
     const ALIKE: &str = Invariant::ReplicasConverge.name();
-    const FRESH: &str = Invariant::FreshReadsDespiteFaults.name();
+    const FRESH: &str = Invariant::FreshDespiteFaults.name();
     const FORWARD: &str = Invariant::MonotonicReads.name();
-    const CALM: &str = Invariant::FreshReadsWithoutFaults.name();
+    const CALM: &str = Invariant::FaultFreeReadsFresh.name();
 
     fn claimed(set: &[&str]) -> Vec<&'static str> {
         let mut parameters = Parameters::defaults(Settings::PARAMETERS);

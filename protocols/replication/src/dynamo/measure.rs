@@ -10,7 +10,7 @@ use sim::{ActorId, Trace, count_facts};
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::of_successes(trace, end);
+    let answers = ResponseStats::from_successes(trace, end);
     let is_read = |operation: &OperationRecord| operation.is_ok() && operation.function == "get";
     let has_siblings = |read: &OperationRecord| matches!(read.output.first(), Some(Value::List(_)));
     let sibling_reads = trace.count_operations(|read| is_read(read) && has_siblings(read));
@@ -45,7 +45,7 @@ fn fresh_read_fraction(trace: &Trace) -> f64 {
     let (mut fresh, mut reads) = (0u32, 0u32);
     for (_, actor, fact) in trace.facts_of_type() {
         match fact {
-            Fact::Forgot { key, knew } => purged.entry(key.clone()).or_default().join(knew),
+            Fact::Forgot { key, knew } => purged.entry(key.clone()).or_default().merge(knew),
             Fact::Asked { key, reads: true, .. } => {
                 expected.insert(actor, acknowledged.get(key).cloned().unwrap_or_default());
             }
@@ -55,11 +55,11 @@ fn fresh_read_fraction(trace: &Trace) -> f64 {
             Fact::Answered { key, learned, .. } => {
                 let mut clock = learned.to_clock();
                 if let Some(expected) = expected.remove(&actor) {
-                    clock.join(purged.entry(key.clone()).or_default());
+                    clock.merge(purged.entry(key.clone()).or_default());
                     fresh += u32::from(clock.dominates(&expected));
                     reads += 1;
                 } else {
-                    acknowledged.entry(key.clone()).or_default().join(&clock);
+                    acknowledged.entry(key.clone()).or_default().merge(&clock);
                 }
             }
             _ => {}

@@ -9,7 +9,7 @@ use super::store::{DEFAULT_KEY, Key};
 use super::version::VersionSet;
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::{count_with_noun, join_or};
+use sim::kit::{join_or, pluralize};
 use std::sync::Arc;
 
 /// A client operation (§4.1): `get(key)` or `put(key, context, object)`.
@@ -41,13 +41,13 @@ pub fn request_label(key: &str, is_read: bool, value: Option<&Arc<str>>) -> Stri
 
 /// A client's request. `number` is its request ID, which retries reuse.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Request {
+pub struct KeyRequest {
     pub number: u64,
     pub key: Key,
     pub ask: KeyOperation,
 }
 
-impl Request {
+impl KeyRequest {
     fn kind_name(&self) -> &'static str {
         match self.ask {
             KeyOperation::Get => "get",
@@ -112,12 +112,12 @@ pub enum Message {
     #[says("{}", it.label())]
     #[detail("{}", it.detail_text())]
     #[asks]
-    Request(Request),
+    Request(KeyRequest),
     /// The contacted node forwards a request to one of the key's owners (§4.5).
     #[says("{}", request.label())]
     #[detail("{}, forwarded on behalf of {client}", request.detail_text())]
     #[asks]
-    Forward { client: ActorId, request: Request },
+    Forward { client: ActorId, request: KeyRequest },
     #[says("{}", answer.label())]
     #[detail("{}", answer.detail())]
     Reply { number: u64, answer: ClientResponse },
@@ -146,7 +146,7 @@ pub enum Message {
             StoreReason::Handoff => "hand off",
         },
         hint.map_or_else(String::new, |owner| format!(" as a hint for {owner}")),
-        format_versions_with_clocks(entry)
+        format_versions(entry)
     )]
     #[asks]
     #[bytes(64 + estimated_bytes(entry))]
@@ -160,7 +160,7 @@ pub enum Message {
     #[asks]
     Fetch { id: u64, key: Key },
     #[says("{entry}")]
-    #[detail("the replica's versions of key “{key}”: {}", format_versions_with_clocks(entry))]
+    #[detail("the replica's versions of key “{key}”: {}", format_versions(entry))]
     #[bytes(64 + estimated_bytes(entry))]
     Fetched { id: u64, key: Key, entry: Arc<VersionSet> },
     /// The sender's view of the membership (§4.8.1). `answers` marks the response.
@@ -176,7 +176,7 @@ pub enum Message {
         0 => "Merkle roots".to_owned(),
         level => format!("Merkle level {level}"),
     })]
-    #[detail("{} from level {} of the Merkle trees", count_with_noun(branches.len() as u64, "hash"), merkle_tree_level(branches))]
+    #[detail("{} from level {} of the Merkle trees", pluralize(branches.len() as u64, "hash"), merkle_tree_level(branches))]
     #[asks]
     #[bytes(48 + 17 * branches.len() as u32)]
     #[routine(merkle_tree_level(branches) == 0)]
@@ -186,9 +186,9 @@ pub enum Message {
     #[named(if *answers { "exchanged" } else { "exchange" })]
     #[says("{}", match &entries[..] {
         [] => "sync".to_owned(),
-        many => format!("sync {}", count_with_noun(many.len() as u64, "key")),
+        many => format!("sync {}", pluralize(many.len() as u64, "key")),
     })]
-    #[detail("contents of {} with differences: {}", count_with_noun(parts.len() as u64, "key range"), format_entries(entries))]
+    #[detail("contents of {} with differences: {}", pluralize(parts.len() as u64, "key range"), format_entries(entries))]
     #[asks(!answers)]
     #[bytes(48 + entries.iter().map(|(_, entry)| 32 + estimated_bytes(entry)).sum::<u32>())]
     Exchange { parts: Arc<[RingRange]>, entries: Arc<[(Key, Arc<VersionSet>)]>, answers: bool },
@@ -200,17 +200,13 @@ pub fn format_read_values(values: &[Arc<str>]) -> String {
 }
 
 /// Formats an entry's versions with their clocks: `milk (n1:2) | tea (n1:1 n2:1)`.
-pub fn format_versions_with_clocks(entry: &VersionSet) -> String {
+pub fn format_versions(entry: &VersionSet) -> String {
     let versions = entry.versions().iter().map(|version| format!("{version} ({})", version.vector_clock()));
     join_or(versions, " | ", "nothing")
 }
 
 fn format_entries(entries: &[(Key, Arc<VersionSet>)]) -> String {
-    join_or(
-        entries.iter().map(|(key, entry)| format!("{key} = {}", format_versions_with_clocks(entry))),
-        "; ",
-        "no keys",
-    )
+    join_or(entries.iter().map(|(key, entry)| format!("{key} = {}", format_versions(entry))), "; ", "no keys")
 }
 
 fn merkle_tree_level(branches: &[MerkleNode]) -> u8 {
@@ -233,7 +229,7 @@ mod tests {
     fn messages_are_labelled_in_the_notation_of_the_paper() {
         let dot = Dot { who: ActorId::node(1), count: 2 };
         let past: VectorClock = [Dot { who: ActorId::node(1), count: 1 }].into_iter().collect();
-        let request = Request {
+        let request = KeyRequest {
             number: 1,
             key: "list".into(),
             ask: KeyOperation::Put { value: Some("tea".into()), name: dot, past: past.clone() },

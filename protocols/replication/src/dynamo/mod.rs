@@ -83,7 +83,7 @@ use store::{DiskRecord, Durable};
 
 /// The Dynamo protocol, as the simulator runs it.
 #[derive(Clone, Debug)]
-pub struct Dynamo;
+pub struct DynamoLab;
 
 #[derive(Clone, Debug, Serialize, sim::Actor)]
 pub enum Actor {
@@ -122,7 +122,7 @@ pub enum Timer {
     quiet = ["load=off"],
     setting_notes = lab::setting_notes
 )]
-impl Protocol for Dynamo {
+impl Protocol for DynamoLab {
     type Durable = Durable;
     type Write = DiskRecord;
 
@@ -153,7 +153,7 @@ impl Protocol for Dynamo {
         if !matches!(verb, "join" | "leave") || cluster.actor_state(actor).is_some() {
             return Some(actor);
         }
-        cluster.running_actors(Actor::node).find(|(id, node)| node.members().contains(*id)).map(|(id, _)| id)
+        cluster.running(Actor::node).find(|(id, node)| node.members().contains(*id)).map(|(id, _)| id)
     }
 
     fn switches_on(verb: &str) -> bool {

@@ -6,7 +6,7 @@
 //! compared, never values, so retries and equal values cause no confusion. Clones of the monitor share unchanged state.
 
 use super::clock::{Dot, VectorClock};
-use super::fact::{Fact, QuorumGuarantees, ResponseVersionInfo};
+use super::fact::{Fact, QuorumGuarantees, ResponseVersion};
 use super::invariants::Invariant;
 use super::members::MembershipView;
 use super::node::{Node, ring_from_members};
@@ -15,7 +15,7 @@ use super::ring::{Ring, key_ring_position};
 use super::settings::Settings;
 use super::store::Key;
 use super::version::{ConflictResolution, Version, VersionSet};
-use super::{Actor, Dynamo};
+use super::{Actor, DynamoLab};
 use sim::ordered::SortedMap;
 use sim::protocol::{MonitorEvent, MonitorReport};
 use sim::{ActorId, Parameters, Span, Time};
@@ -27,7 +27,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default)]
 struct ReplicaState {
     /// The writes in the node's entry, and all the writes that they superseded.
-    stored_versions_clock: VectorClock,
+    stored_clock: VectorClock,
     /// The writes in the node's entry.
     stored_version_dots: SmallVec<[Dot; 2]>,
     /// Like `seen`, but for the hints that the node holds.
@@ -35,7 +35,7 @@ struct ReplicaState {
     /// The writes in the hints that the node holds.
     hint_dots: SmallVec<[Dot; 2]>,
     /// Every write that the node has seen since it last restarted or handed off the key. Those not in `current` must not return.
-    writes_seen_since_restart: VectorClock,
+    seen_since_restart: VectorClock,
 }
 
 /// Everything that the monitor tracks for one key.
@@ -47,13 +47,13 @@ struct KeyHistory {
     /// The writes that reads have returned or covered.
     writes_seen_by_reads: VectorClock,
     /// The writes that some version claims to supersede, although its writer had not read them.
-    writes_superseded_without_being_read: VectorClock,
+    blindly_superseded: VectorClock,
     /// Purged deletions, and the writes that they deleted. Losing these is intended; only their return is a violation.
     purged_writes: VectorClock,
     /// When timestamps resolve conflicts: the time of the latest purged deletion, which superseded all earlier writes.
     latest_purged_deletion_at: Time,
     /// When timestamps resolve conflicts: the first and last time that each write was executed. A retry may get a new timestamp.
-    execution_time_range_by_dot: SortedMap<Dot, (Time, Time)>,
+    execution_time_ranges: SortedMap<Dot, (Time, Time)>,
     /// Every write that any node has ever stored.
     ever_stored_writes: VectorClock,
     /// The writes that a coordinator has executed.
@@ -67,8 +67,8 @@ impl KeyHistory {
     fn writes_held_anywhere(&self) -> VectorClock {
         let mut held = VectorClock::new();
         for node in self.replica_states.values() {
-            held.join(&node.stored_versions_clock);
-            held.join(&node.hints_clock);
+            held.merge(&node.stored_clock);
+            held.merge(&node.hints_clock);
         }
         held
     }
@@ -101,11 +101,11 @@ pub struct Monitor {
     /// The guarantees that the settings have given at every response so far.
     guarantees: QuorumGuarantees,
     /// True if timestamps resolve conflicts, in which case clocks are assumed to be correct.
-    resolves_by_timestamp: bool,
+    uses_last_write_wins: bool,
     /// True if siblings are kept but readers get only the newest.
     returns_newest_sibling: bool,
     /// True if deleted values are guaranteed to stay deleted.
-    are_deletions_permanent: bool,
+    deletions_permanent: bool,
     /// True while there has been no fault and no membership change.
     is_fault_free: bool,
     /// The time within which owners must converge after all faults have healed, or `None` if convergence is not guaranteed.
@@ -113,15 +113,15 @@ pub struct Monitor {
     /// True while no fault is active.
     is_healed: bool,
     /// The earliest time at which owners must have converged.
-    earliest_convergence_deadline: Time,
+    converge_not_before: Time,
     /// Convergence deadlines: by each time, these writes to the key must be on all its owners.
-    deadlines_with_key_and_writes: VecDeque<(Time, Key, VectorClock)>,
+    convergence_deadlines: VecDeque<(Time, Key, VectorClock)>,
 }
 
-impl sim::Monitor<Dynamo> for Monitor {
+impl sim::Monitor<DynamoLab> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
         let merged_membership = MembershipView::initial(settings.nodes);
-        let timely = settings.has_timeouts_above_round_trip();
+        let timely = settings.timeouts_exceed_rtt();
         let mut guarantees = QuorumGuarantees::from_settings(settings);
         guarantees.overlaps &= timely;
         Self {
@@ -130,9 +130,9 @@ impl sim::Monitor<Dynamo> for Monitor {
             replication_factor: settings.n,
             tokens_per_node: settings.points,
             guarantees,
-            resolves_by_timestamp: !settings.guarantees_siblings_kept(),
+            uses_last_write_wins: !settings.guarantees_siblings_kept(),
             returns_newest_sibling: settings.conflicts == ConflictResolution::ReadNewestSibling,
-            are_deletions_permanent: settings.guarantees_permanent_deletions(),
+            deletions_permanent: settings.guarantees_deletions(),
             is_fault_free: true,
             convergence_time_bound: (settings.guarantees_convergence() && timely)
                 .then(|| settings.max_convergence_time()),
@@ -145,7 +145,7 @@ impl sim::Monitor<Dynamo> for Monitor {
         &mut self,
         at: Time,
         actor: ActorId,
-        happening: &MonitorEvent<'_, Dynamo>,
+        happening: &MonitorEvent<'_, DynamoLab>,
         state: Option<&Actor>,
         report: &mut MonitorReport,
     ) {
@@ -161,7 +161,7 @@ impl sim::Monitor<Dynamo> for Monitor {
             MonitorEvent::Disturbed => {
                 self.is_fault_free = false;
                 self.is_healed = false;
-                self.deadlines_with_key_and_writes.clear();
+                self.convergence_deadlines.clear();
             }
             MonitorEvent::Crashed => {}
         }
@@ -169,13 +169,11 @@ impl sim::Monitor<Dynamo> for Monitor {
     }
 
     fn set(&mut self, settings: &Settings) {
-        self.are_deletions_permanent &= settings.guarantees_permanent_deletions();
+        self.deletions_permanent &= settings.guarantees_deletions();
     }
 
     fn due(&self) -> Option<Time> {
-        self.deadlines_with_key_and_writes
-            .front()
-            .map(|(due, ..)| self.earliest_convergence_deadline.max(*due))
+        self.convergence_deadlines.front().map(|(due, ..)| self.converge_not_before.max(*due))
     }
 
     fn on_due(&mut self, at: Time, report: &mut MonitorReport) {
@@ -184,7 +182,7 @@ impl sim::Monitor<Dynamo> for Monitor {
 }
 
 /// Why a deleted value can come back when tombstones expire.
-const PURGED_TOMBSTONE_EXPLANATION: &str =
+const PURGED_TOMBSTONE_NOTE: &str =
     "; the tombstone was purged after the grace period, before every replica had received it";
 
 /// Describes a write for use in a sentence.
@@ -219,11 +217,11 @@ impl Monitor {
             Fact::Answered { key, learned, promised, .. } => {
                 self.guarantees.intersect_with(*promised);
                 match learned {
-                    ResponseVersionInfo::Wrote(dot) => {
+                    ResponseVersion::Wrote(dot) => {
                         self.key_history_mut(key).replaced_values.on_write_acked(client, *dot, started_at);
                         self.on_write_acked(client, key, *dot, report);
                     }
-                    ResponseVersionInfo::Saw(clock, values) => {
+                    ResponseVersion::Saw(clock, values) => {
                         self.on_read_response(client, key, clock, values, report)
                     }
                 }
@@ -235,7 +233,7 @@ impl Monitor {
     fn on_write_acked(&mut self, client: ActorId, key: &Key, dot: Dot, report: &mut MonitorReport) {
         let history = self.key_history_mut(key);
         history.acked_writes.insert(dot);
-        report.report_violation_if(history.writes_superseded_without_being_read.contains(dot), Invariant::AckedWriteSurvives, || {
+        report.violation_if(history.blindly_superseded.contains(dot), Invariant::AckedWriteSurvives, || {
             format!(
                 "{client} got an acknowledgement for write {dot} to key “{key}”, but a concurrent write has \
                  overwritten it"
@@ -255,9 +253,9 @@ impl Monitor {
         let Some((_, asked)) = self.pending_reads.remove(&client).filter(|(asked, _)| asked == key) else {
             return;
         };
-        self.check_read_omits_replaced_values(client, key, (asked.started_at, clock, values), report);
+        self.check_replaced_values(client, key, (asked.started_at, clock, values), report);
         // No read can reflect writes that were deliberately purged.
-        let forgotten = if self.are_deletions_permanent {
+        let forgotten = if self.deletions_permanent {
             VectorClock::new()
         } else {
             self.key_history_mut(key).purged_writes.clone()
@@ -271,12 +269,12 @@ impl Monitor {
             )
         };
         if let Some(dot) = missed {
-            report.report_goal_reached(Invariant::StaleReadObserved);
+            report.goal_reached(Invariant::StaleReadObserved);
             if self.guarantees.fresh {
-                report.report_violation(Invariant::FreshReadsDespiteFaults, describe_miss(dot));
+                report.violation(Invariant::FreshDespiteFaults, describe_miss(dot));
             }
             if self.guarantees.overlaps && self.is_fault_free {
-                report.report_violation(Invariant::FreshReadsWithoutFaults, describe_miss(dot));
+                report.violation(Invariant::FaultFreeReadsFresh, describe_miss(dot));
             }
         }
         if self.guarantees.forward
@@ -287,14 +285,14 @@ impl Monitor {
                 "{client} read key “{key}” and missed write {dot}, which an earlier read had returned (the \
                      read's vector clock covers {clock})"
             );
-            report.report_violation(Invariant::MonotonicReads, sentence);
+            report.violation(Invariant::MonotonicReads, sentence);
         }
-        self.key_history_mut(key).writes_seen_by_reads.join(clock);
+        self.key_history_mut(key).writes_seen_by_reads.merge(clock);
     }
 
     /// Checks that a read does not return a replaced value if its clock includes the replacing write, or if the replicas have had
     /// time to converge.
-    fn check_read_omits_replaced_values(
+    fn check_replaced_values(
         &mut self,
         client: ActorId,
         key: &Key,
@@ -302,8 +300,8 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         let (within, converged_by) =
-            (self.convergence_time_bound.filter(|_| self.is_healed), self.earliest_convergence_deadline);
-        let purged = if self.are_deletions_permanent {
+            (self.convergence_time_bound.filter(|_| self.is_healed), self.converge_not_before);
+        let purged = if self.deletions_permanent {
             VectorClock::new()
         } else {
             self.key_history_mut(key).purged_writes.clone()
@@ -315,18 +313,18 @@ impl Monitor {
                 || converged_at.is_some_and(|converged_at| converged_at < asked)
         };
         let Some((value, replaced)) =
-            self.key_history_mut(key).replaced_values.record_read_and_find_replaced(client, values, is_over)
+            self.key_history_mut(key).replaced_values.check_read(client, values, is_over)
         else {
             return;
         };
-        let ReplacingWrite { client: by, dot, acked_at, is_deletion } = replaced;
+        let ReplacingWrite { writer: by, dot, acked_at, is_deletion } = replaced;
         let did = if is_deletion { "deleted" } else { "overwritten" };
-        let cause = if purged.contains(dot) { PURGED_TOMBSTONE_EXPLANATION } else { "" };
+        let cause = if purged.contains(dot) { PURGED_TOMBSTONE_NOTE } else { "" };
         let sentence = format!(
             "{client} read {value} from key “{key}”, although {by} had {did} that value with write {dot}, which \
              was acknowledged at {acked_at}{cause}"
         );
-        report.report_violation(Invariant::ReplacedValueNeverRead, sentence);
+        report.violation(Invariant::ReplacedValueNeverRead, sentence);
     }
 
     // --- nodes ---
@@ -342,7 +340,7 @@ impl Monitor {
         match fact {
             Fact::Joined { .. } | Fact::Left { .. } => {
                 let joins = matches!(fact, Fact::Joined { .. });
-                report.report_goal_reached(if joins {
+                report.goal_reached(if joins {
                     Invariant::NodeJoinObserved
                 } else {
                     Invariant::NodeLeaveObserved
@@ -356,12 +354,12 @@ impl Monitor {
                 self.on_entry_changed(at, key, node, report)
             }
             Fact::Delivered { key, moved, .. } => {
-                report.report_goal_reached_if(!moved, Invariant::HintDeliveryObserved);
+                report.goal_reached_if(!moved, Invariant::HintDeliveryObserved);
                 self.on_entry_changed(at, key, node, report);
             }
             Fact::HandedOver { key } => {
-                report.report_goal_reached(Invariant::KeyHandoffObserved);
-                self.replica_state_mut(node_id, key).writes_seen_since_restart = VectorClock::new();
+                report.goal_reached(Invariant::KeyHandoffObserved);
+                self.replica_state_mut(node_id, key).seen_since_restart = VectorClock::new();
                 self.on_entry_changed(at, key, node, report);
             }
             Fact::Forgot { key, knew } => {
@@ -369,15 +367,15 @@ impl Monitor {
                 let deletions: SmallVec<[Dot; 4]> =
                     held.stored_version_dots.iter().chain(&held.hint_dots).copied().collect();
                 let history = self.key_history_mut(key);
-                history.purged_writes.join(knew);
-                let made = deletions.iter().filter_map(|dot| history.execution_time_range_by_dot.get(dot));
+                history.purged_writes.merge(knew);
+                let made = deletions.iter().filter_map(|dot| history.execution_time_ranges.get(dot));
                 history.latest_purged_deletion_at =
                     made.map(|(_, last)| *last).fold(history.latest_purged_deletion_at, Time::max);
                 self.on_entry_changed(at, key, node, report);
             }
             Fact::Acknowledged { key, by, .. } | Fact::Read { key, by, .. } => {
                 let owners = self.ring.replicas_at(key_ring_position(key), self.replication_factor);
-                report.report_goal_reached_if(
+                report.goal_reached_if(
                     by.iter().any(|node| !owners.contains(node)),
                     Invariant::FallbackInQuorumObserved,
                 );
@@ -392,8 +390,8 @@ impl Monitor {
         self.membership_views.values().for_each(|members| drop(all.merge(members)));
         if all != self.merged_membership {
             self.is_fault_free = false;
-            self.earliest_convergence_deadline =
-                self.earliest_convergence_deadline.max(at + self.convergence_time_bound.unwrap_or_default());
+            self.converge_not_before =
+                self.converge_not_before.max(at + self.convergence_time_bound.unwrap_or_default());
             self.ring = ring_from_members(&all, self.tokens_per_node);
             self.merged_membership = all;
         }
@@ -410,19 +408,16 @@ impl Monitor {
         else {
             return;
         };
-        let by_timestamp = self.resolves_by_timestamp;
+        let by_timestamp = self.uses_last_write_wins;
         let history = self.key_history_mut(key);
-        report.report_goal_reached_if(
-            history.executed_writes.contains(dot),
-            Invariant::DoubleExecutedPutObserved,
-        );
+        report.goal_reached_if(history.executed_writes.contains(dot), Invariant::DuplicatePutObserved);
         history.executed_writes.insert(dot);
         if by_timestamp {
-            history.execution_time_range_by_dot.entry(dot).or_insert((at, at)).1 = at;
+            history.execution_time_ranges.entry(dot).or_insert((at, at)).1 = at;
         }
         let mut lost = None;
         for claimed in recorded_context.dots_missing_from(client_context) {
-            history.writes_superseded_without_being_read.insert(claimed);
+            history.blindly_superseded.insert(claimed);
             if history.acked_writes.contains(claimed) {
                 lost = Some(claimed);
             }
@@ -432,7 +427,7 @@ impl Monitor {
                 "write {dot} to key “{key}” ({text}) overwrites the acknowledged write {lost}, which its \
                      client had never read"
             );
-            report.report_violation(Invariant::AckedWriteSurvives, sentence);
+            report.violation(Invariant::AckedWriteSurvives, sentence);
         }
     }
 
@@ -445,42 +440,37 @@ impl Monitor {
             (entry.combined_clock(), entry.dots().collect());
         let (mut hinted, mut hinted_current) = (VectorClock::new(), SmallVec::new());
         for (_, entry) in node.durable().hints_for_key(key) {
-            hinted.join(&entry.combined_clock());
+            hinted.merge(&entry.combined_clock());
             hinted_current.extend(entry.dots());
         }
         if current.len() > 1 {
-            report.report_goal_reached(Invariant::SiblingsObserved);
+            report.goal_reached(Invariant::SiblingsObserved);
             if self.returns_newest_sibling {
-                self.check_newest_sibling_hides_nothing(key, &entry, report);
+                self.check_newest_sibling(key, &entry, report);
             }
         }
-        let deletions = self.are_deletions_permanent;
+        let deletions = self.deletions_permanent;
         let KeyHistory { replica_states, purged_writes, .. } = self.key_history_mut(key);
         let held = replica_states.entry(node_id).or_default();
-        let is_back = |dot: Dot| {
-            held.writes_seen_since_restart.contains(dot) && !held.stored_version_dots.contains(&dot)
-        };
+        let is_back =
+            |dot: Dot| held.seen_since_restart.contains(dot) && !held.stored_version_dots.contains(&dot);
         // A purged tombstone may arrive again, which does not resurrect a value.
         let is_checked = |version: &Version| deletions || version.value.is_some();
         let back = entry.versions().iter().find(|version| is_back(version.dot) && is_checked(version));
         if let Some(version) = back {
-            let cause = if !deletions && purged_writes.contains(version.dot) {
-                PURGED_TOMBSTONE_EXPLANATION
-            } else {
-                ""
-            };
+            let cause =
+                if !deletions && purged_writes.contains(version.dot) { PURGED_TOMBSTONE_NOTE } else { "" };
             let sentence = format!(
                 "the old version “{version}” ({}) has reappeared on {node_id}, which had already seen it overwritten or deleted{cause}",
                 describe_write(version.dot, key)
             );
-            report.report_violation(Invariant::ReplacedVersionNeverReturns, sentence);
+            report.violation(Invariant::NoResurrectedVersion, sentence);
         }
-        let dropped_writes =
-            !seen.dominates(&held.stored_versions_clock) || !hinted.dominates(&held.hints_clock);
-        held.writes_seen_since_restart.join(&seen);
+        let dropped_writes = !seen.dominates(&held.stored_clock) || !hinted.dominates(&held.hints_clock);
+        held.seen_since_restart.merge(&seen);
         let mut new = seen.clone();
-        new.join(&hinted);
-        (held.stored_versions_clock, held.stored_version_dots, held.hints_clock, held.hint_dots) =
+        new.merge(&hinted);
+        (held.stored_clock, held.stored_version_dots, held.hints_clock, held.hint_dots) =
             (seen, current, hinted, hinted_current);
         self.set_convergence_deadline(at, key, new);
         if dropped_writes {
@@ -489,25 +479,20 @@ impl Monitor {
     }
 
     /// Checks that the sibling with the highest timestamp, which readers get, does not hide a later acknowledged write.
-    fn check_newest_sibling_hides_nothing(
-        &mut self,
-        key: &Key,
-        entry: &VersionSet,
-        report: &mut MonitorReport,
-    ) {
+    fn check_newest_sibling(&mut self, key: &Key, entry: &VersionSet, report: &mut MonitorReport) {
         let history = self.key_history_mut(key);
         let Some(newest) = entry.newest_version() else { return };
-        let Some((_, last)) = history.execution_time_range_by_dot.get(&newest.dot).copied() else { return };
+        let Some((_, last)) = history.execution_time_ranges.get(&newest.dot).copied() else { return };
         let later = |dot: &Dot| {
             history.acked_writes.contains(*dot)
-                && history.execution_time_range_by_dot.get(dot).is_some_and(|(first, _)| *first > last)
+                && history.execution_time_ranges.get(dot).is_some_and(|(first, _)| *first > last)
         };
         if let Some(dot) = entry.dots().find(later) {
             let sentence = format!(
                 "{} was acknowledged, but reads return “{newest}”, an earlier write with a higher timestamp",
                 describe_write(dot, key)
             );
-            report.report_violation(Invariant::AckedWriteSurvives, sentence);
+            report.violation(Invariant::AckedWriteSurvives, sentence);
         }
     }
 
@@ -522,12 +507,12 @@ impl Monitor {
         let Some(node) = node else { return };
         let keys: Vec<Key> = self.key_histories.keys().cloned().collect();
         for key in keys {
-            let before = self.replica_state_mut(node_id, &key).stored_versions_clock.clone();
+            let before = self.replica_state_mut(node_id, &key).stored_clock.clone();
             // The node may legitimately receive what it lost again.
             *self.replica_state_mut(node_id, &key) = ReplicaState::default();
             self.on_entry_changed(at, &key, Some(node), report);
-            report.report_goal_reached_if(
-                !self.replica_state_mut(node_id, &key).stored_versions_clock.dominates(&before),
+            report.goal_reached_if(
+                !self.replica_state_mut(node_id, &key).stored_clock.dominates(&before),
                 Invariant::UnsyncedWriteLossObserved,
             );
             self.check_durability(&key, report);
@@ -539,7 +524,7 @@ impl Monitor {
 
     /// Checks that some node holds every acknowledged write to `key`, or a write that supersedes it.
     fn check_durability(&mut self, key: &Key, report: &mut MonitorReport) {
-        let by_timestamp = self.resolves_by_timestamp;
+        let by_timestamp = self.uses_last_write_wins;
         let history = self.key_history_mut(key);
         let held = history.writes_held_anywhere();
         if held.dominates(&history.acked_writes) {
@@ -549,7 +534,7 @@ impl Monitor {
         // When timestamps resolve conflicts, any later write may supersede it.
         let newest = history
             .currently_stored_dots()
-            .filter_map(|dot| history.execution_time_range_by_dot.get(dot))
+            .filter_map(|dot| history.execution_time_ranges.get(dot))
             .map(|(_, last)| *last)
             .max();
         let newest = newest.max(Some(history.latest_purged_deletion_at));
@@ -559,10 +544,10 @@ impl Monitor {
             }
             let replaced = by_timestamp
                 && history
-                    .execution_time_range_by_dot
+                    .execution_time_ranges
                     .get(&dot)
                     .is_some_and(|(first, _)| newest.is_some_and(|n| n >= *first));
-            report.report_violation_if(!replaced, Invariant::AckedWriteSurvives, || {
+            report.violation_if(!replaced, Invariant::AckedWriteSurvives, || {
                 format!("{} was acknowledged, but no node has it any more", describe_write(dot, key))
             });
         }
@@ -586,9 +571,9 @@ impl Monitor {
         if new.is_empty() {
             return;
         }
-        history.ever_stored_writes.join(&new);
+        history.ever_stored_writes.merge(&new);
         if let Some(within) = self.convergence_time_bound.filter(|_| self.is_healed) {
-            self.deadlines_with_key_and_writes.push_back((at + within, Arc::clone(key), new));
+            self.convergence_deadlines.push_back((at + within, Arc::clone(key), new));
         }
     }
 
@@ -598,42 +583,40 @@ impl Monitor {
             return;
         }
         let Some(within) = self.convergence_time_bound else { return };
-        self.earliest_convergence_deadline = at + within;
+        self.converge_not_before = at + within;
         let everything = self
             .key_histories
             .iter()
             .map(|(key, history)| (at + within, Arc::clone(key), history.writes_held_anywhere()));
-        self.deadlines_with_key_and_writes = everything.collect();
+        self.convergence_deadlines = everything.collect();
     }
 
     fn check_convergence_deadlines(&mut self, at: Time, report: &mut MonitorReport) {
         while self
-            .deadlines_with_key_and_writes
+            .convergence_deadlines
             .front()
-            .is_some_and(|(due, ..)| *due.max(&self.earliest_convergence_deadline) < at)
+            .is_some_and(|(due, ..)| *due.max(&self.converge_not_before) < at)
         {
-            let Some((_, key, clock)) = self.deadlines_with_key_and_writes.pop_front() else { break };
+            let Some((_, key, clock)) = self.convergence_deadlines.pop_front() else { break };
             let Some(history) = self.key_histories.get(&key) else { continue };
             // When timestamps resolve conflicts, a discarded version may survive only in a later writer's context.
-            let held = if self.resolves_by_timestamp {
+            let held = if self.uses_last_write_wins {
                 history.currently_stored_dots().copied().collect()
             } else {
                 history.writes_held_anywhere()
             };
             for owner in self.ring.replicas_at(key_ring_position(&key), self.replication_factor) {
                 let nothing = VectorClock::new();
-                let seen =
-                    history.replica_states.get(&owner).map_or(&nothing, |node| &node.stored_versions_clock);
+                let seen = history.replica_states.get(&owner).map_or(&nothing, |node| &node.stored_clock);
                 let is_due = |dot: &Dot| {
-                    held.contains(*dot)
-                        && (self.are_deletions_permanent || !history.purged_writes.contains(*dot))
+                    held.contains(*dot) && (self.deletions_permanent || !history.purged_writes.contains(*dot))
                 };
                 let Some(dot) = clock.dots_missing_from(seen).find(is_due) else { continue };
                 let within = self.convergence_time_bound.unwrap_or_default().rounded();
                 let sentence = format!(
                     "replica {owner} still lacks write {dot} to key “{key}”, {within} after all faults healed"
                 );
-                report.report_violation(Invariant::ReplicasConverge, sentence);
+                report.violation(Invariant::ReplicasConverge, sentence);
             }
         }
     }
@@ -689,7 +672,7 @@ mod tests {
             }
         }
 
-        fn tell(&mut self, who: ActorId, happening: &MonitorEvent<'_, Dynamo>) {
+        fn tell(&mut self, who: ActorId, happening: &MonitorEvent<'_, DynamoLab>) {
             let node = self.nodes.get(&who).cloned().unwrap_or_default();
             let state = who.is_node().then(|| Actor::Node(Box::new(Node::with_durable_state(who, node))));
             self.watch.observe(self.now, who, happening, state.as_ref(), &mut self.report);
@@ -714,7 +697,7 @@ mod tests {
             self
         }
 
-        fn answered(&mut self, learned: ResponseVersionInfo) -> &mut Self {
+        fn answered(&mut self, learned: ResponseVersion) -> &mut Self {
             let promised = QuorumGuarantees::from_settings(&self.settings);
             let (text, answer, key): (Arc<str>, _, Key) = ("".into(), "".into(), "list".into());
             self.fact(C1, Fact::Answered { text, answer, node: N1, key, learned, promised });
@@ -722,7 +705,7 @@ mod tests {
         }
 
         fn acknowledged(&mut self, dot: Dot) -> &mut Self {
-            self.answered(ResponseVersionInfo::Wrote(dot))
+            self.answered(ResponseVersion::Wrote(dot))
         }
 
         fn reads(&mut self, dots: &[Dot]) -> &mut Self {
@@ -730,7 +713,7 @@ mod tests {
                 C1,
                 Fact::Asked { text: "".into(), node: N1, key: "list".into(), reads: true, value: None },
             );
-            self.answered(ResponseVersionInfo::Saw(clock(dots), [].into()))
+            self.answered(ResponseVersion::Saw(clock(dots), [].into()))
         }
 
         /// Returns the names of the violated invariants, in declaration order.
@@ -800,11 +783,11 @@ mod tests {
         told.keeps(N1, milk.clone()).keeps(N1, gone.clone());
         assert!(told.broken().is_empty());
         told.keeps(N1, milk.clone());
-        assert_eq!(told.broken(), [Invariant::ReplacedVersionNeverReturns.name()]);
+        assert_eq!(told.broken(), [Invariant::NoResurrectedVersion.name()]);
         let mut forgot = Harness::with(&[]);
         let forgets = |key| Fact::Forgot { key, knew: clock(&[dot(N1, 1), dot(N1, 2)]) };
         forgot.keeps(N1, milk.clone()).drops(N1, forgets).keeps(N1, milk.clone());
-        assert_eq!(forgot.broken(), [Invariant::ReplacedVersionNeverReturns.name()]);
+        assert_eq!(forgot.broken(), [Invariant::NoResurrectedVersion.name()]);
         let mut gave = Harness::with(&[]);
         gave.keeps(N1, gone.clone()).drops(N1, handed_over).keeps(N1, milk.clone());
         assert!(gave.broken().is_empty(), "whoever handed a key over knows nothing of it");
@@ -858,15 +841,15 @@ mod tests {
             assert!(told.broken().is_empty(), "more than that is no less");
             told.reads(&[]).broken()
         };
-        assert_eq!(run(&[], false), [Invariant::FreshReadsWithoutFaults.name()]);
+        assert_eq!(run(&[], false), [Invariant::FaultFreeReadsFresh.name()]);
         assert!(run(&[], true).is_empty());
         assert!(run(&["r=1"], false).is_empty());
-        assert_eq!(run(&["quorum=strict"], true), [Invariant::FreshReadsDespiteFaults.name()]);
+        assert_eq!(run(&["quorum=strict"], true), [Invariant::FreshDespiteFaults.name()]);
         assert_eq!(
             run(&["quorum=strict"], false),
-            [Invariant::FreshReadsWithoutFaults.name(), Invariant::FreshReadsDespiteFaults.name()]
+            [Invariant::FaultFreeReadsFresh.name(), Invariant::FreshDespiteFaults.name()]
         );
-        assert_eq!(run(&["weak_quorum=on"], true), [Invariant::FreshReadsDespiteFaults.name()]);
+        assert_eq!(run(&["weak_quorum=on"], true), [Invariant::FreshDespiteFaults.name()]);
     }
 
     #[test]

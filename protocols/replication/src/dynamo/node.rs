@@ -4,7 +4,7 @@
 //! to it ([`super::replica`]) and synchronises with the other replicas ([`super::send_read_repairs`]).
 
 use super::fact::Fact;
-use super::in_flight::{CoordinatedRequest, Handoff, LatestClientRequest};
+use super::in_flight::{CoordinatedRequest, Handoff, LatestRequest};
 use super::members::MembershipView;
 use super::message::Message;
 use super::ring::{Ring, key_ring_position};
@@ -40,13 +40,13 @@ pub struct Node {
     /// The peers that this node suspects of having failed. Failure detection is purely local (§4.8.3).
     pub(super) suspected_peers: SortedSet<ActorId>,
     /// The requests that this node is coordinating, by ID.
-    pub(super) coordinated_requests_by_message_id: SortedMap<u64, CoordinatedRequest>,
+    pub(super) in_flight_requests: SortedMap<u64, CoordinatedRequest>,
     /// Each client's latest request that this node coordinated, so that a duplicate is executed only once.
-    pub(super) latest_request_by_client: SortedMap<ActorId, LatestClientRequest>,
+    pub(super) latest_requests: SortedMap<ActorId, LatestRequest>,
     /// Handoffs in progress, by key and by the hint's owner. `None` is for a key that this node no longer owns.
     pub(super) handoffs_by_owner_and_key: SortedMap<(Option<ActorId>, Key), Handoff>,
     /// Actions that are waiting for fsyncs, in order.
-    pub(super) actions_awaiting_sync: VecDeque<(SyncId, DeferredAction)>,
+    pub(super) deferred_actions: VecDeque<(SyncId, DeferredAction)>,
     /// The latest fsync, while it is pending.
     pub(super) pending_sync: Option<SyncId>,
     /// The latest message ID. IDs are unique across restarts, so old responses cannot be mistaken for new ones.
@@ -68,7 +68,7 @@ impl Node {
         (node.last_message_id, node.gossip_round, node.anti_entropy_round) =
             (recovery.first_request_number(), turn, turn);
         node.rebuild_ring(context);
-        context.assert_or_abort_node(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
+        context.assert_or_abort(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
         if recovery.starts > 0 {
             let keys = node.durable.entries.len() as u64;
             context.report_fact(Fact::Recovered { keys, torn: recovery.torn });
@@ -94,10 +94,10 @@ impl Node {
             durable,
             ring: Ring::default(),
             suspected_peers: SortedSet::new(),
-            coordinated_requests_by_message_id: SortedMap::new(),
-            latest_request_by_client: SortedMap::new(),
+            in_flight_requests: SortedMap::new(),
+            latest_requests: SortedMap::new(),
             handoffs_by_owner_and_key: SortedMap::new(),
-            actions_awaiting_sync: VecDeque::new(),
+            deferred_actions: VecDeque::new(),
             pending_sync: None,
             last_message_id: 0,
             gossip_round: 0,
@@ -180,8 +180,8 @@ impl Node {
     }
 
     /// Returns the number of requests that this node is currently coordinating.
-    pub fn coordinated_request_count(&self) -> u64 {
-        self.coordinated_requests_by_message_id.len() as u64
+    pub fn in_flight_count(&self) -> u64 {
+        self.in_flight_requests.len() as u64
     }
 
     pub fn ring(&self) -> &Ring {
@@ -193,7 +193,7 @@ impl Node {
         self.ring.replicas_at(key_ring_position(key), context.settings().n)
     }
 
-    pub(super) fn apply_and_write_to_disk(&mut self, write: DiskRecord, context: &mut Context<'_>) {
+    pub(super) fn apply_and_persist(&mut self, write: DiskRecord, context: &mut Context<'_>) {
         self.durable.apply(&write);
         context.write(write);
     }
@@ -215,8 +215,7 @@ impl Node {
 
     fn on_synced(&mut self, completed_sync: SyncId, context: &mut Context<'_>) {
         self.pending_sync.take_if(|newest| *newest <= completed_sync);
-        while let Some((_, action)) =
-            self.actions_awaiting_sync.pop_front_if(|(sync, _)| *sync <= completed_sync)
+        while let Some((_, action)) = self.deferred_actions.pop_front_if(|(sync, _)| *sync <= completed_sync)
         {
             self.run_deferred(action, context);
         }
@@ -225,7 +224,7 @@ impl Node {
     /// Runs `action` once the pending fsync completes, or immediately if there is no fsync or `ack_before_fsync` is on.
     pub(super) fn defer_until_synced(&mut self, action: DeferredAction, context: &mut Context<'_>) {
         match self.sync_to_await(context) {
-            Some(sync) => self.actions_awaiting_sync.push_back((sync, action)),
+            Some(sync) => self.deferred_actions.push_back((sync, action)),
             None => self.run_deferred(action, context),
         }
     }
@@ -317,10 +316,9 @@ impl Node {
         if members == *self.members {
             return;
         }
-        self.apply_and_write_to_disk(DiskRecord::Members(members.clone()), context);
+        self.apply_and_persist(DiskRecord::Members(members.clone()), context);
         self.start_sync(context);
-        context
-            .rule("gossip", || format!("rebuilds its ring with {}", sim::kit::join_with_and(members.iter())));
+        context.rule("gossip", || format!("rebuilds its ring with {}", sim::kit::join_and(members.iter())));
         self.members = Arc::new(members);
         self.rebuild_ring(context);
         for &node in changed {
@@ -336,11 +334,7 @@ impl Node {
     }
 
     fn report_own_membership(&self, context: &mut Context<'_>) {
-        context.report_fact(if self.members.contains(self.id) {
-            Fact::IsRingMember
-        } else {
-            Fact::IsNotRingMember
-        });
+        context.report_fact(if self.members.contains(self.id) { Fact::InRing } else { Fact::NotInRing });
     }
 
     fn rebuild_ring(&mut self, context: &Context<'_>) {

@@ -6,11 +6,11 @@ use super::fact::Fact;
 use super::merkle_tree::{MerkleNode, MerkleTree};
 use super::message::{Message, StoreReason};
 use super::node::{Node, pick_round_robin};
-use super::replica::EntryStorageOptions;
+use super::replica::StoreOptions;
 use super::ring::{RingRange, key_ring_position};
 use super::store::Key;
 use super::version::VersionSet;
-use sim::kit::join_with_and;
+use sim::kit::join_and;
 use sim::ordered::SortedSet;
 use sim::{ActorId, Span};
 use std::sync::Arc;
@@ -55,7 +55,7 @@ impl Node {
             let mut unacked_recipients: SortedSet<ActorId> = recipients.iter().copied().collect();
             // If the hint's owner has left, this node may now own the key itself.
             if hint_owner.is_some() && unacked_recipients.remove(&self.id) {
-                self.merge_and_store(&key, &entry, EntryStorageOptions::default(), context);
+                self.merge_and_store(&key, &entry, StoreOptions::default(), context);
                 self.start_sync(context);
             }
             self.handoffs_by_owner_and_key.insert(
@@ -103,7 +103,7 @@ impl Node {
         context.rule("handoff", || {
             format!(
                 "drops its copy of key “{key}”, because it is now stored on {}",
-                join_with_and(&transfer.recipients)
+                join_and(&transfer.recipients)
             )
         });
         self.remove_entry(hint_owner, key, context);
@@ -207,7 +207,7 @@ impl Node {
         let Message::Exchange { parts: ranges, entries, answers: is_response } = message else { return };
         let mut changed = false;
         for (key, entry) in entries.iter() {
-            changed |= self.merge_and_store(key, entry, EntryStorageOptions::default(), context);
+            changed |= self.merge_and_store(key, entry, StoreOptions::default(), context);
         }
         if changed {
             self.start_sync(context);

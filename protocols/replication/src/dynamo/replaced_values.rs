@@ -17,7 +17,7 @@ const MAX_REPLACED_VALUES: usize = 400;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub(super) struct ReplacingWrite {
     /// The client that made the write.
-    pub client: ActorId,
+    pub writer: ActorId,
     /// The write's ID.
     pub dot: Dot,
     /// When the client received the acknowledgement.
@@ -52,14 +52,14 @@ pub(super) struct ReplacedValueTracker {
     /// The replaced values, oldest first.
     replacement_order: std::collections::VecDeque<Arc<str>>,
     /// The values that each client has read or written and not yet replaced.
-    known_values_by_client: SortedMap<ActorId, Vec<Arc<str>>>,
+    known_values: SortedMap<ActorId, Vec<Arc<str>>>,
     pending_writes: SortedMap<ActorId, PendingWrite>,
 }
 
 impl ReplacedValueTracker {
     /// Records that a client requested a write of `value`, or a deletion if it is `None`.
     pub fn on_write_requested(&mut self, client: ActorId, value: Option<&Arc<str>>) {
-        let knows = self.known_values_by_client.entry(client).or_default();
+        let knows = self.known_values.entry(client).or_default();
         let replaced_values = knows.iter().filter(|known| Some(*known) != value).cloned().collect();
         self.pending_writes.insert(client, PendingWrite { replaced_values, is_deletion: value.is_none() });
         let Some(value) = value else { return };
@@ -75,17 +75,14 @@ impl ReplacedValueTracker {
     }
 
     /// Records that a client's pending write was acknowledged, which replaces the values that it had seen.
-    pub fn on_write_acked(&mut self, client: ActorId, dot: Dot, acked_at: Time) {
-        let Some(PendingWrite { replaced_values, is_deletion }) = self.pending_writes.remove(&client) else {
+    pub fn on_write_acked(&mut self, writer: ActorId, dot: Dot, acked_at: Time) {
+        let Some(PendingWrite { replaced_values, is_deletion }) = self.pending_writes.remove(&writer) else {
             return;
         };
-        self.known_values_by_client
-            .entry(client)
-            .or_default()
-            .retain(|known| !replaced_values.contains(known));
+        self.known_values.entry(writer).or_default().retain(|known| !replaced_values.contains(known));
         for value in replaced_values {
             if let Some(status @ ValueWriteStatus::WrittenOnce) = self.status_by_value.get_mut(&value) {
-                *status = ValueWriteStatus::ReplacedBy(ReplacingWrite { client, dot, acked_at, is_deletion });
+                *status = ValueWriteStatus::ReplacedBy(ReplacingWrite { writer, dot, acked_at, is_deletion });
                 self.replacement_order.push_back(value);
             }
         }
@@ -98,13 +95,13 @@ impl ReplacedValueTracker {
 
     /// Records a client's read. Returns the first value that was replaced by a write for which `must_be_visible` holds, along with that
     /// write.
-    pub fn record_read_and_find_replaced(
+    pub fn check_read(
         &mut self,
         client: ActorId,
         values: &[Arc<str>],
         must_be_visible: impl Fn(&ReplacingWrite) -> bool,
     ) -> Option<(Arc<str>, ReplacingWrite)> {
-        let knows = self.known_values_by_client.entry(client).or_default();
+        let knows = self.known_values.entry(client).or_default();
         let mut undone = None;
         for value in values {
             if !knows.contains(value) {
@@ -138,7 +135,7 @@ mod tests {
         tracker.on_write_requested(C1, Some(&tea));
         tracker.on_write_acked(C1, name(1), Time::millis(1));
         then(&mut tracker);
-        tracker.record_read_and_find_replaced(C2, &[tea], |_| true).is_some()
+        tracker.check_read(C2, &[tea], |_| true).is_some()
     }
 
     fn deletes(tracker: &mut ReplacedValueTracker, client: ActorId) {
@@ -153,7 +150,7 @@ mod tests {
         assert!(!undone(|tracker| deletes(tracker, C2)), "c2 had not read it");
         assert!(!undone(|tracker| tracker.on_write_requested(C1, None)), "nobody has heard ok");
         let read_first = |tracker: &mut ReplacedValueTracker| {
-            tracker.record_read_and_find_replaced(C2, &["tea".into()], |_| true);
+            tracker.check_read(C2, &["tea".into()], |_| true);
             deletes(tracker, C2);
         };
         assert!(undone(read_first));
@@ -184,6 +181,6 @@ mod tests {
             tracker.status_by_value.len() <= MAX_REPLACED_VALUES + 1
                 && tracker.replacement_order.len() == MAX_REPLACED_VALUES
         );
-        assert_eq!(tracker.known_values_by_client.get(&C1).map(Vec::len), Some(1));
+        assert_eq!(tracker.known_values.get(&C1).map(Vec::len), Some(1));
     }
 }

@@ -3,7 +3,7 @@
 use super::Context;
 use super::clock::VectorClock;
 use super::fact::Fact;
-use super::message::{Message, format_versions_with_clocks};
+use super::message::{Message, format_versions};
 use super::node::Node;
 use super::store::{DiskRecord, Key};
 use super::version::{ConflictResolution, VersionSet};
@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 /// Options for storing an entry.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct EntryStorageOptions {
+pub(super) struct StoreOptions {
     /// If set, the entry is stored as a hint for this owner.
     pub hint_owner: Option<ActorId>,
     /// The node's new write counter for the key, if the node assigned this write's ID.
@@ -25,7 +25,7 @@ impl Node {
         &mut self,
         key: &Key,
         entry: &VersionSet,
-        options: EntryStorageOptions,
+        options: StoreOptions,
         context: &mut Context<'_>,
     ) -> bool {
         let current = self.durable.entry_or_hint(key, options.hint_owner);
@@ -37,7 +37,7 @@ impl Node {
             context.rule("store", || {
                 let describe = |entry: &VersionSet| match entry.newest_version() {
                     Some(newest) if by_time => format!("{newest} (timestamp {})", newest.stamp),
-                    _ => format_versions_with_clocks(entry),
+                    _ => format_versions(entry),
                 };
                 let basis = if by_time { "timestamps" } else { "vector clocks" };
                 let (own, incoming) = (describe(current), describe(entry));
@@ -58,14 +58,11 @@ format!("keeps “{merged}” after comparing the {basis} of its own {own} and t
         let text = entry.to_string().into();
         match options.hint_owner {
             None => {
-                self.apply_and_write_to_disk(
-                    DiskRecord::Keep { key: Arc::clone(&key), entry, issued },
-                    context,
-                );
+                self.apply_and_persist(DiskRecord::Keep { key: Arc::clone(&key), entry, issued }, context);
                 context.report_fact(Fact::Stored { key: Arc::clone(&key), text });
             }
             Some(owner) => {
-                self.apply_and_write_to_disk(
+                self.apply_and_persist(
                     DiskRecord::Hint { owner, key: Arc::clone(&key), entry, issued },
                     context,
                 );
@@ -84,9 +81,9 @@ format!("keeps “{merged}” after comparing the {basis} of its own {own} and t
     /// Removes the node's own entry for `key` or, if `hint_owner` is set, its hint for that owner.
     pub(super) fn remove_entry(&mut self, hint_owner: Option<ActorId>, key: &Key, context: &mut Context<'_>) {
         match hint_owner {
-            None => self.apply_and_write_to_disk(DiskRecord::Drop(Arc::clone(key)), context),
+            None => self.apply_and_persist(DiskRecord::Drop(Arc::clone(key)), context),
             Some(owner) => {
-                self.apply_and_write_to_disk(DiskRecord::DropHint(owner, Arc::clone(key)), context);
+                self.apply_and_persist(DiskRecord::DropHint(owner, Arc::clone(key)), context);
                 self.report_hint_count(context);
             }
         }
@@ -104,12 +101,7 @@ format!("keeps “{merged}” after comparing the {basis} of its own {own} and t
         let Message::Store { id: message_id, key, entry, hint: hint_owner, .. } = message else { return };
         let hint_owner = hint_owner.filter(|owner| *owner != self.id);
         self.handoffs_by_owner_and_key.remove(&(hint_owner, Arc::clone(key)));
-        if self.merge_and_store(
-            key,
-            entry,
-            EntryStorageOptions { hint_owner, new_write_counter: None },
-            context,
-        ) {
+        if self.merge_and_store(key, entry, StoreOptions { hint_owner, new_write_counter: None }, context) {
             self.start_sync(context);
         }
         self.send_after_sync(from, Message::Kept { id: *message_id }, context);
@@ -124,10 +116,9 @@ format!("keeps “{merged}” after comparing the {basis} of its own {own} and t
         key: Key,
         context: &mut Context<'_>,
     ) {
-        let entry = Arc::new(self.durable.entry_merged_with_hints(&key, context.settings().conflicts));
-        context.rule("quorum", || {
-            format!("reads key “{key}” locally and finds “{}”", format_versions_with_clocks(&entry))
-        });
+        let entry = Arc::new(self.durable.entry_with_hints(&key, context.settings().conflicts));
+        context
+            .rule("quorum", || format!("reads key “{key}” locally and finds “{}”", format_versions(&entry)));
         self.send_after_sync(from, Message::Fetched { id: message_id, key, entry }, context);
     }
 }

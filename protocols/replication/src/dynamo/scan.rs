@@ -5,16 +5,16 @@ use super::clock::VectorClock;
 use super::invariants::Invariant;
 use super::store::{Durable, Key};
 use super::version::ConflictResolution;
-use super::{Actor, Dynamo};
+use super::{Actor, DynamoLab};
 use sim::ActorId;
 use sim::protocol::Cluster;
 
 /// Returns the invariants that the current state violates.
-pub(super) fn find_violations(cluster: &Cluster<'_, Dynamo>) -> Vec<(Invariant, String)> {
+pub(super) fn find_violations(cluster: &Cluster<'_, DynamoLab>) -> Vec<(Invariant, String)> {
     // If timestamps resolve conflicts or deletions leave no tombstone, an acknowledged write may legitimately be gone.
     let settings = cluster.settings;
     let siblings = settings.conflicts == ConflictResolution::KeepSiblings || settings.potholes.newest_wins;
-    if !siblings || settings.potholes.no_tombstones || !settings.guarantees_permanent_deletions() {
+    if !siblings || settings.potholes.no_tombstones || !settings.guarantees_deletions() {
         return Vec::new();
     }
     // What a crash has lost from a disk is known only after the node restarts.
@@ -24,7 +24,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Dynamo>) -> Vec<(Invariant, 
         return Vec::new();
     }
     let mut violations = Vec::new();
-    for (client, state) in cluster.running_actors(Actor::client) {
+    for (client, state) in cluster.running(Actor::client) {
         for (key, acknowledged) in &state.memory.acknowledged {
             let held = writes_held_anywhere(cluster, key);
             if let Some(dot) = acknowledged.dots_missing_from(&held).next() {
@@ -39,14 +39,14 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Dynamo>) -> Vec<(Invariant, 
 }
 
 /// Returns every write to `key` that some node holds or has seen superseded.
-fn writes_held_anywhere(cluster: &Cluster<'_, Dynamo>, key: &Key) -> VectorClock {
+fn writes_held_anywhere(cluster: &Cluster<'_, DynamoLab>, key: &Key) -> VectorClock {
     let mut held = VectorClock::new();
     for (_, node, disk) in cluster.nodes_with_disks(Actor::node) {
         let durable = node.map_or(disk, |node| node.durable());
         if let Some(entry) = durable.entries.get(key) {
-            held.join(&entry.combined_clock());
+            held.merge(&entry.combined_clock());
         }
-        durable.hints_for_key(key).for_each(|(_, entry)| held.join(&entry.combined_clock()));
+        durable.hints_for_key(key).for_each(|(_, entry)| held.merge(&entry.combined_clock()));
     }
     held
 }

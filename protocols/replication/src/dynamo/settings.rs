@@ -2,8 +2,8 @@
 
 use super::fact::QuorumGuarantees;
 use super::invariants::Invariant::{
-    AckedWriteSurvives, FreshReadsDespiteFaults, FreshReadsWithoutFaults, MonotonicReads,
-    ReplacedValueNeverRead, ReplacedVersionNeverReturns, ReplicasConverge,
+    AckedWriteSurvives, FaultFreeReadsFresh, FreshDespiteFaults, MonotonicReads, NoResurrectedVersion,
+    ReplacedValueNeverRead, ReplicasConverge,
 };
 use super::version::ConflictResolution;
 use sim::network::{LatencyModel, LinkProfile, Network};
@@ -140,7 +140,8 @@ pub enum ReadRepair {
     /// Before responding: the response waits until a write quorum has the result.
     #[named("before")]
     BeforeResponse,
-    Off,
+    #[named("off")]
+    Disabled,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
@@ -159,33 +160,29 @@ pub enum Workload {
     #[named("probe")]
     WriteThenReadBack,
     /// Clients send only the requests that the user enters.
-    Off,
+    #[named("off")]
+    ManualOnly,
 }
 
 /// The bugs that can be injected.
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// The store uses R = W = 1 but still claims that reads see every acknowledged write, which requires R + W > N.
-    #[breaks(
-        "Quorums that do not overlap",
-        FreshReadsDespiteFaults,
-        FreshReadsWithoutFaults,
-        MonotonicReads
-    )]
+    #[breaks("Quorums that do not overlap", FreshDespiteFaults, FaultFreeReadsFresh, MonotonicReads)]
     pub weak_quorum: bool,
     /// The store claims to use a strict quorum, but counts responses from fallback nodes towards R and W.
-    #[breaks("Sloppy quorum treated as strict", FreshReadsDespiteFaults, MonotonicReads)]
+    #[breaks("Sloppy quorum treated as strict", FreshDespiteFaults, MonotonicReads)]
     pub fallbacks_count: bool,
     /// Replicas keep only the write with the highest wall-clock timestamp, as in Cassandra, even if the other write had
     /// seen it. The clocks are trusted to be correct.
     #[breaks(
         "Last write wins by wall clock",
         AckedWriteSurvives,
-        ReplacedVersionNeverReturns,
+        NoResurrectedVersion,
         ReplacedValueNeverRead,
         ReplicasConverge,
-        FreshReadsDespiteFaults,
-        FreshReadsWithoutFaults,
+        FreshDespiteFaults,
+        FaultFreeReadsFresh,
         MonotonicReads
     )]
     pub newest_wins: bool,
@@ -195,12 +192,12 @@ pub struct Potholes {
     /// A deletion removes the key without leaving a tombstone, so a stale replica can bring the value back.
     #[breaks(
         "Delete without tombstones",
-        ReplacedVersionNeverReturns,
+        NoResurrectedVersion,
         ReplacedValueNeverRead,
         ReplicasConverge,
         AckedWriteSurvives,
-        FreshReadsWithoutFaults,
-        FreshReadsDespiteFaults,
+        FaultFreeReadsFresh,
+        FreshDespiteFaults,
         MonotonicReads
     )]
     pub no_tombstones: bool,
@@ -209,7 +206,7 @@ pub struct Potholes {
     #[breaks(
         "Version vectors without dots",
         AckedWriteSurvives,
-        ReplacedVersionNeverReturns,
+        NoResurrectedVersion,
         ReplacedValueNeverRead,
         ReplicasConverge
     )]
@@ -222,8 +219,8 @@ pub struct Potholes {
     #[breaks(
         "Acknowledge before fsync",
         AckedWriteSurvives,
-        ReplacedVersionNeverReturns,
-        FreshReadsDespiteFaults,
+        NoResurrectedVersion,
+        FreshDespiteFaults,
         MonotonicReads
     )]
     pub ack_before_fsync: bool,
@@ -232,7 +229,7 @@ pub struct Potholes {
 /// The keys that the background workload uses.
 const WORKLOAD_KEYS: [&str; 8] = [super::store::DEFAULT_KEY, "x", "y", "z", "a", "b", "c", "d"];
 
-const INTERVAL_MEANING_DISABLED: Span = Span::ZERO;
+const DISABLED_INTERVAL: Span = Span::ZERO;
 
 impl Settings {
     /// Reads the settings and adjusts them for the enabled potholes, so that the run claims the guarantee that a pothole breaks
@@ -250,7 +247,7 @@ impl Settings {
             settings.conflicts = ConflictResolution::LastWriteWins;
         }
         if potholes.no_repair {
-            settings.read_repair = ReadRepair::Off;
+            settings.read_repair = ReadRepair::Disabled;
             // Frequent writes repair a key as a side effect, so use enough keys that some stay untouched.
             settings.keys = WORKLOAD_KEYS.len() as u16;
         }
@@ -295,24 +292,24 @@ impl Settings {
     /// Returns true if overwritten and deleted values are guaranteed not to return, despite faults. Expiring tombstones ensure
     /// that only if no node is down for longer than the grace period. Under Cassandra's rule, a write retried through another
     /// coordinator gets a newer timestamp and wins over the write that replaced it.
-    pub fn guarantees_permanent_deletions(&self) -> bool {
-        self.grace == INTERVAL_MEANING_DISABLED
+    pub fn guarantees_deletions(&self) -> bool {
+        self.grace == DISABLED_INTERVAL
             && (self.conflicts != ConflictResolution::LastWriteWins || self.potholes.newest_wins)
     }
 
     /// Returns true if replicas are guaranteed to converge, which requires both anti-entropy and handoff.
     pub fn guarantees_convergence(&self) -> bool {
-        self.compare > INTERVAL_MEANING_DISABLED && self.handoff > INTERVAL_MEANING_DISABLED
+        self.compare > DISABLED_INTERVAL && self.handoff > DISABLED_INTERVAL
     }
 
     /// Returns the handoff interval, or `None` if handoff is disabled.
     pub fn handoff_interval(&self) -> Option<Span> {
-        (self.handoff > INTERVAL_MEANING_DISABLED && !self.potholes.no_repair).then_some(self.handoff)
+        (self.handoff > DISABLED_INTERVAL && !self.potholes.no_repair).then_some(self.handoff)
     }
 
     /// Returns the anti-entropy interval, or `None` if anti-entropy is disabled.
     pub fn anti_entropy_interval(&self) -> Option<Span> {
-        (self.compare > INTERVAL_MEANING_DISABLED && !self.potholes.no_repair).then_some(self.compare)
+        (self.compare > DISABLED_INTERVAL && !self.potholes.no_repair).then_some(self.compare)
     }
 
     /// Returns the maximum message latency, or a practical bound if the distribution is unbounded.
@@ -322,7 +319,7 @@ impl Settings {
 
     /// Returns true if a healthy owner responds before it is suspected. That allows for an fsync at both ends and for other
     /// requests' fsyncs ahead of them.
-    pub fn has_timeouts_above_round_trip(&self) -> bool {
+    pub fn timeouts_exceed_rtt(&self) -> bool {
         self.patience >= self.max_replica_round_trip()
             && self.gossip >= self.max_message_latency() * 2 + self.work * 20
     }
@@ -383,7 +380,7 @@ mod tests {
         assert!(
             !plain.guarantees_fresh_reads()
                 && plain.counts_fallbacks_in_quorum()
-                && plain.has_timeouts_above_round_trip()
+                && plain.timeouts_exceed_rtt()
         );
         let weak = settings(&["weak_quorum=on"]);
         assert!(weak.guarantees_fresh_reads() && (weak.r, weak.w) == (1, 1));

@@ -43,9 +43,9 @@ impl ParetoExponentialDelay {
 #[derive(Clone, Copy, Debug)]
 pub struct LatencyModel {
     write_delay: ParetoExponentialDelay,
-    ack_read_and_response_delay: ParetoExponentialDelay,
+    non_write_delay: ParetoExponentialDelay,
     /// The extra one-way delay, in ms, to every replica except one local replica, which is chosen at random for each operation.
-    remote_delay_ms: f64,
+    remote_extra_delay_ms: f64,
 }
 
 const SSD_DELAY: ParetoExponentialDelay = ParetoExponentialDelay {
@@ -64,8 +64,8 @@ const DISK_DELAY: ParetoExponentialDelay = ParetoExponentialDelay {
 /// The fits from table 3. The paper prints 3.35 as the shape of YMMR's write delay, but the authors' simulator uses 3.5, and only
 /// that value reproduces the published results.
 pub const LATENCY_MODELS: [LatencyModel; 4] = [
-    LatencyModel { write_delay: SSD_DELAY, ack_read_and_response_delay: SSD_DELAY, remote_delay_ms: 0.0 },
-    LatencyModel { write_delay: DISK_DELAY, ack_read_and_response_delay: SSD_DELAY, remote_delay_ms: 0.0 },
+    LatencyModel { write_delay: SSD_DELAY, non_write_delay: SSD_DELAY, remote_extra_delay_ms: 0.0 },
+    LatencyModel { write_delay: DISK_DELAY, non_write_delay: SSD_DELAY, remote_extra_delay_ms: 0.0 },
     LatencyModel {
         write_delay: ParetoExponentialDelay {
             pareto_weight: 0.939,
@@ -73,15 +73,15 @@ pub const LATENCY_MODELS: [LatencyModel; 4] = [
             pareto_shape: 3.5,
             exponential_rate_per_ms: 0.0028,
         },
-        ack_read_and_response_delay: ParetoExponentialDelay {
+        non_write_delay: ParetoExponentialDelay {
             pareto_weight: 0.982,
             pareto_scale_ms: 1.5,
             pareto_shape: 3.8,
             exponential_rate_per_ms: 0.0217,
         },
-        remote_delay_ms: 0.0,
+        remote_extra_delay_ms: 0.0,
     },
-    LatencyModel { write_delay: DISK_DELAY, ack_read_and_response_delay: SSD_DELAY, remote_delay_ms: 75.0 },
+    LatencyModel { write_delay: DISK_DELAY, non_write_delay: SSD_DELAY, remote_extra_delay_ms: 75.0 },
 ];
 
 /// The names of the systems in [`LATENCY_MODELS`].
@@ -89,7 +89,7 @@ pub const NAMES: [&str; 4] = ["LNKD-SSD", "LNKD-DISK", "YMMR", "WAN"];
 
 /// The results of many trials with one quorum configuration. Each list is in milliseconds and sorted.
 #[derive(Clone, Debug, Default)]
-pub struct StalenessTrialResults {
+pub struct StalenessResults {
     /// Read latencies.
     pub reads: Vec<f64>,
     /// Write latencies, until the commit.
@@ -115,16 +115,14 @@ impl LatencyModel {
             (draw.random_below(replica_count as u64), draw.random_below(replica_count as u64));
         let mut trial = ReplicaMessageTimes::default();
         for index in 0..replica_count {
-            let far = |near: u64| if near == index as u64 { 0.0 } else { self.remote_delay_ms };
+            let far = |near: u64| if near == index as u64 { 0.0 } else { self.remote_extra_delay_ms };
             let (to_write, to_read) = (far(near_write), far(near_read));
             trial.write_arrival_ms[index] = self.write_delay.sample_ms(&mut draw) + to_write;
-            trial.write_ack_ms[index] = trial.write_arrival_ms[index]
-                + self.ack_read_and_response_delay.sample_ms(&mut draw)
-                + to_write;
-            trial.read_arrival_ms[index] = self.ack_read_and_response_delay.sample_ms(&mut draw) + to_read;
-            trial.read_response_ms[index] = trial.read_arrival_ms[index]
-                + self.ack_read_and_response_delay.sample_ms(&mut draw)
-                + to_read;
+            trial.write_ack_ms[index] =
+                trial.write_arrival_ms[index] + self.non_write_delay.sample_ms(&mut draw) + to_write;
+            trial.read_arrival_ms[index] = self.non_write_delay.sample_ms(&mut draw) + to_read;
+            trial.read_response_ms[index] =
+                trial.read_arrival_ms[index] + self.non_write_delay.sample_ms(&mut draw) + to_read;
         }
         trial
     }
@@ -135,8 +133,8 @@ impl LatencyModel {
         model_index: u64,
         quorums: &[(usize, usize)],
         trial_count: u64,
-    ) -> Vec<StalenessTrialResults> {
-        let mut all = vec![StalenessTrialResults::default(); quorums.len()];
+    ) -> Vec<StalenessResults> {
+        let mut all = vec![StalenessResults::default(); quorums.len()];
         for trial_index in 0..trial_count {
             let mut trial = self.sample_trial(replica_count, model_index, trial_index);
             let order = sorted_indices(&trial.read_response_ms[..replica_count]);
@@ -162,14 +160,10 @@ impl LatencyModel {
 }
 
 /// Runs `trial_count` trials of the fit at index `model_index` with three replicas, and returns the results for each quorum (R, W).
-pub fn run_trials(
-    model_index: usize,
-    quorums: &[(usize, usize)],
-    trial_count: u64,
-) -> Vec<StalenessTrialResults> {
+pub fn run_trials(model_index: usize, quorums: &[(usize, usize)], trial_count: u64) -> Vec<StalenessResults> {
     match LATENCY_MODELS.get(model_index) {
         Some(fit) => fit.run_trials(DEFAULT_REPLICA_COUNT, model_index as u64, quorums, trial_count),
-        None => vec![StalenessTrialResults::default(); quorums.len()],
+        None => vec![StalenessResults::default(); quorums.len()],
     }
 }
 
@@ -178,7 +172,7 @@ pub fn run_trials_with_replicas(
     model_index: usize,
     replica_count: usize,
     trial_count: u64,
-) -> StalenessTrialResults {
+) -> StalenessResults {
     let fit = LATENCY_MODELS.get(model_index);
     let all = fit.map(|fit| {
         fit.run_trials(replica_count.clamp(1, MAX_REPLICA_COUNT), model_index as u64, &[(1, 1)], trial_count)
@@ -199,7 +193,7 @@ pub fn quantile(sorted: &[f64], fraction: f64) -> f64 {
     sorted.get(rank.saturating_sub(1)).copied().unwrap_or(f64::NAN)
 }
 
-impl StalenessTrialResults {
+impl StalenessResults {
     /// Returns the fraction of reads that see the write when sent `delay_ms` ms after its commit.
     pub fn fresh_fraction_after(&self, delay_ms: f64) -> f64 {
         self.fresh_after.partition_point(|needed| *needed <= delay_ms) as f64 / self.fresh_after.len() as f64
@@ -346,8 +340,8 @@ mod tests {
         {
             let fit = LatencyModel {
                 write_delay: exponential(exponential_rate_per_ms),
-                ack_read_and_response_delay: exponential(1.0),
-                remote_delay_ms: 0.0,
+                non_write_delay: exponential(1.0),
+                remote_extra_delay_ms: 0.0,
             };
             let trials = fit.run_trials(DEFAULT_REPLICA_COUNT, 7, &[(1, 1)], 100_000).remove(0);
             let ours = trials.fresh_fraction_after(0.0);

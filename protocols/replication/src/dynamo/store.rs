@@ -73,11 +73,7 @@ impl Durable {
     }
 
     /// Returns the node's own entry for `key` merged with its hints for that key, which is its response to a read.
-    pub fn entry_merged_with_hints(
-        &self,
-        key: &Key,
-        conflicts: super::version::ConflictResolution,
-    ) -> VersionSet {
+    pub fn entry_with_hints(&self, key: &Key, conflicts: super::version::ConflictResolution) -> VersionSet {
         let mut known = self.entries.get(key).map(|entry| VersionSet::clone(entry)).unwrap_or_default();
         for (_, entry) in self.hints_for_key(key) {
             known.merge(entry, conflicts);

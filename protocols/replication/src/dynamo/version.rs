@@ -114,7 +114,7 @@ impl VersionSet {
     pub fn combined_clock(&self) -> VectorClock {
         let mut seen = VectorClock::new();
         for version in &self.versions {
-            seen.join(&version.past);
+            seen.merge(&version.past);
             seen.insert(version.dot);
         }
         seen
@@ -294,7 +294,7 @@ mod tests {
                     let count = 1 + made.iter().filter(|v| v.dot.who == ActorId::node(node)).count() as u64;
                     let mut past = VectorClock::new();
                     for (_, earlier) in read.iter().zip(&made).filter(|(read, _)| **read) {
-                        past.join(&earlier.vector_clock());
+                        past.merge(&earlier.vector_clock());
                     }
                     let dot = Dot { who: ActorId::node(node), count };
                     let by = (ActorId::client(1), count);

@@ -1,21 +1,21 @@
 //! The lab's views: inspector fields for each actor, a table of the keys on each node, and the hash ring.
 //!
-//! Conditions can refer to these fields: `members`, `suspected_peers`, `keys`, `hints` and `coordinated_request_count` on a node; `asks`, `waits`,
+//! Conditions can refer to these fields: `members`, `suspected_peers`, `keys`, `hints` and `in_flight_count` on a node; `asks`, `waits`,
 //! `queue` and `knows` on a client.
 
 use super::client::ClientState;
 use super::members::MembershipView;
-use super::message::format_versions_with_clocks;
+use super::message::format_versions;
 use super::node::{Node, ring_from_members};
 use super::ring::{Ring, key_ring_position};
 use super::store::{Durable, Key};
 use super::version::VersionSet as Held;
-use super::{Actor, Dynamo, fact};
+use super::{Actor, DynamoLab, fact};
 use sim::client::Client;
 use sim::kit::inspector::*;
-use sim::kit::{count_with_noun, join_or};
+use sim::kit::{join_or, pluralize};
 use sim::ordered::SortedSet;
-use sim::view::{RingKey, RingToken};
+use sim::view::{HashRingKey, HashRingToken};
 use std::sync::Arc;
 
 /// The maximum number of keys to display.
@@ -37,14 +37,14 @@ fn describe_node(id: ActorId, node: &Node, view: &mut ActorView) {
     let is_member = node.members().contains(id);
     view.role = Some(if is_member { fact::MEMBER_ROLE } else { fact::NON_MEMBER_ROLE });
     let (keys, hints) = (node.durable().entries.len(), node.durable().hints.len());
-    let kept = count_with_noun(keys as u64, "key");
+    let kept = pluralize(keys as u64, "key");
     view.headline = format!("{} storing {kept}", if is_member { "Ring member" } else { "Not in the ring," });
     view.subline = match node.suspected_peers().len() {
         0 => "Suspects no other node".to_owned(),
-        _ => format!("Suspects {}", sim::kit::join_with_and(node.suspected_peers().iter())),
+        _ => format!("Suspects {}", sim::kit::join_and(node.suspected_peers().iter())),
     };
     if hints > 0 {
-        view.badge = count_with_noun(hints as u64, "hint");
+        view.badge = pluralize(hints as u64, "hint");
     }
     view.add_field("members", "ring members", node.members(), "joined");
     view.add_field(
@@ -64,12 +64,7 @@ fn describe_node(id: ActorId, node: &Node, view: &mut ActorView) {
     for ((owner, key), entry) in node.durable().hints.iter().take(MAX_SHOWN_KEYS) {
         view.add_field("hint", "hint", format!("{key} = {entry}, held for {owner}"), "hinted");
     }
-    view.add_field(
-        "coordinates",
-        "coordinating",
-        count_with_noun(node.coordinated_request_count(), "request"),
-        "",
-    );
+    view.add_field("coordinates", "coordinating", pluralize(node.in_flight_count(), "request"), "");
 }
 
 fn describe_client(client: &Client<ClientState>, view: &mut ActorView) {
@@ -89,7 +84,7 @@ pub(super) struct NodeStorageView<'a> {
     is_up: bool,
 }
 
-pub(super) fn node_stores<'a>(cluster: &'a Cluster<'_, Dynamo>) -> Vec<NodeStorageView<'a>> {
+pub(super) fn node_stores<'a>(cluster: &'a Cluster<'_, DynamoLab>) -> Vec<NodeStorageView<'a>> {
     let store = |(id, node, disk): (ActorId, Option<&'a Node>, &'a Durable)| NodeStorageView {
         id,
         durable: node.map_or(disk, Node::durable),
@@ -109,34 +104,34 @@ fn stored_keys(stores: &[NodeStorageView<'_>]) -> Vec<Key> {
 }
 
 /// Builds the view of the hash ring and its keys.
-pub(super) fn hash_ring_view(cluster: &Cluster<'_, Dynamo>, ring: &Ring) -> sim::view::HashRingView {
+pub(super) fn hash_ring_view(cluster: &Cluster<'_, DynamoLab>, ring: &Ring) -> sim::view::HashRingView {
     let stores = node_stores(cluster);
     build_ring_view(&stores, ring, cluster.settings.n, &stored_keys(&stores))
 }
 
-pub(super) fn state_strips(cluster: &Cluster<'_, Dynamo>) -> Vec<Strip> {
-    let (stores, ring) = (node_stores(cluster), ring_from_merged_views(cluster));
+pub(super) fn state_strips(cluster: &Cluster<'_, DynamoLab>) -> Vec<StatePanel> {
+    let (stores, ring) = (node_stores(cluster), merged_membership_ring(cluster));
     let (keys, replication_factor) = (stored_keys(&stores), cluster.settings.n);
     let keys_legend = "A bar separates siblings, and an arrow marks a hint for another node. Pale entries are deleted \
                   or not stored on that node. Entries are outlined where the replicas disagree.";
     let ring_legend = "Each token owns the arc that ends at it, and a key is stored on the next N nodes clockwise. \
                   Replicas that lack a key, and other nodes that hold it, are shown separately.";
     vec![
-        Strip {
+        StatePanel {
             title: "Keys",
             legend: keys_legend,
-            body: StripBody::Table(keys_table(&stores, &ring, replication_factor, &keys)),
+            body: StatePanelBody::Table(keys_table(&stores, &ring, replication_factor, &keys)),
         },
-        Strip {
+        StatePanel {
             title: "Ring",
             legend: ring_legend,
-            body: StripBody::Ring(build_ring_view(&stores, &ring, replication_factor, &keys)),
+            body: StatePanelBody::Ring(build_ring_view(&stores, &ring, replication_factor, &keys)),
         },
     ]
 }
 
 /// Returns the ring built from the merge of all nodes' views of the membership.
-pub(super) fn ring_from_merged_views(cluster: &Cluster<'_, Dynamo>) -> Ring {
+pub(super) fn merged_membership_ring(cluster: &Cluster<'_, DynamoLab>) -> Ring {
     let mut members = MembershipView::initial(cluster.settings.nodes);
     for (_, node, disk) in cluster.nodes_with_disks(Actor::node) {
         if let Some(view) = node.map(Node::members).or(disk.members.as_deref()) {
@@ -172,11 +167,11 @@ fn key_cell(durable: &Durable, key: &Key, is_replica: bool, disagree: bool) -> T
     let own = durable.entries.get(key);
     let hints: Vec<(ActorId, &Arc<Held>)> = durable.hints_for_key(key).collect();
     let mut text = own.map_or_else(String::new, |entry| entry.to_string());
-    let mut detail = own.map_or_else(String::new, |entry| format_versions_with_clocks(entry));
+    let mut detail = own.map_or_else(String::new, |entry| format_versions(entry));
     for (owner, entry) in &hints {
         let space = if text.is_empty() { "" } else { ", " };
         text.push_str(&format!("{space}{entry} → {owner}"));
-        detail.push_str(&format!("{space}hint for {owner}: {}", format_versions_with_clocks(entry)));
+        detail.push_str(&format!("{space}hint for {owner}: {}", format_versions(entry)));
     }
     let tone = match own {
         _ if !hints.is_empty() || (own.is_some() && !is_replica) => Emphasis::InTransition,
@@ -187,12 +182,12 @@ fn key_cell(durable: &Durable, key: &Key, is_replica: bool, disagree: bool) -> T
         None => Emphasis::Faint,
     };
     if text.is_empty() {
-        return TableEntry::new(if is_replica { "–" } else { "" }).with_emphasis(tone);
+        return TableEntry::new(if is_replica { "–" } else { "" }).emphasised(tone);
     }
     let version = own
         .or(hints.first().map(|(_, entry)| *entry))
         .map_or(0, |entry| entry.combined_clock().write_count());
-    TableEntry::new(text).with_emphasis(tone).with_version(version).with_tooltip(detail)
+    TableEntry::new(text).emphasised(tone).with_version(version).with_tooltip(detail)
 }
 
 fn build_ring_view(
@@ -202,7 +197,8 @@ fn build_ring_view(
     keys: &[Key],
 ) -> sim::view::HashRingView {
     let up = |node: ActorId| stores.iter().any(|store| store.id == node && store.is_up);
-    let points = ring.tokens().iter().map(|(at, actor)| RingToken { at: *at, actor: *actor, up: up(*actor) });
+    let points =
+        ring.tokens().iter().map(|(at, actor)| HashRingToken { at: *at, actor: *actor, up: up(*actor) });
     let of = |key: &Key| {
         let at = key_ring_position(key);
         let owners = ring.replicas_at(at, replication_factor);
@@ -212,7 +208,7 @@ fn build_ring_view(
             has_hint || has != owners.contains(&store.id)
         });
         let strays = strays.map(|store| store.id).collect();
-        RingKey { at, name: Arc::clone(key), owners, strays }
+        HashRingKey { at, name: Arc::clone(key), owners, strays }
     };
     sim::view::HashRingView { points: points.collect(), keys: keys.iter().map(of).collect() }
 }

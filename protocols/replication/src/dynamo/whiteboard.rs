@@ -1,12 +1,12 @@
 //! The lab's whiteboard: one key's versions on the nodes of its preference list, the requests for that key, and the hash ring.
 
-use super::fact::{Fact, ResponseVersionInfo};
+use super::fact::{Fact, ResponseVersion};
 use super::invariants::Invariant;
 use super::ring::key_ring_position;
 use super::store::Key;
 use super::version::{ConflictResolution, TOMBSTONE_TEXT, Version, VersionSet};
-use super::{Dynamo, client, view};
-use crate::whiteboard_helpers::{RequestTimeline, is_focused_on_violation, lookback_period};
+use super::{DynamoLab, client, view};
+use crate::whiteboard_helpers::{RequestTimeline, is_violation_focused, lookback_period};
 use sim::prelude::drawing::*;
 
 /// A clock that is this far behind the others is pointed out.
@@ -16,26 +16,26 @@ const MIN_NOTABLE_CLOCK_SKEW: Span = Span::millis(200);
 struct FocusedKey {
     key: Key,
     /// The node that has brought back an old version, and when.
-    resurrecting_node_and_time: Option<(ActorId, Time)>,
+    resurrected_by_and_at: Option<(ActorId, Time)>,
 }
 
-pub(super) fn draw(cluster: &Cluster<'_, Dynamo>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let has_background_load = cluster.settings.load != super::settings::Workload::Off;
+pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> Whiteboard {
+    let has_background_load = cluster.settings.load != super::settings::Workload::ManualOnly;
     let mut requests = RequestTimeline::new(past, has_background_load);
     let focus = find_resurrected_version(past, &mut requests).unwrap_or_else(|| {
-        let key = find_and_mark_lost_write(cluster, past, &mut requests)
+        let key = mark_lost_write(cluster, past, &mut requests)
             .or_else(|| Some(requests.mark_stale_read(Span::ZERO)?.key));
         // Under load the whiteboard stays on one key, instead of following the requests from key to key.
         let keys = || requests.operations.iter().map(|operation| operation.key.clone());
         let usual = if has_background_load { keys().min() } else { keys().next_back() };
         FocusedKey {
             key: key.or(usual).unwrap_or_else(|| client::DEFAULT_KEY.into()),
-            resurrecting_node_and_time: None,
+            resurrected_by_and_at: None,
         }
     });
     requests.operations.retain(|operation| operation.key == focus.key);
 
-    let ring = view::ring_from_merged_views(cluster);
+    let ring = view::merged_membership_ring(cluster);
     let owners = ring.replicas_at(key_ring_position(&focus.key), cluster.settings.n);
     let lanes = owners
         .iter()
@@ -51,36 +51,35 @@ pub(super) fn draw(cluster: &Cluster<'_, Dynamo>, past: &TraceSoFar<'_>) -> Whit
 }
 
 fn find_resurrected_version(past: &TraceSoFar<'_>, requests: &mut RequestTimeline) -> Option<FocusedKey> {
-    let at = past
-        .violation()
-        .filter(|_| is_focused_on_violation(past, Invariant::ReplacedVersionNeverReturns.name()))?
-        .at;
+    let at =
+        past.violation().filter(|_| is_violation_focused(past, Invariant::NoResurrectedVersion.name()))?.at;
     past.facts::<Fact>((at, at)).find_map(|(_, node, fact)| {
         let Fact::Stored { key, text } = fact else { return None };
-        requests.anomaly_note = Some(format!(
+        requests.anomaly_caption = Some(format!(
             "Old data came back: replica {node} stores “{text}” again, although it had seen that version deleted or \
              overwritten."
         ));
-        Some(FocusedKey { key: key.clone(), resurrecting_node_and_time: Some((node, at)) })
+        Some(FocusedKey { key: key.clone(), resurrected_by_and_at: Some((node, at)) })
     })
 }
 
 /// Marks the last write acknowledged before a durability violation that no node knows of, and returns its key.
-fn find_and_mark_lost_write(
-    cluster: &Cluster<'_, Dynamo>,
+fn mark_lost_write(
+    cluster: &Cluster<'_, DynamoLab>,
     past: &TraceSoFar<'_>,
     requests: &mut RequestTimeline,
 ) -> Option<Key> {
     let until =
-        past.violation().filter(|_| is_focused_on_violation(past, Invariant::AckedWriteSurvives.name()))?.at;
+        past.violation().filter(|_| is_violation_focused(past, Invariant::AckedWriteSurvives.name()))?.at;
     let conflicts = cluster.settings.conflicts;
     past.facts::<Fact>((lookback_period(past).0, until)).rev().find_map(|(at, client, fact)| {
-        let Fact::Answered { text, key, learned: ResponseVersionInfo::Wrote(dot), .. } = fact else {
+        let Fact::Answered { text, key, learned: ResponseVersion::Wrote(dot), .. } = fact else {
             return None;
         };
-        if view::node_stores(cluster).iter().any(|store| {
-            store.durable.entry_merged_with_hints(key, conflicts).combined_clock().contains(*dot)
-        }) {
+        if view::node_stores(cluster)
+            .iter()
+            .any(|store| store.durable.entry_with_hints(key, conflicts).combined_clock().contains(*dot))
+        {
             return None;
         }
         let reason = if conflicts == ConflictResolution::LastWriteWins {
@@ -88,7 +87,7 @@ fn find_and_mark_lost_write(
         } else {
             ""
         };
-        requests.anomaly_note =
+        requests.anomaly_caption =
             Some(format!("Lost write: {client}'s “{text}” was acknowledged, but no replica has it.{reason}"));
         requests.mark_lost_write(client, at);
         Some(key.clone())
@@ -96,7 +95,7 @@ fn find_and_mark_lost_write(
 }
 
 /// Draws the key's replicas, followed by the other nodes that hold a version of it.
-fn draw_versions_panel(cluster: &Cluster<'_, Dynamo>, owners: &[ActorId], focus: &FocusedKey) -> Panel {
+fn draw_versions_panel(cluster: &Cluster<'_, DynamoLab>, owners: &[ActorId], focus: &FocusedKey) -> Panel {
     let (settings, key) = (cluster.settings, &focus.key);
     let shows_timestamps = settings.conflicts != ConflictResolution::KeepSiblings;
     let heading = if shows_timestamps { "value, timestamp" } else { "value, vector clock" };
@@ -104,8 +103,7 @@ fn draw_versions_panel(cluster: &Cluster<'_, Dynamo>, owners: &[ActorId], focus:
     let others = stores.iter().map(|store| store.id).filter(|id| !owners.contains(id));
     for id in owners.iter().copied().chain(others) {
         let Some(store) = stores.iter().find(|it| it.id == id).map(|it| it.durable) else { continue };
-        let (entry, is_owner) =
-            (store.entry_merged_with_hints(key, settings.conflicts), owners.contains(&id));
+        let (entry, is_owner) = (store.entry_with_hints(key, settings.conflicts), owners.contains(&id));
         if entry.is_empty() && !is_owner {
             continue;
         }
@@ -118,10 +116,10 @@ fn draw_versions_panel(cluster: &Cluster<'_, Dynamo>, owners: &[ActorId], focus:
             _ => DiagramItem::new(&format!("{part} {id}"), ItemStyle::Plain),
         };
         let mut cell = entry_cell(&entry, shows_timestamps);
-        if focus.resurrecting_node_and_time.is_some_and(|(node, _)| node == id) && !entry.is_empty() {
+        if focus.resurrected_by_and_at.is_some_and(|(node, _)| node == id) && !entry.is_empty() {
             cell.style = ItemStyle::Violation;
         }
-        grid.push_row(head.select_on_click(id), [cell]);
+        grid.push_row(head.selecting(id), [cell]);
     }
     let mut panel = Panel::new(&format!("Versions of key “{key}”"), Diagram::Grid(grid));
     let (n, r, w) = (settings.n, settings.r, settings.w);
@@ -151,11 +149,11 @@ fn entry_cell(entry: &VersionSet, shows_timestamps: bool) -> DiagramItem {
             DiagramItem::new(&format!("{entry}\n{} siblings", siblings.len()), ItemStyle::InTransition)
         }
     };
-    item.tooltip(&super::message::format_versions_with_clocks(entry))
+    item.tooltip(&super::message::format_versions(entry))
 }
 
 /// The node whose wall clock is furthest behind the fastest one, if the difference is notable.
-fn node_with_slowest_clock(cluster: &Cluster<'_, Dynamo>) -> Option<ActorId> {
+fn node_with_slowest_clock(cluster: &Cluster<'_, DynamoLab>) -> Option<ActorId> {
     let clocks = cluster.clocks.iter().filter(|(id, _)| id.is_node());
     let times = clocks.map(|(id, clock)| (clock.wall_error_nanos(cluster.now), *id));
     let ((slowest, node), (fastest, _)) = (times.clone().min()?, times.max()?);
@@ -175,7 +173,7 @@ fn draw_replica_lane(
         let Fact::Stored { key, text } = fact else { continue };
         let item = match &**text {
             _ if *key != focus.key => continue,
-            _ if focus.resurrecting_node_and_time == Some((id, at)) => {
+            _ if focus.resurrected_by_and_at == Some((id, at)) => {
                 DiagramItem::new(&format!("{text} again"), ItemStyle::Violation)
             }
             _ if has_background_load => DiagramItem::new("", ItemStyle::Faint),

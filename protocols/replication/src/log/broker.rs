@@ -1,7 +1,7 @@
 //! A broker: its replicas of all partitions, its disk, and the metadata from the controller. For each partition it acts as the
 //! leader ([`super::leader`]) or as a follower ([`super::follower`]).
 
-use super::coordinator_state::{COORDINATOR_PARTITION, VolatileCoordinatorState};
+use super::coordinator_state::{COORDINATOR_PARTITION, VolatileCoordinator};
 use super::durable::{DiskRecord, Durable};
 use super::fact::Fact;
 use super::leader_state::LeaderState;
@@ -50,14 +50,14 @@ pub struct Broker {
     pub(super) incarnation: u32,
     pub(super) metadata: Arc<ClusterMetadata>,
     /// The current logs, including writes that are not yet durable.
-    state_including_unsynced: Durable,
+    working_state: Durable,
     pub(super) replica_by_partition: SortedMap<u16, PartitionReplica>,
     /// Pending fsyncs, each with its partition and the log end offset that it will make durable.
-    pending_syncs_with_partition_and_offset: VecDeque<(SyncId, u16, u64)>,
+    pending_syncs: VecDeque<(SyncId, u16, u64)>,
     /// The ID of the broker's latest fetch request.
     pub(super) last_fetch_id: u64,
     /// The coordinator's volatile state, used while this broker leads p0.
-    pub(super) volatile_coordinator_state: VolatileCoordinatorState,
+    pub(super) volatile_coordinator: VolatileCoordinator,
 }
 
 impl Broker {
@@ -80,11 +80,11 @@ impl Broker {
             id: context.me(),
             incarnation: recovery.starts,
             metadata: Arc::default(),
-            state_including_unsynced: durable.clone(),
+            working_state: durable.clone(),
             replica_by_partition: context.settings().stored_partition_numbers().map(replica).collect(),
-            pending_syncs_with_partition_and_offset: VecDeque::new(),
+            pending_syncs: VecDeque::new(),
             last_fetch_id: recovery.first_request_number(),
-            volatile_coordinator_state: VolatileCoordinatorState::default(),
+            volatile_coordinator: VolatileCoordinator::default(),
         };
         if recovery.starts == 0 {
             broker.on_metadata(ClusterMetadata::initial(context.settings()).into(), context);
@@ -145,16 +145,16 @@ impl Broker {
     // --- storage ---
 
     pub fn partition_log(&self, partition: u16) -> PartitionLog {
-        self.state_including_unsynced.partition_log(partition)
+        self.working_state.partition_log(partition)
     }
 
     pub(super) fn log_end_offset(&self, partition: u16) -> u64 {
-        self.state_including_unsynced.logs.get(&partition).map_or(0, |log| log.records.end_offset())
+        self.working_state.logs.get(&partition).map_or(0, |log| log.records.end_offset())
     }
 
     /// Writes to a partition's log and starts an fsync, unless the settings leave records in the page cache.
     pub(super) fn write_to_log(&mut self, partition: u16, write: DiskRecord, context: &mut Context<'_>) {
-        self.state_including_unsynced.apply(&write);
+        self.working_state.apply(&write);
         context.write(write);
         let end = self.log_end_offset(partition);
         if !context.settings().syncs_each_record() {
@@ -164,7 +164,7 @@ impl Broker {
             return;
         }
         let sync = context.sync();
-        self.pending_syncs_with_partition_and_offset.push_back((sync, partition, end));
+        self.pending_syncs.push_back((sync, partition, end));
     }
 
     /// Truncates a partition's log to `end_offset`. Pending fsyncs no longer make any later offset durable.
@@ -175,7 +175,7 @@ impl Broker {
         };
         replica.watermark = replica.watermark.min(end_offset);
         replica.durable = replica.durable.min(end_offset);
-        self.pending_syncs_with_partition_and_offset
+        self.pending_syncs
             .iter_mut()
             .filter(|(_, of, _)| *of == partition)
             .for_each(|(_, _, to)| *to = end_offset.min(*to));
@@ -186,7 +186,7 @@ impl Broker {
     fn on_synced(&mut self, completed_sync: SyncId, context: &mut Context<'_>) {
         let mut grown: Vec<u16> = Vec::new();
         while let Some((_, partition, end)) =
-            self.pending_syncs_with_partition_and_offset.pop_front_if(|(sync, ..)| *sync <= completed_sync)
+            self.pending_syncs.pop_front_if(|(sync, ..)| *sync <= completed_sync)
         {
             if let Some(replica) = self.replica_by_partition.get_mut(&partition) {
                 replica.durable = end;
@@ -194,16 +194,12 @@ impl Broker {
             grown.push(partition);
         }
         grown.dedup();
-        grown.into_iter().for_each(|partition| self.advance_watermark_and_respond(partition, context));
+        grown.into_iter().for_each(|partition| self.advance_watermark(partition, context));
     }
 
     /// Sends `message` once all pending fsyncs have completed.
     pub(super) fn send_after_sync(&self, to: ActorId, message: Message, context: &mut Context<'_>) {
-        context.send_when_synced(
-            self.pending_syncs_with_partition_and_offset.back().map(|(sync, ..)| *sync),
-            to,
-            message,
-        );
+        context.send_when_synced(self.pending_syncs.back().map(|(sync, ..)| *sync), to, message);
     }
 
     /// Saves the high watermarks to disk. This happens only periodically, so they are stale after a restart.
@@ -211,7 +207,7 @@ impl Broker {
         context.set_timer(Timer::CheckpointWatermarks, context.settings().checkpoint);
         for (partition, replica) in &self.replica_by_partition {
             let write = DiskRecord::Checkpoint { partition: *partition, watermark: replica.watermark };
-            self.state_including_unsynced.apply(&write);
+            self.working_state.apply(&write);
             context.write(write);
         }
         context.sync();
@@ -288,8 +284,7 @@ impl Broker {
     ) {
         let (end, epoch, role) =
             (self.log_end_offset(partition_number), partition.epoch, self.display_role());
-        let checkpoint =
-            self.state_including_unsynced.logs.get(&partition_number).map_or(0, |log| log.watermark);
+        let checkpoint = self.working_state.logs.get(&partition_number).map_or(0, |log| log.watermark);
         let Some(replica) = self.replica_by_partition.get_mut(&partition_number) else { return };
         if let PartitionRole::Leader(leader) = std::mem::take(&mut replica.role) {
             // The waiting producers' records may or may not survive. Only the new leader can tell.
@@ -300,7 +295,7 @@ impl Broker {
         }
         context.cancel_timer(Timer::Fetch(partition_number));
         if partition_number == COORDINATOR_PARTITION {
-            self.volatile_coordinator_state = VolatileCoordinatorState::default();
+            self.volatile_coordinator = VolatileCoordinator::default();
         }
         match partition.leader {
             Some(leader) if leader == self.id => {
@@ -312,7 +307,7 @@ impl Broker {
                 }
                 let watermark = replica.watermark;
                 context.report_fact(Fact::Leads { partition: partition_number, epoch, end, watermark, role });
-                self.advance_watermark_and_respond(partition_number, context);
+                self.advance_watermark(partition_number, context);
             }
             Some(leader) => {
                 replica.role = PartitionRole::Follower { leader, asked: 0, cut: false };

@@ -8,15 +8,15 @@
 //! coordinator.
 
 use super::coordinator::COORDINATOR_PARTITION;
-use super::fact::{ACKS_ZERO_PLACEHOLDER_RESPONSE, Fact, ObservedRecord, SentRecord};
+use super::fact::{ACKS_ZERO_RESPONSE, Fact, ObservedRecord, SentRecord};
 use super::message::{BrokerRequest, BrokerResponse, Message};
 use super::metadata::preferred_leader;
-use super::names::display_text_for_hashed;
+use super::names::current_wording;
 use super::records::ProducerSequence;
 use super::settings::{Acks, Settings};
 use super::{Context, KafkaLogLab, Timer};
 use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, UniqueValueGenerator, next_node, truncate_for_error};
+use sim::client::{Client, OpenRequest, Requests, UniqueValues, excerpt, next_node};
 use sim::kit::join_with;
 use sim::ordered::SortedMap;
 use sim::rand::RngExt;
@@ -33,7 +33,7 @@ const MAX_TRANSACTION_RECORDS: usize = 5;
 
 /// An operation that a command or the workload asks a client to perform.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Request {
+pub struct PartitionRequest {
     pub partition: u16,
     pub what: ClientOperation,
 }
@@ -74,7 +74,7 @@ struct OpenTransaction {
     /// The ID of the request that began the transaction.
     begin_request_id: u64,
     /// The partition and offset of each record acknowledged so far.
-    acked_partitions_and_offsets: Vec<(u16, u64)>,
+    acked_offsets: Vec<(u16, u64)>,
 }
 
 /// A client's state as a producer and as a reader.
@@ -86,31 +86,26 @@ pub struct ClientState {
     transactional_sequences: ProducerSequenceState,
     transaction: Option<OpenTransaction>,
     /// The ID and the partition of the pending request.
-    pending_request_id_and_partition: (u64, u16),
+    pending_id_and_partition: (u64, u16),
     pending_request: Option<BrokerRequest>,
     /// The broker for the next retry, if the latest error response determined one.
     retry_target: Option<ActorId>,
     /// The next offset to read in each partition.
     pub positions: SortedMap<u16, u64>,
-    value_generator: UniqueValueGenerator,
+    value_generator: UniqueValues,
 }
 
 impl ClientState {
     /// Makes `ask` the pending request, with a new ID, and returns the broker to send it to.
-    fn register_request_and_pick_broker(
-        &mut self,
-        partition: u16,
-        ask: BrokerRequest,
-        settings: &Settings,
-    ) -> ActorId {
-        (self.pending_request_id_and_partition, self.pending_request, self.retry_target) =
-            ((self.pending_request_id_and_partition.0 + 1, partition), Some(ask), None);
+    fn begin_request(&mut self, partition: u16, ask: BrokerRequest, settings: &Settings) -> ActorId {
+        (self.pending_id_and_partition, self.pending_request, self.retry_target) =
+            ((self.pending_id_and_partition.0 + 1, partition), Some(ask), None);
         let known = self.known_leader_by_partition.get(&partition).copied();
         known.unwrap_or_else(|| preferred_leader(partition, settings.brokers))
     }
 }
 
-impl Request {
+impl PartitionRequest {
     pub fn label(&self) -> String {
         match &self.what {
             ClientOperation::Send(value) => format!("send {value}"),
@@ -129,21 +124,21 @@ impl Request {
 
 impl Requests for ClientState {
     type Protocol = KafkaLogLab;
-    type Request = Request;
+    type Request = PartitionRequest;
 
     sim::default_pacing!(Timer, Settings);
 
-    fn read(verb: &str, arguments: &[Arc<str>]) -> Result<Request, String> {
+    fn read(verb: &str, arguments: &[Arc<str>]) -> Result<PartitionRequest, String> {
         parse_request(verb, arguments)
     }
 
     /// Picks a random request. Every record has a unique value, which makes histories easy to check.
-    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<Request> {
+    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<PartitionRequest> {
         let mut draw = context.new_rng();
         let settings = context.settings();
         let partition = draw.random_range(1..=u64::from(settings.partitions)) as u16;
         if draw.random_range(0..100) < settings.reads_share {
-            return Some(Request { partition, what: ClientOperation::Poll(None) });
+            return Some(PartitionRequest { partition, what: ClientOperation::Poll(None) });
         }
         let transacts = settings.acks == Acks::All && draw.random_range(0..100) < settings.transactions;
         let mut value = || client.memory.value_generator.next_value(context.me(), settings.clients);
@@ -152,10 +147,10 @@ impl Requests for ClientState {
         } else {
             ClientOperation::Send(value())
         };
-        Some(Request { partition, what: operation })
+        Some(PartitionRequest { partition, what: operation })
     }
 
-    fn begin(&mut self, request: &Request, context: &mut Context<'_>) -> (OperationId, ActorId) {
+    fn begin(&mut self, request: &PartitionRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let (partition, acks) = (request.partition, context.settings().acks);
         let key = format!("p{partition}");
         match &request.what {
@@ -167,7 +162,7 @@ impl Requests for ClientState {
                 let ask = BrokerRequest::Send { value: Arc::clone(value), sequence, acks };
                 let id =
                     context.invoke_operation("send", &key, [Value::Text(Arc::clone(value))], ask.label());
-                (id, self.register_request_and_pick_broker(partition, ask, context.settings()))
+                (id, self.begin_request(partition, ask, context.settings()))
             }
             ClientOperation::Poll(offset) => {
                 let offset = offset.or(self.positions.get(&partition).copied()).unwrap_or(0);
@@ -176,28 +171,28 @@ impl Requests for ClientState {
                     "poll",
                     &key,
                     [Value::from(offset)],
-                    display_text_for_hashed(&ask.label()).into_owned(),
+                    current_wording(&ask.label()).into_owned(),
                 );
-                (id, self.register_request_and_pick_broker(partition, ask, context.settings()))
+                (id, self.begin_request(partition, ask, context.settings()))
             }
             ClientOperation::Transact(values) => {
                 let partitions = context.settings().partitions;
                 let steps = values.iter().enumerate().map(|(at, value)| {
-                    send_step_for_history(
+                    history_send_step(
                         request.partition_for_record(at, partitions),
                         Value::Text(Arc::clone(value)),
                     )
                 });
-                let label = display_text_for_hashed(&request.label()).into_owned();
+                let label = current_wording(&request.label()).into_owned();
                 let id = context.invoke_operation("txn", "", [Value::List(steps.collect())], label);
-                let node = self.register_request_and_pick_broker(
+                let node = self.begin_request(
                     COORDINATOR_PARTITION,
                     BrokerRequest::BeginTransaction,
                     context.settings(),
                 );
                 self.transaction = Some(OpenTransaction {
-                    begin_request_id: self.pending_request_id_and_partition.0,
-                    acked_partitions_and_offsets: Vec::new(),
+                    begin_request_id: self.pending_id_and_partition.0,
+                    acked_offsets: Vec::new(),
                 });
                 (id, node)
             }
@@ -206,12 +201,11 @@ impl Requests for ClientState {
 
     fn send(
         &mut self,
-        pending: &mut OpenRequest<Request>,
+        pending: &mut OpenRequest<PartitionRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
-        let (ask, (number, partition)) =
-            (self.pending_request.clone()?, self.pending_request_id_and_partition);
+        let (ask, (request_id, partition)) = (self.pending_request.clone()?, self.pending_id_and_partition);
         let text = ask.label().into();
         if is_retry {
             let next = next_node(pending.node, context.settings().brokers);
@@ -220,23 +214,23 @@ impl Requests for ClientState {
         } else {
             let transaction = self.transaction.as_ref().map(|transaction| transaction.begin_request_id);
             let sends =
-                matches!(ask, BrokerRequest::Send { .. }).then_some(SentRecord { number, transaction });
+                matches!(ask, BrokerRequest::Send { .. }).then_some(SentRecord { request_id, transaction });
             context.report_fact(Fact::Asked { text, node: pending.node, sends });
         }
         if let BrokerRequest::Send { value, sequence, .. } = &ask {
             context.rule("send", || {
                 let verb = if is_retry { "resends" } else { "sends" };
-                let number = sequence
+                let request_id = sequence
                     .map_or("no sequence number".to_owned(), |it| format!("sequence number {}", it.number));
-                format!("{verb} {value} to {} with {number}", pending.node)
+                format!("{verb} {value} to {} with {request_id}", pending.node)
             });
         }
-        context.send(pending.node, Message::Request { number, partition, ask });
+        context.send(pending.node, Message::Request { number: request_id, partition, ask });
         Some(context.settings().timeout)
     }
 
     /// Abandons a request. Its record may already be in the log, or still be in flight.
-    fn gave_up(&mut self, pending: &OpenRequest<Request>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &OpenRequest<PartitionRequest>, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.label().into() });
         if matches!(pending.request.what, ClientOperation::Send(_)) {
             // The sequence may now have a gap, so bump the producer epoch.
@@ -247,7 +241,7 @@ impl Requests for ClientState {
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Reply { number, answer } = message else { return };
-        if client.open_request().is_none() || number != client.memory.pending_request_id_and_partition.0 {
+        if client.open_request().is_none() || number != client.memory.pending_id_and_partition.0 {
             return context.note_decision(|| format!("ignores a late response to request {number}"));
         }
         match answer {
@@ -257,18 +251,18 @@ impl Requests for ClientState {
                     epoch: client.memory.transactional_sequences.producer_epoch,
                     commit: false,
                 };
-                send_next_transaction_request(client, COORDINATOR_PARTITION, ask, context);
+                send_transaction_step(client, COORDINATOR_PARTITION, ask, context);
             }
             BrokerResponse::NotLeader { .. }
             | BrokerResponse::NotEnoughReplicas
             | BrokerResponse::OutOfOrderSequence
-            | BrokerResponse::PreviousTransactionPending => {
+            | BrokerResponse::TransactionPending => {
                 on_error_response(client, from, &answer, context);
             }
             answer if client.memory.transaction.is_some() => {
                 on_transaction_response(client, from, &answer, context)
             }
-            answer => on_send_or_poll_response(client, from, answer, context),
+            answer => on_record_response(client, from, answer, context),
         }
     }
 }
@@ -286,7 +280,7 @@ fn on_error_response(
     let memory = &mut client.memory;
     memory.retry_target = match answer {
         BrokerResponse::NotLeader { leader } => leader.filter(|leader| *leader != from),
-        BrokerResponse::NotEnoughReplicas | BrokerResponse::PreviousTransactionPending => Some(from),
+        BrokerResponse::NotEnoughReplicas | BrokerResponse::TransactionPending => Some(from),
         // This broker lacks earlier records, so it may have been deposed. Only its successor knows whether this record was
         // appended.
         _ => None,
@@ -295,17 +289,17 @@ fn on_error_response(
     context.set_timer(Timer::Retry, if elsewhere { Span::millis(2) } else { context.settings().fetch });
 }
 
-fn on_send_or_poll_response(
+fn on_record_response(
     client: &mut Client<ClientState>,
-    from: ActorId,
+    poll_start_offset: ActorId,
     answer: BrokerResponse,
     context: &mut Context<'_>,
 ) {
     let Some(pending) = client.open_request().cloned() else { return };
     let (text, answer_label) = (pending.request.label().into(), answer.label().into());
     let memory = &mut client.memory;
-    let (number, partition) = memory.pending_request_id_and_partition;
-    memory.known_leader_by_partition.insert(partition, from);
+    let (number, partition) = memory.pending_id_and_partition;
+    memory.known_leader_by_partition.insert(partition, poll_start_offset);
     let (me, mut learned) = (context.me(), None);
     let outcome = if matches!(answer, BrokerResponse::NoSuch { .. }) {
         OperationOutcome::Failed
@@ -315,25 +309,36 @@ fn on_send_or_poll_response(
     let output: Vec<Value> = match answer {
         BrokerResponse::Stored { offset } => {
             *memory.non_transactional_sequences.next_sequence_by_partition.entry(partition).or_default() += 1;
-            learned =
-                Some(ObservedRecord { partition, from: offset, offset, by: (me, number), stored: true });
+            learned = Some(ObservedRecord {
+                partition,
+                poll_start_offset: offset,
+                offset,
+                producer_and_request: (me, number),
+                is_produce_ack: true,
+            });
             vec![offset.into()]
         }
-        BrokerResponse::Found { offset, value, by } => {
+        BrokerResponse::Found { offset, value, by: producer_and_request } => {
             memory.positions.insert(partition, offset + 1);
-            let from = if let Some(BrokerRequest::Poll { offset, .. }) = memory.pending_request {
+            let poll_start_offset = if let Some(BrokerRequest::Poll { offset, .. }) = memory.pending_request {
                 offset
             } else {
                 offset
             };
-            learned = Some(ObservedRecord { partition, from, offset, by, stored: false });
+            learned = Some(ObservedRecord {
+                partition,
+                poll_start_offset,
+                offset,
+                producer_and_request,
+                is_produce_ack: false,
+            });
             vec![Value::Text(value), offset.into()]
         }
         // An empty poll proves nothing, because the leader may not yet know that a record is committed.
         _ => Vec::new(),
     };
-    context.report_fact(Fact::Answered { text, answer: answer_label, node: from, learned });
-    client.record_response_and_finish_request(pending.id, outcome, output, from, context);
+    context.report_fact(Fact::Answered { text, answer: answer_label, node: poll_start_offset, learned });
+    client.complete_request(pending.id, outcome, output, poll_start_offset, context);
 }
 
 /// Handles the response to one step of the open transaction, and sends the next step or completes the operation.
@@ -347,34 +352,32 @@ fn on_transaction_response(
     let ClientOperation::Transact(values) = &pending.request.what else { return };
     let partitions = context.settings().partitions;
     let memory = &mut client.memory;
-    let (number, partition) = memory.pending_request_id_and_partition;
+    let (number, partition) = memory.pending_id_and_partition;
     memory.known_leader_by_partition.insert(partition, from);
     let Some(transaction) = &mut memory.transaction else { return };
     match *answer {
         BrokerResponse::Begun { epoch } => memory.transactional_sequences.set_epoch(epoch),
         BrokerResponse::Stored { offset } => {
             *memory.transactional_sequences.next_sequence_by_partition.entry(partition).or_default() += 1;
-            transaction.acked_partitions_and_offsets.push((partition, offset));
+            transaction.acked_offsets.push((partition, offset));
             let learned = Some(ObservedRecord {
                 partition,
-                from: offset,
+                poll_start_offset: offset,
                 offset,
-                by: (context.me(), number),
-                stored: true,
+                producer_and_request: (context.me(), number),
+                is_produce_ack: true,
             });
             let text = memory.pending_request.as_ref().map(sim::Message::label).unwrap_or_default().into();
             context.report_fact(Fact::Answered { text, answer: answer.label().into(), node: from, learned });
         }
         _ => {
             let committed = matches!(answer, BrokerResponse::Ended { committed: true });
-            let places = values.iter().zip(&transaction.acked_partitions_and_offsets).map(
-                |(value, (partition, offset))| {
-                    send_step_for_history(
-                        *partition,
-                        Value::List([Value::from(*offset), Value::Text(Arc::clone(value))].into()),
-                    )
-                },
-            );
+            let places = values.iter().zip(&transaction.acked_offsets).map(|(value, (partition, offset))| {
+                history_send_step(
+                    *partition,
+                    Value::List([Value::from(*offset), Value::Text(Arc::clone(value))].into()),
+                )
+            });
             let outcome = if committed { OperationOutcome::Ok } else { OperationOutcome::Failed };
             let output = committed.then(|| Value::List(places.collect()));
             let (text, answer_label) = (pending.request.label().into(), answer.label().into());
@@ -387,11 +390,10 @@ fn on_transaction_response(
                 committed,
             });
             memory.transaction = None;
-            return client.record_response_and_finish_request(pending.id, outcome, output, from, context);
+            return client.complete_request(pending.id, outcome, output, from, context);
         }
     }
-    let sent =
-        memory.transaction.as_ref().map_or(0, |transaction| transaction.acked_partitions_and_offsets.len());
+    let sent = memory.transaction.as_ref().map_or(0, |transaction| transaction.acked_offsets.len());
     let epoch = memory.transactional_sequences.producer_epoch;
     let (partition, ask) = match values.get(sent) {
         Some(value) => {
@@ -401,22 +403,22 @@ fn on_transaction_response(
         }
         None => (COORDINATOR_PARTITION, BrokerRequest::End { epoch, commit: true }),
     };
-    send_next_transaction_request(client, partition, ask, context);
+    send_transaction_step(client, partition, ask, context);
 }
 
 /// Sends the next request of the current operation.
-fn send_next_transaction_request(
+fn send_transaction_step(
     client: &mut Client<ClientState>,
     partition: u16,
     ask: BrokerRequest,
     context: &mut Context<'_>,
 ) {
-    let node = client.memory.register_request_and_pick_broker(partition, ask, context.settings());
+    let node = client.memory.begin_request(partition, ask, context.settings());
     client.redirect(node, context);
 }
 
 /// Builds one step of a transaction in Jepsen's history format: `[send p1 milk]`.
-fn send_step_for_history(partition: u16, sent: Value) -> Value {
+fn history_send_step(partition: u16, sent: Value) -> Value {
     Value::List([Value::from("send"), Value::from(&*format!("p{partition}")), sent].into())
 }
 
@@ -429,22 +431,16 @@ pub(super) fn complete_acks_zero_sends(client: &mut Client<ClientState>, context
         let text = pending.request.label().into();
         context.report_fact(Fact::Answered {
             text,
-            answer: ACKS_ZERO_PLACEHOLDER_RESPONSE.into(),
+            answer: ACKS_ZERO_RESPONSE.into(),
             node: pending.node,
             learned: None,
         });
-        client.record_response_and_finish_request(
-            pending.id,
-            OperationOutcome::Ok,
-            None,
-            pending.node,
-            context,
-        );
+        client.complete_request(pending.id, OperationOutcome::Ok, None, pending.node, context);
     }
 }
 
 /// Parses a command's arguments, such as `milk`, `milk to p2`, `milk tea`, `3`, `3 of p2` or `p2`.
-fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<Request, String> {
+fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<PartitionRequest, String> {
     let arguments: Vec<&str> =
         arguments.iter().map(|word| &**word).filter(|word| !matches!(*word, "to" | "of" | "at")).collect();
     let (rest, partition) = match arguments[..] {
@@ -470,12 +466,8 @@ fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<Request, String> 
         }
         (_, []) => ClientOperation::Poll(None),
         (_, [word]) => {
-            let invalid = || {
-                format!(
-                    "“{}” is not a valid offset; use a whole number such as 0 or 1",
-                    truncate_for_error(word)
-                )
-            };
+            let invalid =
+                || format!("“{}” is not a valid offset; use a whole number such as 0 or 1", excerpt(word));
             ClientOperation::Poll(Some(
                 word.parse::<u64>().ok().filter(|offset| *offset < 1 << 40).ok_or_else(invalid)?,
             ))
@@ -485,7 +477,7 @@ fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<Request, String> 
                 .to_owned(),
         ),
     };
-    Ok(Request { partition, what: operation })
+    Ok(PartitionRequest { partition, what: operation })
 }
 
 fn is_partition_name(word: &str) -> bool {
@@ -494,12 +486,8 @@ fn is_partition_name(word: &str) -> bool {
 
 fn parse_partition(word: &str) -> Result<u16, String> {
     let number = word.strip_prefix('p').and_then(|number| number.parse::<u16>().ok());
-    let wrong = || {
-        format!(
-            "there is no partition “{}”; partitions are named p1 to p{MAX_PARTITIONS}",
-            truncate_for_error(word)
-        )
-    };
+    let wrong =
+        || format!("there is no partition “{}”; partitions are named p1 to p{MAX_PARTITIONS}", excerpt(word));
     number.filter(|number| (1..=MAX_PARTITIONS).contains(number)).ok_or_else(wrong)
 }
 
@@ -525,7 +513,7 @@ crate::deprecated::aliases!(log::client);
 mod tests {
     use super::*;
 
-    fn request(verb: &str, words: &str) -> Result<Request, String> {
+    fn request(verb: &str, words: &str) -> Result<PartitionRequest, String> {
         parse_request(verb, &words.split_whitespace().map(Into::into).collect::<Vec<_>>())
     }
 
@@ -545,7 +533,7 @@ mod tests {
                 ClientOperation::Transact(["milk".into(), "tea".into()].into()),
             ),
         ] {
-            assert_eq!(request(verb, words), Ok(Request { partition, what }), "{verb} {words}");
+            assert_eq!(request(verb, words), Ok(PartitionRequest { partition, what }), "{verb} {words}");
         }
     }
 

@@ -10,7 +10,7 @@ use super::metadata::preferred_leader;
 use super::{Context, Event, Timer};
 use serde::Serialize;
 use sim::client::next_node;
-use sim::kit::strip_incarnation_bits;
+use sim::kit::strip_incarnation;
 use sim::ordered::SortedMap;
 use sim::{ActorId, RecoveryInfo, Span};
 use std::sync::Arc;
@@ -29,7 +29,7 @@ pub struct ConsumerPartitionProgress {
 struct PendingRequest {
     request_id: u64,
     /// The partition whose leader receives the request.
-    target_leader_partition: u16,
+    routing_partition: u16,
     request: BrokerRequest,
     /// True if the broker redirected the request to another broker.
     was_redirected: bool,
@@ -42,7 +42,7 @@ pub struct Consumer {
     /// The ID of the consumer's latest request.
     last_request_id: u64,
     /// Pending requests, by the partition that they concern. A JoinGroup request is stored under p0.
-    pending_request_by_partition: SortedMap<u16, PendingRequest>,
+    pending_requests: SortedMap<u16, PendingRequest>,
     /// The group generation that the consumer belongs to, or 0 before it has joined.
     pub generation: u64,
     /// True if the consumer will rejoin the group once it has no record in progress.
@@ -68,9 +68,7 @@ impl Consumer {
                 self.on_response(from, number, answer, context);
             }
             Event::Timer(Timer::Heartbeat) => self.send_heartbeat(context),
-            Event::Timer(Timer::Ask(subject_partition)) => {
-                self.retry_pending_request(subject_partition, context)
-            }
+            Event::Timer(Timer::Ask(subject_partition)) => self.retry_request(subject_partition, context),
             Event::Timer(Timer::Work(partition)) => self.on_record_processed(partition, context),
             _ => {}
         }
@@ -80,16 +78,16 @@ impl Consumer {
 
     fn start_request(&mut self, subject_partition: u16, request: BrokerRequest, context: &mut Context<'_>) {
         self.last_request_id += 1;
-        let target_leader_partition = if matches!(request, BrokerRequest::Poll { .. }) {
+        let routing_partition = if matches!(request, BrokerRequest::Poll { .. }) {
             subject_partition
         } else {
             COORDINATOR_PARTITION
         };
-        self.pending_request_by_partition.insert(
+        self.pending_requests.insert(
             subject_partition,
             PendingRequest {
                 request_id: self.last_request_id,
-                target_leader_partition,
+                routing_partition,
                 request,
                 was_redirected: false,
             },
@@ -98,14 +96,14 @@ impl Consumer {
     }
 
     fn send_pending_request(&self, subject_partition: u16, context: &mut Context<'_>) {
-        let Some(PendingRequest { request_id, target_leader_partition, request, .. }) =
-            self.pending_request_by_partition.get(&subject_partition).cloned()
+        let Some(PendingRequest { request_id, routing_partition, request, .. }) =
+            self.pending_requests.get(&subject_partition).cloned()
         else {
             return;
         };
         context.send(
-            self.presumed_leader(target_leader_partition, context),
-            Message::Request { number: request_id, partition: target_leader_partition, ask: request },
+            self.presumed_leader(routing_partition, context),
+            Message::Request { number: request_id, partition: routing_partition, ask: request },
         );
         context.set_timer(Timer::Ask(subject_partition), context.settings().timeout);
     }
@@ -116,9 +114,9 @@ impl Consumer {
     }
 
     /// Resends a request after a redirect, or to the next broker after a timeout.
-    fn retry_pending_request(&mut self, subject_partition: u16, context: &mut Context<'_>) {
-        let Some(open) = self.pending_request_by_partition.get_mut(&subject_partition) else { return };
-        let partition = open.target_leader_partition;
+    fn retry_request(&mut self, subject_partition: u16, context: &mut Context<'_>) {
+        let Some(open) = self.pending_requests.get_mut(&subject_partition) else { return };
+        let partition = open.routing_partition;
         if !std::mem::take(&mut open.was_redirected) {
             self.guess_next_broker_as_leader(partition, context);
         }
@@ -136,7 +134,7 @@ impl Consumer {
     fn send_heartbeat(&mut self, context: &mut Context<'_>) {
         let Span(heartbeat) = context.settings().heartbeat;
         context.set_timer(Timer::Heartbeat, Span(heartbeat));
-        if self.generation == 0 || self.pending_request_by_partition.contains_key(&COORDINATOR_PARTITION) {
+        if self.generation == 0 || self.pending_requests.contains_key(&COORDINATOR_PARTITION) {
             return;
         }
         self.unanswered_heartbeat_count += 1;
@@ -161,13 +159,13 @@ impl Consumer {
         context: &mut Context<'_>,
     ) {
         let subject_partition = self
-            .pending_request_by_partition
+            .pending_requests
             .iter()
             .find(|(_, open)| open.request_id == request_id)
             .map(|(subject_partition, _)| *subject_partition);
         match (answer, subject_partition) {
-            (BrokerResponse::NothingNew, Some(partition)) => self.poll_partition(partition, context),
-            (BrokerResponse::NothingNew, None) => self.unanswered_heartbeat_count = 0,
+            (BrokerResponse::NoChanges, Some(partition)) => self.poll_partition(partition, context),
+            (BrokerResponse::NoChanges, None) => self.unanswered_heartbeat_count = 0,
             (BrokerResponse::Over { generation }, subject_partition) => {
                 // The record in progress now belongs to another consumer.
                 if let Some(partition) = subject_partition {
@@ -182,13 +180,13 @@ impl Consumer {
                 self.known_leader_by_partition.insert(COORDINATOR_PARTITION, leader);
             }
             (BrokerResponse::NotLeader { leader }, Some(subject_partition)) => {
-                let Some(open) = self.pending_request_by_partition.get_mut(&subject_partition) else {
+                let Some(open) = self.pending_requests.get_mut(&subject_partition) else {
                     return;
                 };
                 let mut wait = context.settings().fetch;
                 if let Some(other) = leader.filter(|leader| *leader != from) {
                     (open.was_redirected, wait) = (true, Span::millis(2));
-                    self.known_leader_by_partition.insert(open.target_leader_partition, other);
+                    self.known_leader_by_partition.insert(open.routing_partition, other);
                 }
                 context.set_timer(Timer::Ask(subject_partition), wait);
             }
@@ -223,18 +221,18 @@ impl Consumer {
                 context.note_decision(|| {
                     format!(
                         "will retry request {}, because too few replicas are in sync",
-                        strip_incarnation_bits(request_id)
+                        strip_incarnation(request_id)
                     )
                 });
             }
             _ => context.note_decision(|| {
-                format!("ignores a late response to request {}", strip_incarnation_bits(request_id))
+                format!("ignores a late response to request {}", strip_incarnation(request_id))
             }),
         }
     }
 
     fn clear_request(&mut self, subject_partition: u16, context: &mut Context<'_>) {
-        self.pending_request_by_partition.remove(&subject_partition);
+        self.pending_requests.remove(&subject_partition);
         context.cancel_timer(Timer::Ask(subject_partition));
     }
 
@@ -276,7 +274,7 @@ impl Consumer {
     fn join_group_when_idle(&mut self, context: &mut Context<'_>) {
         if self.must_rejoin_group
             && self.tasks.is_empty()
-            && !self.pending_request_by_partition.contains_key(&COORDINATOR_PARTITION)
+            && !self.pending_requests.contains_key(&COORDINATOR_PARTITION)
         {
             context.rule("rejoin", || format!("asks to rejoin the group, because generation {} is ending and it has no record in progress", self.generation));
             self.start_request(COORDINATOR_PARTITION, BrokerRequest::JoinGroup, context);

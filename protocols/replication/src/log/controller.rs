@@ -7,7 +7,7 @@ use super::message::Message;
 use super::metadata::{BrokerRegistration, ClusterMetadata};
 use super::{Context, Event, Timer};
 use serde::Serialize;
-use sim::kit::{UnsyncedWrites, join_with_and};
+use sim::kit::{UnsyncedWrites, join_and};
 use sim::ordered::SortedMap;
 use sim::{ActorId, Time};
 use std::sync::Arc;
@@ -17,7 +17,7 @@ pub struct Controller {
     metadata: Arc<ClusterMetadata>,
     unsynced_writes: UnsyncedWrites,
     /// When each broker's latest heartbeat arrived, on the controller's clock.
-    last_heartbeat_time_by_broker: SortedMap<ActorId, Time>,
+    last_heartbeat_times: SortedMap<ActorId, Time>,
     /// When the controller last broadcast the metadata.
     last_broadcast_at: Time,
 }
@@ -28,13 +28,13 @@ impl Controller {
         let metadata =
             durable.map.clone().unwrap_or_else(|| ClusterMetadata::initial(context.settings()).into());
         let now = context.monotonic_time();
-        let last_heartbeat_time_by_broker = metadata.brokers.keys().map(|broker| (*broker, now)).collect();
+        let last_heartbeat_times = metadata.brokers.keys().map(|broker| (*broker, now)).collect();
         context.report_fact(Fact::ControllerStarted);
         context.set_timer(Timer::CheckBrokerSessions, context.settings().heartbeat);
         Self {
             metadata,
             unsynced_writes: UnsyncedWrites::default(),
-            last_heartbeat_time_by_broker,
+            last_heartbeat_times,
             last_broadcast_at: Time::ZERO,
         }
     }
@@ -51,7 +51,7 @@ impl Controller {
             Event::Message { from, message: Message::Propose { partition, version, in_sync } } => {
                 let mut metadata = ClusterMetadata::clone(&self.metadata);
                 if metadata.apply_isr_proposal(from, partition, version, &in_sync) {
-                    self.elect_leaders_and_publish_metadata(metadata, context);
+                    self.elect_and_publish(metadata, context);
                 } else {
                     context.rule("isr", || {
                         format!(
@@ -83,7 +83,7 @@ impl Controller {
         }
         let mut metadata = ClusterMetadata::clone(&self.metadata);
         metadata.elect_preferred_leader(broker);
-        self.elect_leaders_and_publish_metadata(metadata, context);
+        self.elect_and_publish(metadata, context);
     }
 
     /// Handles a broker's heartbeat. A restarted broker has lost its leader state, so it is fenced first, which makes the next
@@ -100,7 +100,7 @@ impl Controller {
             return context
                 .note_decision(|| format!("ignores a heartbeat that {from} sent before it restarted"));
         }
-        self.last_heartbeat_time_by_broker.insert(from, context.monotonic_time());
+        self.last_heartbeat_times.insert(from, context.monotonic_time());
         if incarnation > known.life || known.fenced {
             let mut metadata = ClusterMetadata::clone(&self.metadata);
             if incarnation > known.life {
@@ -108,7 +108,7 @@ impl Controller {
             }
             metadata.brokers.insert(from, BrokerRegistration { life: incarnation, fenced: false });
             context.report_fact(Fact::Registered { node: from });
-            self.elect_leaders_and_publish_metadata(metadata, context);
+            self.elect_and_publish(metadata, context);
         } else if metadata_version < self.metadata.version
             && context.monotonic_time().since(self.last_broadcast_at) > context.settings().heartbeat * 2
         {
@@ -120,22 +120,18 @@ impl Controller {
     fn fence_expired_brokers(&mut self, context: &mut Context<'_>) {
         let (now, session) = (context.monotonic_time(), context.settings().session);
         let mut metadata = ClusterMetadata::clone(&self.metadata);
-        for (broker, last_heartbeat) in &self.last_heartbeat_time_by_broker {
+        for (broker, last_heartbeat) in &self.last_heartbeat_times {
             if now.since(*last_heartbeat) > session && metadata.is_live(*broker) {
                 context.report_fact(Fact::Fenced { node: *broker });
                 context.rule("elect", || format!("treats {broker} as failed, because it has been silent for longer than the session timeout of {session}"));
                 metadata.fence_broker(*broker);
             }
         }
-        self.elect_leaders_and_publish_metadata(metadata, context);
+        self.elect_and_publish(metadata, context);
     }
 
     /// Elects leaders for leaderless partitions, persists the new metadata, and broadcasts it once it is durable.
-    fn elect_leaders_and_publish_metadata(
-        &mut self,
-        mut metadata: ClusterMetadata,
-        context: &mut Context<'_>,
-    ) {
+    fn elect_and_publish(&mut self, mut metadata: ClusterMetadata, context: &mut Context<'_>) {
         metadata.elect_missing_leaders(context.settings().potholes.unclean_election);
         if metadata == *self.metadata {
             return;
@@ -156,7 +152,7 @@ impl Controller {
                         let reason = if clean { "because it is in" } else { "although it is not in" };
                         format!(
                             "elects {leader} to lead p{number}, {reason} the ISR ({})",
-                            join_with_and(old.in_sync.iter())
+                            join_and(old.in_sync.iter())
                         )
                     });
                 }
@@ -165,7 +161,7 @@ impl Controller {
                     context.rule("elect", || {
                         format!(
                             "leaves p{number} offline, because no broker in its ISR ({}) is live",
-                            join_with_and(new.in_sync.iter())
+                            join_and(new.in_sync.iter())
                         )
                     });
                 }
@@ -182,7 +178,7 @@ impl Controller {
     }
 
     fn send_metadata(&self, broker: ActorId, context: &mut Context<'_>) {
-        self.unsynced_writes.send_when_durable(broker, Message::Map(Arc::clone(&self.metadata)), context);
+        self.unsynced_writes.send_after_sync(broker, Message::Map(Arc::clone(&self.metadata)), context);
     }
 }
 

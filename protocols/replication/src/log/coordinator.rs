@@ -5,18 +5,16 @@
 
 use super::Context;
 use super::broker::Broker;
-use super::leader::{DeferredRequest, DeferredResponseKind};
+use super::leader::{DeferredKind, DeferredRequest};
 use super::message::BrokerResponse;
 use super::records::{PartitionLog, RecordContent};
 use crate::caller::Caller;
 use sim::kit::join_or;
 use std::sync::Arc;
 
-pub use super::coordinator_state::{
-    COORDINATOR_PARTITION, DurableCoordinatorState, VolatileCoordinatorState,
-};
+pub use super::coordinator_state::{COORDINATOR_PARTITION, CoordinatorSnapshot, VolatileCoordinator};
 
-impl DurableCoordinatorState {
+impl CoordinatorSnapshot {
     /// Returns the state in the last record before offset `end_offset`, or the default state if there is none.
     pub fn latest_before_offset(records: &PartitionLog, end_offset: u64) -> Arc<Self> {
         let newest = end_offset.checked_sub(1).and_then(|last| records.get(last));
@@ -44,17 +42,17 @@ impl DurableCoordinatorState {
 
 impl Broker {
     /// Returns the latest coordinator state, which may not be committed yet.
-    pub(super) fn coordinator_state(&self) -> Arc<DurableCoordinatorState> {
-        DurableCoordinatorState::latest_before_offset(
+    pub(super) fn coordinator_state(&self) -> Arc<CoordinatorSnapshot> {
+        CoordinatorSnapshot::latest_before_offset(
             &self.partition_log(COORDINATOR_PARTITION),
             self.log_end_offset(COORDINATOR_PARTITION),
         )
     }
 
     /// Appends `state` to the coordinator's log. Returns false, without appending, if too few replicas are in sync.
-    pub(super) fn try_persist_coordinator_state(
+    pub(super) fn try_persist_state(
         &mut self,
-        state: DurableCoordinatorState,
+        state: CoordinatorSnapshot,
         context: &mut Context<'_>,
     ) -> bool {
         if self.is_below_min_insync(COORDINATOR_PARTITION, context) {
@@ -92,10 +90,10 @@ impl Broker {
                 client,
                 number: request_id,
                 upto,
-                wants: DeferredResponseKind::Answer(answer),
+                wants: DeferredKind::Answer(answer),
             });
         }
-        self.advance_watermark_and_respond(COORDINATOR_PARTITION, context);
+        self.advance_watermark(COORDINATOR_PARTITION, context);
     }
 }
 

@@ -9,7 +9,7 @@ pub const COORDINATOR_PARTITION: u16 = 0;
 
 /// The coordinator's replicated state. Each record in its log is a complete snapshot of it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct DurableCoordinatorState {
+pub struct CoordinatorSnapshot {
     pub group: ConsumerGroup,
     /// Each producer's latest transaction.
     pub transactions: SortedMap<ActorId, Transaction>,
@@ -17,7 +17,7 @@ pub struct DurableCoordinatorState {
 
 /// The coordinator's volatile state, which is reset when the leader of p0 changes.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct VolatileCoordinatorState {
+pub struct VolatileCoordinator {
     pub members: MemberSessions,
     /// The progress of transaction markers and timeouts.
     pub marking: TransactionMarkerProgress,
@@ -51,7 +51,7 @@ pub struct Transaction {
     pub(super) begin_request_id: u64,
     pub epoch: u64,
     /// The producer epoch of the producer's next transaction.
-    pub(super) next_producer_epoch: u64,
+    pub(super) next_epoch: u64,
     /// `Some(true)` if committed, `Some(false)` if aborted, and `None` while open.
     pub end: Option<bool>,
     /// True once every partition has the transaction's marker.
@@ -62,10 +62,10 @@ pub struct Transaction {
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct TransactionMarkerProgress {
     /// For each producer with a decided transaction, the partitions that have confirmed its marker.
-    pub(super) confirmed_partitions_by_producer: SortedMap<ActorId, SortedSet<u16>>,
+    pub(super) confirmed_partitions: SortedMap<ActorId, SortedSet<u16>>,
     /// For transaction timeouts: the request that began each producer's latest transaction, and when this coordinator first saw
     /// it.
-    pub(super) begin_and_first_seen_by_producer: SortedMap<ActorId, (u64, Time)>,
+    pub(super) transaction_starts: SortedMap<ActorId, (u64, Time)>,
 }
 
 /// A transaction marker, which tells a partition the outcome of a transaction.

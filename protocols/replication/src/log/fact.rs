@@ -1,9 +1,9 @@
 //! Facts that brokers, the controller and clients report. They feed monitors, timeline bands, measures and lesson conditions.
 
-use super::names::display_text_for_hashed;
+use super::names::current_wording;
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::{count_with_noun, join_with, join_with_and};
+use sim::kit::{join_and, join_with, pluralize};
 use sim::ordered::SortedSet;
 use sim::timeline_data::{Role, RoleCategory};
 use std::sync::Arc;
@@ -17,18 +17,18 @@ pub(super) const CONSUMER_ROLE: Role = Role { rank: RoleCategory::Learner, label
 pub struct ObservedRecord {
     pub partition: u16,
     /// For a poll, the offset from which it searched for a visible record. Otherwise it equals `offset`.
-    pub from: u64,
+    pub poll_start_offset: u64,
     pub offset: u64,
     /// The producer of the record, and the ID of the request that sent it.
-    pub by: (ActorId, u64),
+    pub producer_and_request: (ActorId, u64),
     /// True if the response acknowledges the record, and false if it is a poll result.
-    pub stored: bool,
+    pub is_produce_ack: bool,
 }
 
 /// Identifies a record being sent: the ID of its request, and that of the request that began its transaction, if any.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct SentRecord {
-    pub number: u64,
+    pub request_id: u64,
     pub transaction: Option<u64>,
 }
 
@@ -45,7 +45,7 @@ pub enum Fact {
     #[minor]
     #[named("consumes")]
     ConsumerStarted,
-    #[says("{me} becomes the leader of partition p{partition} in epoch {epoch}, with {} and high watermark {watermark}", count_with_noun(*end, "record"))]
+    #[says("{me} becomes the leader of partition p{partition} in epoch {epoch}, with {} and high watermark {watermark}", pluralize(*end, "record"))]
     #[values(partition, epoch, end, watermark)]
     #[role(*role)]
     Leads { partition: u16, epoch: u64, end: u64, watermark: u64, role: Role },
@@ -64,13 +64,13 @@ pub enum Fact {
     Copied { partition: u16, end: u64 },
     #[says("{me} advances its high watermark for partition p{partition} to {offset}")]
     Watermark { partition: u16, offset: u64 },
-    #[says("{me} truncates partition p{partition} to offset {end}, discarding {}", count_with_noun(*lost, "record"))]
+    #[says("{me} truncates partition p{partition} to offset {end}, discarding {}", pluralize(*lost, "record"))]
     #[matters]
     Cut { partition: u16, end: u64, lost: u64 },
     /// A leader recognised a retried record and did not append it again.
     #[says("{me} recognises {client}'s record {value} as a duplicate of the record at offset {offset}")]
     Known { client: ActorId, value: Arc<str>, offset: u64 },
-    #[says("{me} rejects a record, because it has {} and needs {needed}", count_with_noun(*in_sync, "in-sync replica"))]
+    #[says("{me} rejects a record, because it has {} and needs {needed}", pluralize(*in_sync, "in-sync replica"))]
     TooFew { in_sync: u64, needed: u64 },
     #[says("{leader} is elected leader of partition p{partition} in epoch {epoch}{}", if *clean { "" } else { ", although it was not in sync (an unclean election)" })]
     #[values(partition, leader, epoch)]
@@ -79,7 +79,7 @@ pub enum Fact {
     #[says("partition p{partition} has no leader, because none of its in-sync replicas is available")]
     #[matters]
     Leaderless { partition: u16 },
-    #[says("{me} sets the in-sync replicas of partition p{partition} to {}", join_with_and(in_sync.iter()))]
+    #[says("{me} sets the in-sync replicas of partition p{partition} to {}", join_and(in_sync.iter()))]
     #[values(partition, in_sync.len() as u64, join_node_ids(&**in_sync), (*partition == 1).then_some(in_sync.len() as u64))]
     #[matters]
     InSync { partition: u16, in_sync: Arc<SortedSet<ActorId>> },
@@ -88,7 +88,7 @@ pub enum Fact {
     Fenced { node: ActorId },
     #[says("{me} receives a heartbeat from broker {node} and unfences it")]
     Registered { node: ActorId },
-    #[says("{me} sends the request “{}” to {node}", display_text_for_hashed(text))]
+    #[says("{me} sends the request “{}” to {node}", current_wording(text))]
     #[values(text, node)]
     Asked {
         text: Arc<str>,
@@ -96,23 +96,23 @@ pub enum Fact {
         /// Identifies the record, if the request sends one.
         sends: Option<SentRecord>,
     },
-    #[says("{me} resends the request “{}” to {node}", display_text_for_hashed(text))]
+    #[says("{me} resends the request “{}” to {node}", current_wording(text))]
     Retried { text: Arc<str>, node: ActorId },
     #[says(
         "{node} rejects {me}'s request “{}” with the error “{}”",
-        display_text_for_hashed(text),
-        display_text_for_hashed(answer)
+        current_wording(text),
+        current_wording(answer)
     )]
     Refused { text: Arc<str>, answer: Arc<str>, node: ActorId },
     #[says("{me} {}", describe_response(text, answer, *node, learned.as_ref()))]
     #[values(text, answer, node)]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, learned: Option<ObservedRecord> },
-    #[says("{me} gives up on the request “{}” without learning its outcome", display_text_for_hashed(text))]
+    #[says("{me} gives up on the request “{}” without learning its outcome", current_wording(text))]
     #[matters]
     GaveUp { text: Arc<str> },
     /// The coordinator completed a rebalance.
-    #[says("{me} starts generation {generation} of the consumer group with {}", if members.is_empty() { "no members".to_owned() } else { join_with_and(members.iter()) })]
+    #[says("{me} starts generation {generation} of the consumer group with {}", if members.is_empty() { "no members".to_owned() } else { join_and(members.iter()) })]
     #[values(generation, members.len() as u64, join_node_ids(&**members))]
     #[matters]
     Generation { generation: u64, members: Arc<SortedSet<ActorId>> },
@@ -135,7 +135,7 @@ pub enum Fact {
     #[values(value, partition, offset)]
     Done { value: Arc<str>, partition: u16, offset: u64, from: u64 },
     /// A producer learned the outcome of its transaction.
-    #[says("{me} learns from the coordinator, {node}, that its transaction ({}) is {answer}", join_with_and(text.split(' ').skip(1)))]
+    #[says("{me} learns from the coordinator, {node}, that its transaction ({}) is {answer}", join_and(text.split(' ').skip(1)))]
     #[values(text, answer, node)]
     #[matters]
     Transacted { text: Arc<str>, answer: Arc<str>, node: ActorId, began: u64, committed: bool },
@@ -164,30 +164,30 @@ fn describe_response(
     observed: Option<&ObservedRecord>,
 ) -> String {
     match observed {
-        Some(ObservedRecord { stored: true, offset, .. }) => {
+        Some(ObservedRecord { is_produce_ack: true, offset, .. }) => {
             format!("receives {node}'s acknowledgement of “{request}”, stored at offset {offset}")
         }
         Some(ObservedRecord { partition, offset, .. }) => {
             format!("polls {node} and receives {answer}, at offset {offset} of partition p{partition}")
         }
-        None if answer == ACKS_ZERO_PLACEHOLDER_RESPONSE => {
+        None if answer == ACKS_ZERO_RESPONSE => {
             format!("treats “{request}” as complete without waiting for {node} (acks=0)")
         }
         None => format!(
             "receives “{}” from {node} in response to “{}”",
-            display_text_for_hashed(answer),
-            display_text_for_hashed(request)
+            current_wording(answer),
+            current_wording(request)
         ),
     }
 }
 
 /// Describes a consumer's assignment, given the hashed text of [`super::message::format_assignment`].
 fn describe_assignment(assignment: &str) -> String {
-    join_with_and(assignment.split(", ").map(display_text_for_hashed))
+    join_and(assignment.split(", ").map(current_wording))
 }
 
 /// Stands in for the response to a record that is sent with `acks=0`.
-pub(super) const ACKS_ZERO_PLACEHOLDER_RESPONSE: &str = "sent";
+pub(super) const ACKS_ZERO_RESPONSE: &str = "sent";
 
 pub(super) fn join_node_ids<'a>(nodes: impl IntoIterator<Item = &'a ActorId>) -> String {
     join_with(nodes, " ")

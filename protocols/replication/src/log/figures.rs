@@ -1,7 +1,7 @@
 //! A figure of producer latency for each `acks` setting, compared with the values that the protocol implies.
 
 use super::measure::is_acknowledged_send;
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod};
+use sim::figure::{Axis, CurvePoint, FigureMethod};
 use sim::kit::{Experiment, Samples};
 use sim::timeline_data::OperationRecord;
 use sim::{Span, bars};
@@ -23,13 +23,13 @@ sim::figures! {
         x: Axis::categories("acks", &ACKS_SETTING_VALUES),
         y: Axis::linear("time until acknowledged", "ms"),
         published: &[bars!("shortest" => 0.0, 20.0, 40.0), bars!("longest" => 0.0, 20.0, 60.0)],
-        ours: FigureComputationMethod::Computed { names: NAMES, parts: 3, part: measure_latency_range },
+        ours: FigureMethod::Computed { names: NAMES, parts: 3, part: measure_latency_range },
         tolerance: "within 1 %",
     }
 }
 
 /// Measures the lowest and highest produce latency, in ms, over one minute under the `acks` setting that `acks_index` selects.
-fn measure_latency_range(acks_index: u32) -> Vec<CurveIndexAndPoint> {
+fn measure_latency_range(acks_index: u32) -> Vec<CurvePoint> {
     let acks = ACKS_SETTING_VALUES.get(acks_index as usize).copied().unwrap_or("all");
     let trace = Experiment::new(&super::LAB)
         .set("latency_min=10ms latency_max=10ms sync_min=0s sync_max=0s work=0s")

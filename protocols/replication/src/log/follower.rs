@@ -5,7 +5,7 @@ use super::durable::DiskRecord;
 use super::fact::Fact;
 use super::message::Message;
 use super::{Context, Timer};
-use sim::kit::strip_incarnation_bits;
+use sim::kit::strip_incarnation;
 
 impl Broker {
     /// Requests the records after the follower's log end. A fetch acknowledges all earlier records as durable, so it is sent only
@@ -34,7 +34,7 @@ impl Broker {
             matches!(role, Some(PartitionRole::Follower { asked, .. }) if *asked == fetch_id);
         if !is_pending_fetch {
             context.note_decision(|| {
-                format!("ignores a late response to fetch {}", strip_incarnation_bits(fetch_id))
+                format!("ignores a late response to fetch {}", strip_incarnation(fetch_id))
             });
         }
         is_pending_fetch
@@ -69,7 +69,7 @@ impl Broker {
         if !self.is_pending_fetch(partition, fetch_id, context) {
             return;
         }
-        let own = self.partition_log(partition).latest_epoch_and_end_offset(epoch).1;
+        let own = self.partition_log(partition).end_offset_for_epoch(epoch).1;
         let alone = context.settings().potholes.cut_to_leaders_end;
         context.rule("truncate", || {
 let rule = if alone { "ignores" } else { "takes the lower of that and" };

@@ -6,12 +6,12 @@
 
 use super::Context;
 use super::broker::Broker;
-use super::coordinator::DurableCoordinatorState;
+use super::coordinator::CoordinatorSnapshot;
 use super::fact::Fact;
 use super::message::{BrokerRequest, BrokerResponse};
 use crate::caller::Caller;
 use sim::ActorId;
-use sim::kit::join_with_and;
+use sim::kit::join_and;
 use sim::ordered::SortedSet;
 
 pub use super::coordinator_state::{ConsumerGroup, MemberSessions};
@@ -43,7 +43,7 @@ impl Broker {
         let (now, state) = (context.monotonic_time(), self.coordinator_state());
         let group = &state.group;
         let MemberSessions { last_heard_time_by_member, join_request_id_by_consumer, rebalance_started_at } =
-            &mut self.volatile_coordinator_state.members;
+            &mut self.volatile_coordinator.members;
         last_heard_time_by_member.insert(from, now);
         let is_current =
             |generation: u64| generation == group.generation && group.members.contains_key(&from);
@@ -59,15 +59,15 @@ impl Broker {
             BrokerRequest::Alive { generation }
                 if is_current(generation) && rebalance_started_at.is_none() =>
             {
-                BrokerResponse::NothingNew
+                BrokerResponse::NoChanges
             }
             BrokerRequest::Commit { generation, partition, offset } if is_current(generation) => {
-                let mut next = DurableCoordinatorState::clone(&state);
+                let mut next = CoordinatorSnapshot::clone(&state);
                 let known = next.group.offsets.entry(partition).or_default();
                 // A delayed duplicate of an earlier commit has no effect.
                 if offset > *known {
                     *known = offset;
-                    if !self.try_persist_coordinator_state(next, context) {
+                    if !self.try_persist_state(next, context) {
                         return;
                     }
                     context.report_fact(Fact::Committed { partition, offset, node: from });
@@ -91,7 +91,7 @@ impl Broker {
         let (now, session, state) =
             (context.monotonic_time(), context.settings().session, self.coordinator_state());
         let MemberSessions { last_heard_time_by_member, join_request_id_by_consumer, rebalance_started_at } =
-            &mut self.volatile_coordinator_state.members;
+            &mut self.volatile_coordinator.members;
         let is_live = |member: &ActorId| {
             last_heard_time_by_member
                 .get(member)
@@ -105,22 +105,22 @@ impl Broker {
             return;
         }
         let members = join_request_id_by_consumer.clone();
-        let mut next = DurableCoordinatorState::clone(&state);
+        let mut next = CoordinatorSnapshot::clone(&state);
         next.group.generation += 1;
         next.group.members = members.clone();
         let group = next.group.clone();
         // If too few replicas are in sync, try again at the next periodic check.
-        if !self.try_persist_coordinator_state(next, context) {
+        if !self.try_persist_state(next, context) {
             return;
         }
-        self.volatile_coordinator_state.members.join_request_id_by_consumer.clear();
-        self.volatile_coordinator_state.members.rebalance_started_at = None;
+        self.volatile_coordinator.members.join_request_id_by_consumer.clear();
+        self.volatile_coordinator.members.rebalance_started_at = None;
         let names: SortedSet<ActorId> = members.keys().copied().collect();
         context.report_fact(Fact::Generation { generation: group.generation, members: names.into() });
         context.rule("rebalance", || {
             let reason =
                 if all { "every live member has joined" } else { "the other members did not rejoin in time" };
-            format!("completes the rebalance with {}, because {reason}", join_with_and(members.keys()))
+            format!("completes the rebalance with {}, because {reason}", join_and(members.keys()))
         });
         for (member, request_id) in &members {
             let share = group.assignment_response(*member, context.settings().partitions);
@@ -133,7 +133,7 @@ impl Broker {
         let (now, session, state) =
             (context.monotonic_time(), context.settings().session, self.coordinator_state());
         let MemberSessions { last_heard_time_by_member, rebalance_started_at, .. } =
-            &mut self.volatile_coordinator_state.members;
+            &mut self.volatile_coordinator.members;
         for member in state.group.members.keys().filter(|_| rebalance_started_at.is_none()) {
             // A new coordinator gives every member a full session timeout.
             if now.since(*last_heard_time_by_member.entry(*member).or_insert(now)) > session {

@@ -47,7 +47,7 @@ pub enum Invariant {
     DuplicateRecordDetected,
     /// A new leader starts with a lower high watermark than an earlier leader had.
     #[sometimes("a new leader's watermark lags")]
-    NewLeaderWatermarkLagObserved,
+    WatermarkLagObserved,
     /// A partition goes offline because none of its in-sync replicas is available.
     #[sometimes("nobody can lead", when = Fact::Leaderless { .. })]
     LeaderlessPartitionObserved,
@@ -59,10 +59,10 @@ pub enum Invariant {
     TransactionAbortObserved,
     /// A rebalance moves a partition to another consumer, which resumes processing it.
     #[sometimes("another consumer goes on")]
-    PartitionReassignmentObserved,
+    ReassignmentObserved,
     /// The coordinator rejects an offset commit from a consumer that has missed a rebalance.
     #[sometimes("a commit of an old generation is refused", when = Fact::Outdated { .. })]
-    StaleGenerationRejectionObserved,
+    StaleGenerationRejected,
     /// A client gives up on a request without learning its outcome.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
     ClientGiveUpObserved,

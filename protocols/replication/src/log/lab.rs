@@ -22,23 +22,19 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "epoch",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
-        "send",
-        "send c1 milk [to p1]",
-        "The client sends a record to a partition.",
-    ),
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request("send", "send c1 milk [to p1]", "The client sends a record to a partition."),
+    CommandSpec::request(
         "poll",
         "poll c1 [3] [of p1]",
         "The client reads the record at the given offset or, by default, the next record that it has not read.",
     ),
-    LabCommandSpec::client_request(
+    CommandSpec::request(
         "transact",
         "transact c1 milk tea [to p1]",
         "The client sends several records in one transaction, spreading them across the partitions in turn.",
     ),
-    LabCommandSpec::operator_command(
+    CommandSpec::operator(
         "elect",
         "elect n2",
         "The controller makes this broker the leader of every partition for which it is an in-sync replica.",
@@ -64,15 +60,15 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     }
 }
 
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (brokers, controller) = (node_ids(1, settings.brokers), [settings.controller_id()]);
     let (clients, consumers) =
         (client_ids(settings.clients), node_ids(settings.brokers + 2, settings.consumers));
-    let cast = ActorRoster::default()
-        .with_actor_kind("producer", ActorIcon::Client, &clients)
-        .with_actor_kind("broker", ActorIcon::Log, &brokers)
-        .with_actor_kind("controller", ActorIcon::Controller, &controller)
-        .with_actor_kind("consumer", ActorIcon::Worker, &consumers)
+    let cast = Roster::default()
+        .with_kind("producer", ActorIcon::Client, &clients)
+        .with_kind("broker", ActorIcon::Log, &brokers)
+        .with_kind("controller", ActorIcon::Controller, &controller)
+        .with_kind("consumer", ActorIcon::Worker, &consumers)
         .with_connections(&brokers, &[&brokers[..], &clients, &controller, &consumers].concat());
     if consumers.is_empty() { cast } else { cast.with_group("consumer group", &consumers) }
 }
@@ -81,26 +77,26 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
     let mut notes = SettingNotes::new(parameters, super::names::NAMES);
     if settings.min_insync > settings.brokers {
-        notes.add(
+        notes.add_note(
             "{min_insync} exceeds {brokers}, so records with acks=all, transactions and offset commits are \
              always rejected.",
         );
     }
     if settings.session <= settings.heartbeat {
-        notes.add(
+        notes.add_note(
             "{session} is not longer than {heartbeat}, so the controller may fence healthy brokers between \
              two heartbeats.",
         );
     }
     if settings.acks != Acks::All && settings.min_insync > 1 && differs_from_default(parameters, "min_insync")
     {
-        notes.add(
+        notes.add_note(
             "{min_insync} does not apply to records sent with {acks}, which are acknowledged however few \
              replicas are in sync.",
         );
     }
     if settings.acks != Acks::All && settings.transactions > 0 {
-        notes.add_overruled(
+        notes.note_if_overridden(
             "transactions",
             "acks",
             "the background load includes transactions only with acks=all",
@@ -109,13 +105,13 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     // Only the potholes named below make the effective settings differ from those that the user chose.
     let effective = Settings::of(parameters);
     if effective.batch != settings.batch {
-        notes.add_overruled("batch", "join_at_watermark", "followers fetch one record at a time");
+        notes.note_if_overridden("batch", "join_at_watermark", "followers fetch one record at a time");
     }
     if effective.transactions != settings.transactions {
-        notes.add_overruled("transactions", "one_epoch", "clients send only transactions");
+        notes.note_if_overridden("transactions", "one_epoch", "clients send only transactions");
     }
     if effective.think != settings.think {
-        notes.add_overruled("think", "one_epoch", "clients use think_time=10ms");
+        notes.note_if_overridden("think", "one_epoch", "clients use think_time=10ms");
     }
     notes.into_sentences()
 }
@@ -146,11 +142,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     }
     let enough = settings.acks != Acks::All || settings.min_insync <= settings.brokers;
     if enough && settings.can_guarantee_progress() {
-        claims.push(GuaranteeClaim::progress_after_healing(
-            settings.max_recovery_time(),
-            false,
-            &tolerated_faults(),
-        ));
+        claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &tolerated_faults()));
     }
     claims
 }

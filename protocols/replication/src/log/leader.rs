@@ -10,12 +10,12 @@ use super::message::{BrokerRequest, BrokerResponse, Message};
 use super::records::{PartitionLog, ProducerSequence, Record, RecordContent, SequenceCheckResult};
 use super::settings::Acks;
 use crate::caller::Caller;
-use sim::kit::join_with_and;
+use sim::kit::join_and;
 use sim::ordered::SortedSet;
 use sim::{ActorId, Time};
 use std::sync::Arc;
 
-pub use super::leader_state::{DeferredRequest, DeferredResponseKind, FollowerProgress, LeaderState};
+pub use super::leader_state::{DeferredKind, DeferredRequest, FollowerProgress, LeaderState};
 
 impl LeaderState {
     pub fn new(epoch_start_offset: u64, followers: impl Iterator<Item = ActorId>, now: Time) -> Self {
@@ -23,15 +23,15 @@ impl LeaderState {
             incarnation: 0,
             end: None,
             last_caught_up_at: now,
-            last_fetch_time_and_log_end: (now, epoch_start_offset),
-            parked_fetch_id_offset_watermark: None,
+            last_fetch_and_log_end: (now, epoch_start_offset),
+            parked_fetch: None,
         };
         let followers = followers.map(|other| (other, progress.clone())).collect();
         Self { epoch_start_offset, others: followers, ..Self::default() }
     }
 
     /// Defers the response to a request. A retry replaces the client's earlier request.
-    fn defer(&mut self, caller: Caller, upto: u64, wants: DeferredResponseKind) {
+    fn defer_response(&mut self, caller: Caller, upto: u64, wants: DeferredKind) {
         self.waiting.retain(|waiting| waiting.client != caller.client);
         self.waiting.push(DeferredRequest { client: caller.client, number: caller.request_id, upto, wants });
     }
@@ -43,17 +43,17 @@ impl LeaderState {
             .zip(records.range(self.transactions_scanned_up_to, watermark))
         {
             if let Some(producer) = record.transactional_producer() {
-                self.open_transaction_offset_by_producer.entry(producer).or_insert(offset);
+                self.open_transaction_offsets.entry(producer).or_insert(offset);
             } else if let RecordContent::End { producer, .. } = record.content {
-                self.open_transaction_offset_by_producer.remove(&producer);
+                self.open_transaction_offsets.remove(&producer);
             }
         }
         self.transactions_scanned_up_to = self.transactions_scanned_up_to.max(watermark);
-        self.open_transaction_offset_by_producer.values().copied().min().unwrap_or(watermark)
+        self.open_transaction_offsets.values().copied().min().unwrap_or(watermark)
     }
 }
 
-fn reply_via_gateway(caller: Caller, answer: BrokerResponse, context: &mut Context<'_>) {
+fn reply_to_caller(caller: Caller, answer: BrokerResponse, context: &mut Context<'_>) {
     context.send(caller.client, Message::Reply { number: caller.request_id, answer });
 }
 
@@ -73,7 +73,7 @@ impl Broker {
             } else {
                 BrokerResponse::NoSuch { partition }
             };
-            return reply_via_gateway(caller, answer, context);
+            return reply_to_caller(caller, answer, context);
         }
         match ask {
             BrokerRequest::Send { .. } => self.on_produce(caller, partition, ask, context),
@@ -106,13 +106,13 @@ impl Broker {
                 });
                 BrokerResponse::from_polled_record(found)
             }
-            None if is_long_poll => return leader.defer(caller, offset, DeferredResponseKind::Record),
+            None if is_long_poll => return leader.defer_response(caller, offset, DeferredKind::Record),
             None => {
                 context.rule("poll", || format!("has no record for {client} from offset {offset}, because the last stable offset is {stable}"));
                 BrokerResponse::NoVisibleRecord
             }
         };
-        reply_via_gateway(caller, answer, context);
+        reply_to_caller(caller, answer, context);
     }
 
     fn on_produce(&mut self, caller: Caller, partition: u16, ask: BrokerRequest, context: &mut Context<'_>) {
@@ -125,7 +125,7 @@ impl Broker {
             context.rule("produce", || {
                 format!("rejects {value}, because the ISR's size ({in_sync}) is below min_insync ({needed})")
             });
-            return reply_via_gateway(caller, BrokerResponse::NotEnoughReplicas, context);
+            return reply_to_caller(caller, BrokerResponse::NotEnoughReplicas, context);
         }
         let admission = sequence.map_or(SequenceCheckResult::InOrder, |sequence| {
             self.partition_log(partition).check_sequence(client, sequence)
@@ -152,13 +152,13 @@ impl Broker {
             }
             SequenceCheckResult::OutOfOrder => {
                 context.rule("produce", || format!("rejects a record from {client}, because its sequence number or producer epoch is out of order"));
-                return reply_via_gateway(caller, BrokerResponse::OutOfOrderSequence, context);
+                return reply_to_caller(caller, BrokerResponse::OutOfOrderSequence, context);
             }
         };
         if let Some(leader) = self.leader_state_mut(partition).filter(|_| acks != Acks::None) {
-            leader.defer(caller, offset + 1, DeferredResponseKind::Ok(acks));
+            leader.defer_response(caller, offset + 1, DeferredKind::Ok(acks));
         }
-        self.advance_watermark_and_respond(partition, context);
+        self.advance_watermark(partition, context);
     }
 
     /// Returns true if the ISR is smaller than `min_insync`, in which case writes that must be durable are rejected.
@@ -202,8 +202,7 @@ impl Broker {
         let (records, epoch, now) =
             (self.partition_log(partition), self.leader_epoch(partition), context.monotonic_time());
         let Some(leader) = self.leader_state_mut(partition) else { return };
-        let differs =
-            last_epoch.map(|last_epoch| (last_epoch, records.latest_epoch_and_end_offset(last_epoch)));
+        let differs = last_epoch.map(|last_epoch| (last_epoch, records.end_offset_for_epoch(last_epoch)));
         if let Some((_, (last_epoch, end))) =
             differs.filter(|(last_epoch, (epoch, at))| epoch < last_epoch || *at < end)
         {
@@ -220,14 +219,13 @@ impl Broker {
         // The follower is caught up as of now, or as of its previous fetch.
         if end >= records.end_offset() {
             progress.last_caught_up_at = now;
-        } else if end >= progress.last_fetch_time_and_log_end.1 {
-            progress.last_caught_up_at =
-                progress.last_caught_up_at.max(progress.last_fetch_time_and_log_end.0);
+        } else if end >= progress.last_fetch_and_log_end.1 {
+            progress.last_caught_up_at = progress.last_caught_up_at.max(progress.last_fetch_and_log_end.0);
         }
-        progress.last_fetch_time_and_log_end = (now, records.end_offset());
-        progress.parked_fetch_id_offset_watermark = Some((fetch_id, end, watermark));
+        progress.last_fetch_and_log_end = (now, records.end_offset());
+        progress.parked_fetch = Some((fetch_id, end, watermark));
         self.maybe_expand_isr(from, partition, context);
-        self.advance_watermark_and_respond(partition, context);
+        self.advance_watermark(partition, context);
     }
 
     /// Advances the high watermark to the lowest log end offset among the current and proposed in-sync replicas (rule 3, KRP
@@ -235,7 +233,7 @@ impl Broker {
     ///
     /// The watermark may pass a write because the ISR shrank. If fewer than `min_insync` replicas are left, the write is not
     /// acknowledged (Kafka's `NOT_ENOUGH_REPLICAS_AFTER_APPEND`).
-    pub(super) fn advance_watermark_and_respond(&mut self, partition: u16, context: &mut Context<'_>) {
+    pub(super) fn advance_watermark(&mut self, partition: u16, context: &mut Context<'_>) {
         let Some(metadata) = self.metadata.partitions.get(&partition) else { return };
         let (id, epoch, records) = (self.id, metadata.epoch, self.partition_log(partition));
         let Some(replica) = self.replica_by_partition.get_mut(&partition) else { return };
@@ -257,8 +255,7 @@ impl Broker {
             context.report_fact(Fact::Watermark { partition, offset: reached });
             if partition != COORDINATOR_PARTITION {
                 context.rule("watermark", || {
-                    let ends =
-                        join_with_and(members.iter().map(|member| format!("{} on {member}", end(member))));
+                    let ends = join_and(members.iter().map(|member| format!("{} on {member}", end(member))));
                     format!(
                         "sets the high watermark to {reached}, the lowest log end offset in the ISR ({ends})"
                     )
@@ -271,22 +268,20 @@ impl Broker {
         let stable = leader.last_stable_offset(&records, watermark);
         leader.waiting.retain(|DeferredRequest { client, number, upto, wants }| {
             let answer = match wants {
-                DeferredResponseKind::Ok(Acks::All) if *upto <= watermark && !enough => {
+                DeferredKind::Ok(Acks::All) if *upto <= watermark && !enough => {
                     Some(BrokerResponse::NotEnoughReplicas)
                 }
-                DeferredResponseKind::Answer(answer)
-                    if *upto <= watermark && !enough && answer.confirms_write() =>
-                {
+                DeferredKind::Answer(answer) if *upto <= watermark && !enough && answer.confirms_write() => {
                     Some(BrokerResponse::NotEnoughReplicas)
                 }
-                DeferredResponseKind::Ok(acks) => {
+                DeferredKind::Ok(acks) => {
                     let kept = if *acks == Acks::All { watermark } else { durable };
                     (*upto <= kept).then(|| BrokerResponse::Stored { offset: upto.saturating_sub(1) })
                 }
-                DeferredResponseKind::Record => {
+                DeferredKind::Record => {
                     records.first_readable_record(*upto, stable).map(BrokerResponse::from_polled_record)
                 }
-                DeferredResponseKind::Answer(answer) => (*upto <= watermark).then(|| answer.clone()),
+                DeferredKind::Answer(answer) => (*upto <= watermark).then(|| answer.clone()),
             };
             let waits = answer.is_none();
             if let Some(answer) = answer {
@@ -298,7 +293,7 @@ impl Broker {
             let news = |(_, end, known): &mut (u64, u64, u64)| {
                 *end < records.end_offset() || watermark.min(*end) > *known
             };
-            if let Some((number, end, _)) = progress.parked_fetch_id_offset_watermark.take_if(news) {
+            if let Some((number, end, _)) = progress.parked_fetch.take_if(news) {
                 let records = records.range(end, end.saturating_add(batch)).cloned().collect();
                 context.send(*other, Message::Records { partition, epoch, number, records, watermark });
             }
@@ -351,7 +346,7 @@ format!("finds that {follower} can rejoin the ISR of p{partition}, because it ha
             let stay: SortedSet<ActorId> = it.in_sync.iter().copied().filter(|id| !is_late(id)).collect();
             if leader.proposed.is_none() && stay.len() < it.in_sync.len() {
                 context.rule("isr", || {
-                    let late = join_with_and(it.in_sync.iter().filter(|id| !stay.contains(id)));
+                    let late = join_and(it.in_sync.iter().filter(|id| !stay.contains(id)));
                     format!("wants {late} out of the ISR of p{number}, for not catching up within {lag}")
                 });
                 leader.proposed = Some(map.incarnations_of(stay.iter()).into());
@@ -364,12 +359,11 @@ format!("finds that {follower} can rejoin the ISR of p{partition}, because it ha
     pub(super) fn expire_long_polls(&mut self, context: &mut Context<'_>) {
         for replica in self.replica_by_partition.values_mut() {
             let PartitionRole::Leader(leader) = &mut replica.role else { continue };
-            for poll in
-                leader.waiting.extract_if(.., |waiting| matches!(waiting.wants, DeferredResponseKind::Record))
+            for poll in leader.waiting.extract_if(.., |waiting| matches!(waiting.wants, DeferredKind::Record))
             {
                 context.send(
                     poll.client,
-                    Message::Reply { number: poll.number, answer: BrokerResponse::NothingNew },
+                    Message::Reply { number: poll.number, answer: BrokerResponse::NoChanges },
                 );
             }
         }
@@ -382,7 +376,7 @@ format!("finds that {follower} can rejoin the ISR of p{partition}, because it ha
             return;
         };
         context.rule("isr", || {
-            let replicas = join_with_and(in_sync.keys());
+            let replicas = join_and(in_sync.keys());
             format!("asks the controller to set the in-sync replicas of partition p{partition} to {replicas}")
         });
         context.send(context.settings().controller_id(), Message::Propose { partition, version, in_sync });
@@ -393,7 +387,7 @@ format!("finds that {follower} can rejoin the ISR of p{partition}, because it ha
         if let Some(leader) = self.leader_state_mut(partition) {
             leader.proposed = None;
         }
-        self.advance_watermark_and_respond(partition, context);
+        self.advance_watermark(partition, context);
     }
 
     pub(super) fn leader_state_mut(&mut self, partition: u16) -> Option<&mut LeaderState> {

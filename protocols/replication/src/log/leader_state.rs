@@ -17,9 +17,9 @@ pub struct FollowerProgress {
     /// The latest time at which the follower was known to have the leader's entire log.
     pub(super) last_caught_up_at: Time,
     /// The time of the follower's latest fetch, and the leader's log end offset at that time.
-    pub(super) last_fetch_time_and_log_end: (Time, u64),
+    pub(super) last_fetch_and_log_end: (Time, u64),
     /// The fetch that is waiting for new data: its ID, its offset and the follower's high watermark.
-    pub(super) parked_fetch_id_offset_watermark: Option<(u64, u64, u64)>,
+    pub(super) parked_fetch: Option<(u64, u64, u64)>,
 }
 
 /// A request whose response is deferred, normally until the records below `upto` are committed.
@@ -28,14 +28,14 @@ pub struct DeferredRequest {
     pub client: ActorId,
     /// The ID of the client's request.
     pub number: u64,
-    /// The offset that the response depends on, as [`DeferredResponseKind`] describes for each case.
+    /// The offset that the response depends on, as [`DeferredKind`] describes for each case.
     pub upto: u64,
-    pub wants: DeferredResponseKind,
+    pub wants: DeferredKind,
 }
 
 /// The response that a deferred request is waiting for.
 #[derive(Clone, Debug, Serialize)]
-pub enum DeferredResponseKind {
+pub enum DeferredKind {
     /// A producer awaits the acknowledgement of the record at `upto - 1`. With acks=1, only the leader's disk must have it.
     Ok(Acks),
     /// A consumer awaits the next visible record at or after `upto`.
@@ -56,7 +56,7 @@ pub struct LeaderState {
     /// The requests whose responses are deferred.
     pub waiting: Vec<DeferredRequest>,
     /// For each producer whose transaction is open at the high watermark, the offset of its first record.
-    pub(super) open_transaction_offset_by_producer: SortedMap<ActorId, u64>,
+    pub(super) open_transaction_offsets: SortedMap<ActorId, u64>,
     /// The offset up to which the log has been scanned for open transactions.
     pub(super) transactions_scanned_up_to: u64,
 }

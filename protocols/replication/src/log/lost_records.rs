@@ -15,35 +15,31 @@ struct ReconstructedReplica {
     /// The epoch in which the broker currently leads or follows.
     epoch: u64,
     /// The epoch whose leader's log has this replica's log as a prefix.
-    log_prefix_of_epoch: u64,
+    matching_leader_epoch: u64,
 }
 
 #[derive(Default)]
 struct ReconstructedPartition {
     replicas: SortedMap<ActorId, ReconstructedReplica>,
     /// For each epoch, the earlier epoch whose log its leader started from, and how much of that log it had.
-    parent_epoch_and_length_by_epoch: SortedMap<u64, (u64, u64)>,
+    parent_by_epoch: SortedMap<u64, (u64, u64)>,
     /// The epoch, offset and value of every record that a leader appended.
-    appended_epochs_offsets_and_values: Vec<(u64, u64, Value)>,
+    appended_records: Vec<(u64, u64, Value)>,
 }
 
 impl ReconstructedPartition {
     /// The values in the latest leader's log.
     fn surviving_values(self) -> impl Iterator<Item = Value> {
         let mut ends = BTreeMap::new();
-        let mut next =
-            self.parent_epoch_and_length_by_epoch.last_key_value().map(|(epoch, _)| (*epoch, u64::MAX));
+        let mut next = self.parent_by_epoch.last_key_value().map(|(epoch, _)| (*epoch, u64::MAX));
         while let Some((epoch, end)) = next {
             ends.insert(epoch, end);
-            let earlier =
-                self.parent_epoch_and_length_by_epoch.get(&epoch).filter(|(source, _)| *source < epoch);
+            let earlier = self.parent_by_epoch.get(&epoch).filter(|(source, _)| *source < epoch);
             next = earlier.map(|(source, length)| (*source, end.min(*length)));
         }
         let survives = move |epoch, offset| ends.get(&epoch).is_some_and(|end| offset < *end);
-        let kept = self
-            .appended_epochs_offsets_and_values
-            .into_iter()
-            .filter(move |(epoch, offset, _)| survives(*epoch, *offset));
+        let kept =
+            self.appended_records.into_iter().filter(move |(epoch, offset, _)| survives(*epoch, *offset));
         kept.map(|(.., value)| value)
     }
 }
@@ -62,18 +58,14 @@ fn reconstruct_partitions(trace: &Trace) -> BTreeMap<u16, ReconstructedPartition
         let replica = partition.replicas.entry(broker).or_default();
         match fact {
             Fact::Leads { epoch, end, .. } => {
-                partition
-                    .parent_epoch_and_length_by_epoch
-                    .insert(*epoch, (replica.log_prefix_of_epoch, *end));
-                *replica = ReconstructedReplica { epoch: *epoch, log_prefix_of_epoch: *epoch };
+                partition.parent_by_epoch.insert(*epoch, (replica.matching_leader_epoch, *end));
+                *replica = ReconstructedReplica { epoch: *epoch, matching_leader_epoch: *epoch };
             }
             Fact::Follows { epoch, .. } => replica.epoch = *epoch,
-            Fact::Appended { value, offset, .. } => partition.appended_epochs_offsets_and_values.push((
-                replica.epoch,
-                *offset,
-                Value::Text(value.clone()),
-            )),
-            Fact::Copied { .. } => replica.log_prefix_of_epoch = replica.epoch,
+            Fact::Appended { value, offset, .. } => {
+                partition.appended_records.push((replica.epoch, *offset, Value::Text(value.clone())))
+            }
+            Fact::Copied { .. } => replica.matching_leader_epoch = replica.epoch,
             _ => {}
         }
     }

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 sim::measures! {
     |trace, end|
-    let all = ResponseStats::of_successes(trace, end);
+    let all = ResponseStats::from_successes(trace, end);
     let sent = ResponseStats::from_trace(trace, end, is_acknowledged_send);
 
     /// Requests completed per second.

@@ -3,11 +3,11 @@
 use super::coordinator_state::{COORDINATOR_PARTITION, TransactionMarker};
 use super::fact::join_node_ids;
 use super::metadata::ClusterMetadata;
-use super::names::display_text_for_hashed;
+use super::names::current_wording;
 use super::records::{ProducerSequence, Record};
 use super::settings::Acks;
 use serde::Serialize;
-use sim::kit::{count_with_noun, join_or, join_with, strip_incarnation_bits};
+use sim::kit::{join_or, join_with, pluralize, strip_incarnation};
 use sim::ordered::SortedMap;
 use sim::{ActorId, Message as _};
 use std::sync::Arc;
@@ -68,7 +68,7 @@ pub enum BrokerResponse {
     #[says("ok")]
     #[routine]
     #[named("fine")]
-    NothingNew,
+    NoChanges,
     #[says("ok")]
     #[named("committed")]
     OffsetCommitted,
@@ -79,7 +79,7 @@ pub enum BrokerResponse {
     /// The markers of the producer's previous transaction have not yet reached every partition.
     #[says("not yet")]
     #[named("not-yet")]
-    PreviousTransactionPending,
+    TransactionPending,
     #[says("{}", if *committed { "committed" } else { "aborted" })]
     Ended { committed: bool },
     #[says("marker written")]
@@ -113,7 +113,7 @@ impl BrokerResponse {
             Self::Joined { share: assignment, .. } if !assignment.is_empty() => assignment
                 .iter()
                 .fold("assigned".to_owned(), |label, (partition, _)| format!("{label} p{partition}")),
-            _ => display_text_for_hashed(&self.label()).into_owned(),
+            _ => current_wording(&self.label()).into_owned(),
         }
     }
 
@@ -124,9 +124,8 @@ impl BrokerResponse {
             Self::Found { offset, value, .. } => format!("offset {offset} holds {value}"),
             Self::NotEnoughReplicas => "too few replicas are in sync".to_owned(),
             Self::Joined { generation, share: assignment } => {
-                let assigned = sim::kit::join_with_and(
-                    format_assignment(assignment).split(", ").map(display_text_for_hashed),
-                );
+                let assigned =
+                    sim::kit::join_and(format_assignment(assignment).split(", ").map(current_wording));
                 format!("the consumer is assigned {assigned} in generation {generation}")
             }
             Self::OffsetCommitted => "the offset is committed".to_owned(),
@@ -134,7 +133,7 @@ impl BrokerResponse {
                 format!("generation {generation} has ended, so the consumer must rejoin the group")
             }
             Self::Begun { epoch } => format!("the transaction has begun with producer epoch {epoch}"),
-            Self::PreviousTransactionPending => {
+            Self::TransactionPending => {
                 "the producer's previous transaction is still being completed".to_owned()
             }
             Self::Ended { .. } => format!("the transaction is {}", self.label()),
@@ -165,12 +164,12 @@ impl BrokerResponse {
 pub enum Message {
     #[named(ask.kind())]
     #[says("{}", ask.label())]
-    #[detail("request {}: {}", strip_incarnation_bits(*number), ask.describe(*partition))]
+    #[detail("request {}: {}", strip_incarnation(*number), ask.describe(*partition))]
     #[asks]
     #[routine(ask.routine())]
     Request { number: u64, partition: u16, ask: BrokerRequest },
     #[says("{}", answer.short_label())]
-    #[detail("response to request {}: {}", strip_incarnation_bits(*number), answer.describe())]
+    #[detail("response to request {}: {}", strip_incarnation(*number), answer.describe())]
     #[routine(answer.routine())]
     Reply { number: u64, answer: BrokerResponse },
     /// A follower has durably stored the records below `end` and requests more. `last` is the epoch of its last record, which the
@@ -178,7 +177,7 @@ pub enum Message {
     #[says("Fetch {end}")]
     #[detail(
         "fetch {} in epoch {epoch}, for partition p{partition} from offset {end}{}",
-        strip_incarnation_bits(*number), describe_last_epoch(*last)
+        strip_incarnation(*number), describe_last_epoch(*last)
     )]
     #[asks]
     #[routine]
@@ -186,7 +185,7 @@ pub enum Message {
     #[says("{}", if *partition == COORDINATOR_PARTITION && !records.is_empty() { "coordinator state".to_owned() } else { summarize_records(records) })]
     #[detail(
         "response to fetch {} for partition p{partition}, with {} and high watermark {watermark}",
-        strip_incarnation_bits(*number), describe_records(records, *partition)
+        strip_incarnation(*number), describe_records(records, *partition)
     )]
     #[routine(records.is_empty() || *partition == COORDINATOR_PARTITION)]
     #[bytes(60 + 40 * records.len() as u32)]
@@ -196,7 +195,7 @@ pub enum Message {
     #[detail(
         "response to fetch {} for partition p{partition}: the logs diverge, and the leader's epoch {last} \
          ends at offset {end}",
-        strip_incarnation_bits(*number)
+        strip_incarnation(*number)
     )]
     Differs { partition: u16, epoch: u64, number: u64, last: u64, end: u64 },
     /// A broker's heartbeat, with its incarnation (`life`) and the version of its metadata.
@@ -207,7 +206,7 @@ pub enum Message {
     Heartbeat { life: u32, version: u64 },
     /// A leader proposes a new ISR, giving each member's incarnation.
     #[says("ISR {}", join_node_ids(in_sync.keys()))]
-    #[detail("asks to set the in-sync replicas of partition p{partition} to {}, based on version {version}", sim::kit::join_with_and(in_sync.keys()))]
+    #[detail("asks to set the in-sync replicas of partition p{partition} to {}, based on version {version}", sim::kit::join_and(in_sync.keys()))]
     #[asks]
     Propose { partition: u16, version: u64, in_sync: Arc<SortedMap<ActorId, u32>> },
     #[says("metadata v{}", it.version)]
@@ -235,7 +234,7 @@ pub(super) fn format_assignment(assignment: &[(u16, u64)]) -> String {
 fn describe_metadata(map: &ClusterMetadata) -> String {
     let partitions = map.partitions.iter().map(|(number, partition)| {
         let (epoch, in_sync) =
-            (partition.epoch, count_with_noun(partition.in_sync.len() as u64, "in-sync replica"));
+            (partition.epoch, pluralize(partition.in_sync.len() as u64, "in-sync replica"));
         let leader =
             partition.leader.map_or_else(|| "no leader".to_owned(), |leader| format!("leader {leader}"));
         format!(
@@ -252,10 +251,10 @@ fn describe_records(records: &[Record], partition: u16) -> String {
         _ if partition == COORDINATOR_PARTITION => {
             format!(
                 "{updates} to the coordinator's state",
-                updates = count_with_noun(records.len() as u64, "update")
+                updates = pluralize(records.len() as u64, "update")
             )
         }
-        _ => format!("{} ({})", count_with_noun(records.len() as u64, "record"), summarize_records(records)),
+        _ => format!("{} ({})", pluralize(records.len() as u64, "record"), summarize_records(records)),
     }
 }
 

@@ -25,17 +25,17 @@ type RequestKey = (ActorId, u64);
 #[derive(Clone, Debug, Default)]
 struct PartitionHistory {
     /// The newest leader, its epoch, and its log as of its latest append.
-    newest_leader_epoch_and_log: Option<(ActorId, u64, PartitionLog)>,
+    newest_leader: Option<(ActorId, u64, PartitionLog)>,
     /// The offset and identity of every record that was acknowledged to a client.
-    acked_offsets_and_requests: ChunkedVec<(u64, RequestKey)>,
+    acked_records: ChunkedVec<(u64, RequestKey)>,
     /// The record at each committed offset, according to the first broker that considered it committed.
     committed_records: ChunkedVec<Record>,
     /// The request ID of each producer's latest committed record.
-    last_committed_request_by_producer: SortedMap<ActorId, u64>,
+    last_commit_by_producer: SortedMap<ActorId, u64>,
     /// The offset up to which each broker's log has been compared with `committed`.
-    verified_offset_by_broker: SortedMap<ActorId, u64>,
+    verified_offsets: SortedMap<ActorId, u64>,
     /// For each offset that clients have learned about: the record there, and when a client first learned of it.
-    first_observation_by_offset: ChunkedVec<Option<(RequestKey, Time)>>,
+    first_observations: ChunkedVec<Option<(RequestKey, Time)>>,
     /// The latest size of the ISR.
     isr_size: u64,
     /// For each committed offset, whether consumers should see the record: it is in no transaction, or in a committed one.
@@ -43,7 +43,7 @@ struct PartitionHistory {
     /// The records of each producer's open transaction in this partition, with their offsets.
     open_transaction_records: SortedMap<ActorId, Vec<(RequestKey, u64)>>,
     /// Each producer's latest transaction that has ended in this partition.
-    last_ended_transaction_by_producer: SortedMap<ActorId, u64>,
+    last_ended_transactions: SortedMap<ActorId, u64>,
     processing_checker: ConsumerProcessingChecker,
 }
 
@@ -51,9 +51,9 @@ struct PartitionHistory {
 pub struct Monitor {
     partitions: SortedMap<u16, PartitionHistory>,
     /// The send time of each record whose offset no client has learned yet.
-    send_time_by_unobserved_record: SortedMap<RequestKey, Time>,
+    unobserved_send_times: SortedMap<RequestKey, Time>,
     transactions: TransactionTracker,
-    replication_checker: ReplicatedBeforeAckChecker,
+    ack_checker: ReplicatedBeforeAckChecker,
     settings: Settings,
 }
 
@@ -63,7 +63,7 @@ struct TransactionTracker {
     /// The transaction that each record belongs to.
     transaction_id_by_record: SortedMap<RequestKey, u64>,
     /// Whether each transaction committed, according to the first partition or producer that learned the outcome.
-    is_committed_by_transaction: SortedMap<RequestKey, bool>,
+    transaction_outcomes: SortedMap<RequestKey, bool>,
 }
 
 impl sim::Monitor<KafkaLogLab> for Monitor {
@@ -71,15 +71,15 @@ impl sim::Monitor<KafkaLogLab> for Monitor {
         let history = PartitionHistory { isr_size: settings.brokers.into(), ..PartitionHistory::default() };
         Self {
             partitions: settings.stored_partition_numbers().map(|number| (number, history.clone())).collect(),
-            send_time_by_unobserved_record: SortedMap::new(),
+            unobserved_send_times: SortedMap::new(),
             transactions: TransactionTracker::default(),
-            replication_checker: ReplicatedBeforeAckChecker::default(),
+            ack_checker: ReplicatedBeforeAckChecker::default(),
             settings: settings.clone(),
         }
     }
 
     fn set(&mut self, settings: &Settings) {
-        self.replication_checker.lower_required_replicas(settings.min_insync);
+        self.ack_checker.lower_required_replicas(settings.min_insync);
         // A batch of the old size may still be in flight.
         self.settings = Settings { batch: settings.batch.max(self.settings.batch), ..settings.clone() };
     }
@@ -115,7 +115,7 @@ impl sim::Monitor<KafkaLogLab> for Monitor {
             // The broker may have lost the tail of its log.
             MonitorEvent::Started => {
                 for history in self.partitions.values_mut() {
-                    history.verified_offset_by_broker.remove(&actor);
+                    history.verified_offsets.remove(&actor);
                 }
             }
             _ => {}
@@ -136,57 +136,49 @@ impl Monitor {
         match fact {
             Fact::Leads { partition, epoch, watermark, .. } => {
                 let history = self.partitions.entry(*partition).or_default();
-                report.report_goal_reached_if(
+                report.goal_reached_if(
                     *watermark < history.committed_records.len(),
-                    Invariant::NewLeaderWatermarkLagObserved,
+                    Invariant::WatermarkLagObserved,
                 );
-                if history.newest_leader_epoch_and_log.as_ref().is_none_or(|(_, newest, _)| newest < epoch) {
-                    history.newest_leader_epoch_and_log = Some((actor, *epoch, log_of_partition(*partition)));
+                if history.newest_leader.as_ref().is_none_or(|(_, newest, _)| newest < epoch) {
+                    history.newest_leader = Some((actor, *epoch, log_of_partition(*partition)));
                     history.check_new_leader(*partition, report);
                 }
             }
             Fact::Appended { partition, .. } => {
                 let (history, log_of_partition) =
                     (self.partitions.entry(*partition).or_default(), log_of_partition(*partition));
-                self.replication_checker.on_records_stored(actor, &log_of_partition, 1);
+                self.ack_checker.on_records_stored(actor, &log_of_partition, 1);
                 if let Some((_, _, known)) =
-                    history.newest_leader_epoch_and_log.as_mut().filter(|(leader, ..)| *leader == actor)
+                    history.newest_leader.as_mut().filter(|(leader, ..)| *leader == actor)
                 {
                     *known = log_of_partition;
                 }
             }
             Fact::Copied { partition: COORDINATOR_PARTITION, .. } | Fact::Decided { .. } => {
-                self.replication_checker
-                    .on_commit_decisions_stored(actor, &log_of_partition(COORDINATOR_PARTITION));
+                self.ack_checker.on_commit_decisions_stored(actor, &log_of_partition(COORDINATOR_PARTITION));
             }
             Fact::Copied { partition, .. } => {
-                self.replication_checker.on_records_stored(
-                    actor,
-                    &log_of_partition(*partition),
-                    self.settings.batch,
-                );
+                self.ack_checker.on_records_stored(actor, &log_of_partition(*partition), self.settings.batch);
             }
             Fact::Asked { sends, .. } => {
                 let is_plain_record = sends.is_some_and(|sent| sent.transaction.is_none());
                 let waits_for_all = !is_plain_record || self.settings.acks == Acks::All;
-                self.replication_checker
+                self.ack_checker
                     .on_request_sent(actor, if waits_for_all { self.settings.min_insync } else { 0 });
                 let Some(sent) = sends else { return };
-                self.send_time_by_unobserved_record.insert((actor, sent.number), at);
+                self.unobserved_send_times.insert((actor, sent.request_id), at);
                 if let Some(transaction) = sent.transaction {
-                    self.transactions.transaction_id_by_record.insert((actor, sent.number), transaction);
+                    self.transactions.transaction_id_by_record.insert((actor, sent.request_id), transaction);
                 }
             }
             Fact::Transacted { began, committed, .. } => {
-                self.transactions.check_outcome_agrees((actor, *began), *committed, "the producer", report);
+                self.transactions.check_outcome((actor, *began), *committed, "the producer", report);
                 if *committed
-                    && let Some(sentence) = self.replication_checker.check_acknowledgement(
-                        actor,
-                        WriteKind::TransactionCommit,
-                        *began,
-                    )
+                    && let Some(sentence) =
+                        self.ack_checker.check_acknowledgement(actor, WriteKind::TransactionCommit, *began)
                 {
-                    report.report_violation(Invariant::ReplicatedBeforeAck, sentence);
+                    report.violation(Invariant::ReplicatedBeforeAck, sentence);
                 }
             }
             Fact::Committed { partition, offset, node } => {
@@ -214,17 +206,17 @@ impl Monitor {
             }
             Fact::Answered { learned: Some(observed), node, .. } => {
                 let history = self.partitions.entry(observed.partition).or_default();
-                if observed.stored {
+                if observed.is_produce_ack {
                     history.on_acknowledged(observed, *node, report);
-                    if let Some(sentence) = self.replication_checker.check_acknowledgement(
+                    if let Some(sentence) = self.ack_checker.check_acknowledgement(
                         actor,
                         WriteKind::Record,
-                        observed.by.1,
+                        observed.producer_and_request.1,
                     ) {
-                        report.report_violation(Invariant::ReplicatedBeforeAck, sentence);
+                        report.violation(Invariant::ReplicatedBeforeAck, sentence);
                     }
                 } else {
-                    let was_read = |record: &Record| record.by == observed.by;
+                    let was_read = |record: &Record| record.by == observed.producer_and_request;
                     history.check_read_committed(
                         actor,
                         (observed.partition, observed.offset),
@@ -232,7 +224,7 @@ impl Monitor {
                         report,
                     );
                 }
-                let sent = self.send_time_by_unobserved_record.remove(&observed.by);
+                let sent = self.unobserved_send_times.remove(&observed.producer_and_request);
                 history.check_linearizable(at, actor, observed, sent, report);
             }
             Fact::Watermark { partition, offset } => {
@@ -248,17 +240,17 @@ impl Monitor {
                 );
             }
             Fact::Cut { partition, end, .. } => {
-                report.report_goal_reached(Invariant::LogTruncationObserved);
+                report.goal_reached(Invariant::LogTruncationObserved);
                 let history = self.partitions.entry(*partition).or_default();
                 history
-                    .verified_offset_by_broker
+                    .verified_offsets
                     .entry(actor)
                     .and_modify(|compared| *compared = (*compared).min(*end));
             }
             Fact::InSync { partition, in_sync } => {
                 let (history, now) = (self.partitions.entry(*partition).or_default(), in_sync.len() as u64);
-                report.report_goal_reached_if(now == 1, Invariant::SingleMemberIsrObserved);
-                report.report_goal_reached_if(now > history.isr_size, Invariant::FollowerIsrRejoinObserved);
+                report.goal_reached_if(now == 1, Invariant::SingleMemberIsrObserved);
+                report.goal_reached_if(now > history.isr_size, Invariant::FollowerIsrRejoinObserved);
                 history.isr_size = now;
             }
             _ => {}
@@ -269,11 +261,11 @@ impl Monitor {
 impl PartitionHistory {
     /// Checks that a newly elected leader has every acknowledged record.
     fn check_new_leader(&self, partition: u16, report: &mut MonitorReport) {
-        let Some((leader, epoch, log)) = &self.newest_leader_epoch_and_log else { return };
+        let Some((leader, epoch, log)) = &self.newest_leader else { return };
         let has = |(offset, request_key): &&(u64, RequestKey)| {
             log.get(*offset).is_some_and(|record| record.by == *request_key)
         };
-        let mut gone = self.acked_offsets_and_requests.iter().filter(|acknowledged| !has(acknowledged));
+        let mut gone = self.acked_records.iter().filter(|acknowledged| !has(acknowledged));
         if let Some((offset, (client, _))) = gone.next() {
             let sentence = format!(
                 "{client} got an acknowledgement for offset {offset} of partition p{partition}, but {leader}, \
@@ -283,16 +275,16 @@ impl PartitionHistory {
                     more => format!(" ({} acknowledged records are missing in total)", more + 1),
                 }
             );
-            report.report_violation(Invariant::AckedRecordSurvives, sentence);
+            report.violation(Invariant::AckedRecordSurvives, sentence);
         }
     }
 
     /// Records an acknowledgement and checks that the newest leader has the record, whichever leader or epoch acknowledged it.
     fn on_acknowledged(&mut self, observed: &ObservedRecord, broker: ActorId, report: &mut MonitorReport) {
-        let ObservedRecord { partition, offset, by: request_key, .. } = *observed;
-        self.acked_offsets_and_requests.push((offset, request_key));
-        let Some((leader, epoch, log)) = &self.newest_leader_epoch_and_log else { return };
-        report.report_violation_if(log.get(offset).is_none_or(|record| record.by != request_key), Invariant::AckedRecordSurvives, || {
+        let ObservedRecord { partition, offset, producer_and_request: request_key, .. } = *observed;
+        self.acked_records.push((offset, request_key));
+        let Some((leader, epoch, log)) = &self.newest_leader else { return };
+        report.violation_if(log.get(offset).is_none_or(|record| record.by != request_key), Invariant::AckedRecordSurvives, || {
 format!(
                 "{broker} acknowledged {}'s record at offset {offset} of partition p{partition}, but {leader}, the \
                  leader in epoch {epoch}, is missing that record",
@@ -311,22 +303,22 @@ format!(
         sent_at: Option<Time>,
         report: &mut MonitorReport,
     ) {
-        let ObservedRecord { partition, from, offset, by, .. } = *observed;
-        while self.first_observation_by_offset.len() <= offset {
-            self.first_observation_by_offset.push(None);
+        let ObservedRecord { partition, poll_start_offset, offset, producer_and_request, .. } = *observed;
+        while self.first_observations.len() <= offset {
+            self.first_observations.push(None);
         }
-        let passed = first_visible_offset(&self.is_offset_visible, from, offset);
+        let passed = first_visible_offset(&self.is_offset_visible, poll_start_offset, offset);
         let mut broken = |violates_ordering: &str| {
             let sentence = format!(
                 "the response to {client} for offset {offset} of partition p{partition} {violates_ordering}"
             );
-            report.report_violation(Invariant::Linearizable, sentence);
+            report.violation(Invariant::Linearizable, sentence);
         };
         if let Some(passed) = passed {
             broken(&format!("skips the record at offset {passed}"));
         }
-        match (self.first_observation_by_offset.get(offset).copied().flatten(), sent_at) {
-            (Some((known, _)), _) if known != by => {
+        match (self.first_observations.get(offset).copied().flatten(), sent_at) {
+            (Some((known, _)), _) if known != producer_and_request => {
                 broken("contradicts an earlier response, which had a different record at that offset")
             }
             (Some(_), _) => {}
@@ -334,14 +326,12 @@ format!(
                 broken("contradicts an earlier response, which had the same record at a different offset")
             }
             (None, Some(sent_at)) => {
-                let later = self
-                    .first_observation_by_offset
-                    .range(offset + 1, self.first_observation_by_offset.len())
-                    .flatten();
+                let later =
+                    self.first_observations.range(offset + 1, self.first_observations.len()).flatten();
                 if later.map(|(_, since)| *since).any(|since| since < sent_at) {
                     broken("contains a record that was sent after a higher offset had already been written");
                 }
-                self.first_observation_by_offset.set(offset, Some((by, at)));
+                self.first_observations.set(offset, Some((producer_and_request, at)));
             }
         }
     }
@@ -356,7 +346,7 @@ format!(
         transactions: &mut TransactionTracker,
         report: &mut MonitorReport,
     ) {
-        let from = self.verified_offset_by_broker.get(&broker).copied().unwrap_or(0);
+        let from = self.verified_offsets.get(&broker).copied().unwrap_or(0);
         for offset in from..watermark {
             let Some(record) = log.get(offset) else { continue };
             match self.committed_records.get(offset) {
@@ -374,13 +364,13 @@ format!(
                         known.display_text(),
                         known.epoch
                     );
-                    report.report_violation(Invariant::CommittedLogsAgree, sentence);
+                    report.violation(Invariant::CommittedLogsAgree, sentence);
                 }
                 Some(_) => {}
                 None => self.on_record_committed(partition, offset, record, transactions, report),
             }
         }
-        self.verified_offset_by_broker.insert(broker, from.max(watermark));
+        self.verified_offsets.insert(broker, from.max(watermark));
     }
 
     fn on_record_committed(
@@ -392,9 +382,7 @@ format!(
         report: &mut MonitorReport,
     ) {
         let (client, number) = record.by;
-        if let Some(latest) =
-            self.last_committed_request_by_producer.get(&client).filter(|latest| number <= **latest)
-        {
+        if let Some(latest) = self.last_commit_by_producer.get(&client).filter(|latest| number <= **latest) {
             let value = record.display_text();
             let place = format!("at offset {offset} of partition p{partition}");
             let how = if number == *latest {
@@ -402,12 +390,12 @@ format!(
             } else {
                 format!("{place} after a record that was sent later")
             };
-            report.report_violation(
+            report.violation(
                 Invariant::RecordsAppendedOnce,
                 format!("{client} sent {value} once, but it appears {how}"),
             );
         }
-        self.last_committed_request_by_producer.insert(client, number);
+        self.last_commit_by_producer.insert(client, number);
         self.committed_records.push(record.clone());
         self.is_offset_visible.push(
             matches!(record.content, RecordContent::Value(_)) && record.transactional_producer().is_none(),
@@ -417,22 +405,22 @@ format!(
             for (part, at) in &open {
                 self.is_offset_visible.set(*at, committed);
                 let Some(transaction) = transactions.transaction_id_by_record.remove(part) else { continue };
-                report.report_goal_reached_if(!committed, Invariant::TransactionAbortObserved);
-                self.last_ended_transaction_by_producer.insert(producer, transaction);
+                report.goal_reached_if(!committed, Invariant::TransactionAbortObserved);
+                self.last_ended_transactions.insert(producer, transaction);
                 let observer = format!("partition p{partition}");
-                transactions.check_outcome_agrees((producer, transaction), committed, &observer, report);
+                transactions.check_outcome((producer, transaction), committed, &observer, report);
             }
         } else if record.transactional_producer().is_some() {
             let transaction = transactions.transaction_id_by_record.get(&record.by);
-            if transaction.is_some_and(|it| {
-                self.last_ended_transaction_by_producer.get(&client).is_some_and(|ended| it <= ended)
-            }) {
+            if transaction
+                .is_some_and(|it| self.last_ended_transactions.get(&client).is_some_and(|ended| it <= ended))
+            {
                 let sentence = format!(
                     "{client}'s record {} reached offset {offset} of partition p{partition} after its \
                      transaction had ended there, so the transaction completed without it",
                     record.display_text()
                 );
-                report.report_violation(Invariant::TransactionsAtomic, sentence);
+                report.violation(Invariant::TransactionsAtomic, sentence);
             }
             self.open_transaction_records.entry(client).or_default().push((record.by, offset));
         }
@@ -457,22 +445,22 @@ format!(
                  was not committed",
                 record.display_text()
             );
-            report.report_violation(Invariant::TransactionsAtomic, sentence);
+            report.violation(Invariant::TransactionsAtomic, sentence);
         }
     }
 }
 
 impl TransactionTracker {
     /// Checks that the transaction outcome that `observer` learned agrees with the first one reported.
-    fn check_outcome_agrees(
+    fn check_outcome(
         &mut self,
         request_key: RequestKey,
         committed: bool,
         observer: &str,
         report: &mut MonitorReport,
     ) {
-        let known = *self.is_committed_by_transaction.entry(request_key).or_insert(committed);
-        report.report_violation_if(known != committed, Invariant::TransactionsAtomic, || {
+        let known = *self.transaction_outcomes.entry(request_key).or_insert(committed);
+        report.violation_if(known != committed, Invariant::TransactionsAtomic, || {
             let [first, second] = [known, committed].map(|it| if it { "committed" } else { "aborted" });
             format!(
                 "{}'s transaction was {first}, but {observer} was told that it was {second}",
@@ -480,14 +468,14 @@ impl TransactionTracker {
             )
         });
         // Forget transactions that ended long ago, which will not be reported again.
-        self.is_committed_by_transaction
+        self.transaction_outcomes
             .retain(|(producer, began), _| *producer != request_key.0 || began + 100 > request_key.1);
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::coordinator::DurableCoordinatorState;
+    use super::super::coordinator::CoordinatorSnapshot;
     use super::super::fact::SentRecord;
     use super::super::records::ProducerSequence;
     use super::super::transaction::Transaction;
@@ -521,11 +509,17 @@ mod tests {
     }
 
     fn sent() -> (ActorId, Fact, &'static [Record]) {
-        asked(Some(SentRecord { number: 1, transaction: None }))
+        asked(Some(SentRecord { request_id: 1, transaction: None }))
     }
 
-    fn answered(stored: bool) -> (ActorId, Fact, &'static [Record]) {
-        let learned = Some(ObservedRecord { partition: 1, from: 0, offset: 0, by: (C1, 1), stored });
+    fn answered(is_produce_ack: bool) -> (ActorId, Fact, &'static [Record]) {
+        let learned = Some(ObservedRecord {
+            partition: 1,
+            poll_start_offset: 0,
+            offset: 0,
+            producer_and_request: (C1, 1),
+            is_produce_ack,
+        });
         (C1, Fact::Answered { text: "".into(), answer: "".into(), node: N1, learned }, &[])
     }
 
@@ -543,16 +537,10 @@ mod tests {
 
     #[test]
     fn a_commit_must_be_on_min_insync_brokers_when_it_is_acknowledged() {
-        let mut state = DurableCoordinatorState::default();
+        let mut state = CoordinatorSnapshot::default();
         state.transactions.insert(
             C1,
-            Transaction {
-                begin_request_id: 1,
-                epoch: 1,
-                next_producer_epoch: 2,
-                end: Some(true),
-                marked: false,
-            },
+            Transaction { begin_request_id: 1, epoch: 1, next_epoch: 2, end: Some(true), marked: false },
         );
         let log =
             &[Record { epoch: 1, by: (N1, 0), sequence: None, content: RecordContent::State(state.into()) }]

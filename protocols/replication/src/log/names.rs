@@ -6,59 +6,52 @@ use sim::names::{DisplayNames, Name};
 
 pub(super) const NAMES: &[Name] = &[
     // Settings
-    Name::setting("brokers", "Brokers").with_real_system_setting("Kafka: default.replication.factor"),
-    Name::setting("partitions", "Partitions").with_real_system_setting("Kafka: num.partitions"),
+    Name::setting("brokers", "Brokers").with_equivalent("Kafka: default.replication.factor"),
+    Name::setting("partitions", "Partitions").with_equivalent("Kafka: num.partitions"),
     Name::setting("consumers", "Consumers in the group"),
     Name::setting("handling", "Processing time per record").with_alias("record_processing_time"),
-    Name::setting("acks", "Producer acks").with_real_system_setting("Kafka: acks"),
-    Name::setting_choice("acks=all", "all in-sync replicas"),
-    Name::setting_choice("acks=1", "leader only"),
-    Name::setting_choice("acks=0", "none"),
-    Name::setting("min_insync", "Minimum in-sync replicas")
-        .with_real_system_setting("Kafka: min.insync.replicas"),
-    Name::switch_setting(
-        "strict_min_insync",
-        "Strict min-ISR rule",
-        "Without strict min-ISR",
-        "With strict min-ISR",
-    ),
-    Name::setting("fsync", "Fsync policy").with_real_system_setting("Kafka: flush.messages"),
-    Name::setting_choice("fsync=record", "after every record"),
-    Name::setting_choice("fsync=checkpoint", "at each checkpoint"),
+    Name::setting("acks", "Producer acks").with_equivalent("Kafka: acks"),
+    Name::choice("acks=all", "all in-sync replicas"),
+    Name::choice("acks=1", "leader only"),
+    Name::choice("acks=0", "none"),
+    Name::setting("min_insync", "Minimum in-sync replicas").with_equivalent("Kafka: min.insync.replicas"),
+    Name::switch("strict_min_insync", "Strict min-ISR rule", "Without strict min-ISR", "With strict min-ISR"),
+    Name::setting("fsync", "Fsync policy").with_equivalent("Kafka: flush.messages"),
+    Name::choice("fsync=record", "after every record"),
+    Name::choice("fsync=checkpoint", "at each checkpoint"),
     Name::setting("lag", "Maximum follower lag")
         .with_alias("max_replica_lag")
-        .with_real_system_setting("Kafka: replica.lag.time.max.ms"),
+        .with_equivalent("Kafka: replica.lag.time.max.ms"),
     Name::setting("fetch", "Maximum fetch wait")
         .with_alias("fetch_wait")
-        .with_real_system_setting("Kafka: replica.fetch.wait.max.ms"),
-    Name::setting("batch", "Fetch batch size")
-        .with_real_system_setting("Kafka: replica.fetch.max.bytes, in bytes"),
+        .with_equivalent("Kafka: replica.fetch.wait.max.ms"),
+    Name::setting("batch", "Fetch batch size").with_equivalent("Kafka: replica.fetch.max.bytes, in bytes"),
     Name::setting("heartbeat", "Heartbeat interval")
         .with_alias("heartbeat_interval")
-        .with_real_system_setting("Kafka: broker.heartbeat.interval.ms and heartbeat.interval.ms"),
+        .with_equivalent("Kafka: broker.heartbeat.interval.ms and heartbeat.interval.ms"),
     Name::setting("session", "Session timeout")
         .with_alias("session_timeout")
-        .with_real_system_setting("Kafka: broker.session.timeout.ms and session.timeout.ms"),
+        .with_equivalent("Kafka: broker.session.timeout.ms and session.timeout.ms"),
     Name::setting("checkpoint", "Checkpoint interval")
         .with_alias("checkpoint_interval")
-        .with_real_system_setting("Kafka: replica.high.watermark.checkpoint.interval.ms"),
+        .with_equivalent("Kafka: replica.high.watermark.checkpoint.interval.ms"),
     Name::setting("transactions", "Share of transactions"),
-    Name::setting("timeout", "Client retry timeout").with_real_system_setting("Kafka: request.timeout.ms"),
+    Name::setting("timeout", "Client retry timeout").with_equivalent("Kafka: request.timeout.ms"),
     Name::setting("give_up", "Client deadline")
         .with_alias("client_deadline")
-        .with_real_system_setting("Kafka: delivery.timeout.ms"),
+        .with_equivalent("Kafka: delivery.timeout.ms"),
     // Potholes
     Name::pothole("cut_to_watermark", "Truncate by leader epoch", "Truncate to the high watermark")
         .with_alias("truncate_to_watermark"),
     Name::pothole("join_at_watermark", "Rejoin the ISR when caught up", "Rejoin the ISR too early"),
     Name::pothole("unclean_election", "Clean elections only", "With unclean elections")
-        .with_real_system_setting("Kafka: unclean.leader.election.enable"),
+        .with_equivalent("Kafka: unclean.leader.election.enable"),
     Name::pothole("no_flush", "Acknowledge after fsync", "Acknowledge before fsync"),
     Name::pothole("cut_to_leaders_end", "Truncate until the logs match", "Truncate only once")
         .with_alias("truncate_once"),
     Name::pothole("no_sequences", "With idempotence", "Without idempotence")
         .with_alias("no_idempotence")
-        .with_real_system_setting("Kafka: enable.idempotence=false"),
+        .with_equivalent("Kafka: enable.idempotence=false"),
     Name::pothole("commit_before_work", "Commit after processing", "Commit before processing")
         .with_alias("commit_before_processing"),
     Name::pothole("one_epoch", "One epoch per transaction", "One epoch for all transactions"),
@@ -66,7 +59,7 @@ pub(super) const NAMES: &[Name] = &[
     Name::guarantee("linearizable", "Linearizability", "Not linearizable"),
     Name::guarantee("ok survives", "Durability", "Acknowledged record lost")
         .with_alias("durability")
-        .with_lost_write_detection(),
+        .detects_lost_writes(),
     Name::guarantee("logs agree", "Log matching", "Committed logs diverged").with_alias("log-matching"),
     Name::guarantee("once", "Idempotent writes", "Record duplicated or reordered")
         .with_alias("idempotent-writes"),
@@ -85,17 +78,17 @@ pub(super) const NAMES: &[Name] = &[
         .with_alias("at-most-once")
         .with_headline_from_sentence(),
     // Coverage goals
-    Name::coverage_goal("one copy is in sync", "Only one replica is in sync"),
-    Name::coverage_goal("a log is cut", "A log is truncated"),
-    Name::coverage_goal("a follower is in sync again", "A follower rejoins the in-sync replicas"),
-    Name::coverage_goal("a record that is sent again is known", "A duplicate record is detected"),
-    Name::coverage_goal("a new leader's watermark lags", "A new leader's high watermark lags"),
-    Name::coverage_goal("nobody can lead", "A partition has no leader"),
-    Name::coverage_goal("too few are in sync", "Too few replicas are in sync"),
-    Name::coverage_goal("a transaction is aborted", "A transaction is aborted"),
-    Name::coverage_goal("another consumer goes on", "Another consumer takes over a partition"),
-    Name::coverage_goal("a commit of an old generation is refused", "A stale offset commit is rejected"),
-    Name::coverage_goal("a client gives up", "A client gives up"),
+    Name::goal("one copy is in sync", "Only one replica is in sync"),
+    Name::goal("a log is cut", "A log is truncated"),
+    Name::goal("a follower is in sync again", "A follower rejoins the in-sync replicas"),
+    Name::goal("a record that is sent again is known", "A duplicate record is detected"),
+    Name::goal("a new leader's watermark lags", "A new leader's high watermark lags"),
+    Name::goal("nobody can lead", "A partition has no leader"),
+    Name::goal("too few are in sync", "Too few replicas are in sync"),
+    Name::goal("a transaction is aborted", "A transaction is aborted"),
+    Name::goal("another consumer goes on", "Another consumer takes over a partition"),
+    Name::goal("a commit of an old generation is refused", "A stale offset commit is rejected"),
+    Name::goal("a client gives up", "A client gives up"),
     // Measures
     Name::measure("availability", "Availability"),
     Name::measure("ok_p50", "Median produce latency").with_alias("ack_p50"),
@@ -188,50 +181,46 @@ pub(super) const NAMES: &[Name] = &[
     Name::timer("work", "record processing").with_alias("processing"),
     Name::timer("ask", "consumer retry").with_alias("consumer-retry"),
     // Commands
-    Name::lab_command(
+    Name::command(
         "send",
         "Send",
         "{who} sends the record “{1}” to partition {3} | {who} sends the record “{1}”",
     ),
-    Name::lab_command("poll", "Poll", "{who} polls from offset {rest} | {who} polls for the next record"),
-    Name::lab_command("transact", "Send a transaction", "{who} sends {1} and {2} in a transaction"),
-    Name::lab_command("elect", "Make leader", "an operator asks the controller to make {who} the leader"),
+    Name::command("poll", "Poll", "{who} polls from offset {rest} | {who} polls for the next record"),
+    Name::command("transact", "Send a transaction", "{who} sends {1} and {2} in a transaction"),
+    Name::command("elect", "Make leader", "an operator asks the controller to make {who} the leader"),
     // Released texts that are hashed or that goals can match
-    Name::reworded_text("transact {} {} {} {} {}", "send {}, {}, {}, {} and {}"),
-    Name::reworded_text("transact {} {} {} {}", "send {}, {}, {} and {}"),
-    Name::reworded_text("transact {} {} {}", "send {}, {} and {}"),
-    Name::reworded_text("transact {} {}", "send {} and {}"),
-    Name::reworded_text("poll {}", "poll offset {}"),
-    Name::reworded_text("ok, at {}", "ack, offset {}"),
-    Name::reworded_text("nothing yet", "no new records"),
-    Name::reworded_text(
+    Name::reworded("transact {} {} {} {} {}", "send {}, {}, {}, {} and {}"),
+    Name::reworded("transact {} {} {} {}", "send {}, {}, {} and {}"),
+    Name::reworded("transact {} {} {}", "send {}, {} and {}"),
+    Name::reworded("transact {} {}", "send {} and {}"),
+    Name::reworded("poll {}", "poll offset {}"),
+    Name::reworded("ok, at {}", "ack, offset {}"),
+    Name::reworded("nothing yet", "no new records"),
+    Name::reworded(
         "there is no p{}: set transactions above 0",
         "p{} does not exist; set transactions above 0",
     ),
-    Name::reworded_text("ask {}", "leader is {}"),
-    Name::reworded_text("too few in sync", "too few replicas"),
-    Name::reworded_text("not yet", "retry later"),
-    Name::reworded_text("no partition is free", "no partitions"),
-    Name::reworded_text("p{} from {}", "p{} from offset {}"),
-    Name::reworded_text("{} of p{}", "offset {} of p{}"),
-    Name::reworded_text("{} of p{}", "{} in p{}"),
-    Name::reworded_text("p{}: nobody", "p{}: none"),
-    Name::reworded_text("nobody", "none"),
-    Name::reworded_text("leads", "leader"),
-    Name::reworded_text("leads ({})", "leader ({})"),
-    Name::reworded_text("behind", "lagging"),
-    Name::reworded_text("behind ({})", "lagging ({})"),
-    Name::reworded_text("waits for {}", "awaits offset {}"),
+    Name::reworded("ask {}", "leader is {}"),
+    Name::reworded("too few in sync", "too few replicas"),
+    Name::reworded("not yet", "retry later"),
+    Name::reworded("no partition is free", "no partitions"),
+    Name::reworded("p{} from {}", "p{} from offset {}"),
+    Name::reworded("{} of p{}", "offset {} of p{}"),
+    Name::reworded("{} of p{}", "{} in p{}"),
+    Name::reworded("p{}: nobody", "p{}: none"),
+    Name::reworded("nobody", "none"),
+    Name::reworded("leads", "leader"),
+    Name::reworded("leads ({})", "leader ({})"),
+    Name::reworded("behind", "lagging"),
+    Name::reworded("behind ({})", "lagging ({})"),
+    Name::reworded("waits for {}", "awaits offset {}"),
     // Legends of figures and charts.
-    Name::reworded_text("shortest", "best case"),
-    Name::reworded_text("longest", "worst case"),
+    Name::reworded("shortest", "best case"),
+    Name::reworded("longest", "worst case"),
 ];
 
 /// The current wording of a hashed text. A single word may be a record's value, so it is left alone.
-pub(super) fn display_text_for_hashed(text: &str) -> Cow<'_, str> {
-    if text.contains(' ') {
-        DisplayNames::new(NAMES).modernize_legacy_wording(text)
-    } else {
-        Cow::Borrowed(text)
-    }
+pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
+    if text.contains(' ') { DisplayNames::new(NAMES).current_wording(text) } else { Cow::Borrowed(text) }
 }

@@ -12,7 +12,7 @@ pub(super) struct ConsumerProcessingChecker {
     /// The consumer that processed a record most recently.
     latest_processing_consumer: Option<ActorId>,
     /// A consumer that has committed the offset of a record that it is still processing.
-    consumer_with_early_commit: Option<ActorId>,
+    early_committer: Option<ActorId>,
     /// The furthest offset at which a consumer has resumed after a rebalance.
     max_resume_offset: u64,
 }
@@ -44,17 +44,17 @@ impl ConsumerProcessingChecker {
                 "offset {passed} was never processed: {} without first processing offset {passed}",
                 describe()
             );
-            report.report_violation(Invariant::NoRecordSkipped, sentence);
+            report.violation(Invariant::NoRecordSkipped, sentence);
         } else if from > self.processed_end_offset() {
             let sentence = format!(
                 "offset {} was never processed: {}, so the group has skipped the earlier record",
                 self.processed_end_offset(),
                 describe()
             );
-            report.report_violation(Invariant::NoRecordSkipped, sentence);
+            report.violation(Invariant::NoRecordSkipped, sentence);
         }
         if self.latest_processing_consumer.replace(consumer).is_some_and(|latest| latest != consumer) {
-            report.report_goal_reached(Invariant::PartitionReassignmentObserved);
+            report.goal_reached(Invariant::ReassignmentObserved);
         }
         while self.first_consumer_by_offset.len() <= offset {
             self.first_consumer_by_offset.push(None);
@@ -65,7 +65,7 @@ impl ConsumerProcessingChecker {
                     "offset {offset} was processed twice: {}, although {first} had already done so",
                     describe()
                 );
-                report.report_violation(Invariant::RecordProcessedAtMostOnce, sentence);
+                report.violation(Invariant::RecordProcessedAtMostOnce, sentence);
             }
             _ => {
                 self.first_consumer_by_offset.set(offset, Some((consumer, Arc::clone(value))));
@@ -76,7 +76,7 @@ impl ConsumerProcessingChecker {
     /// Records that the coordinator accepted a consumer's offset commit.
     pub fn on_offset_committed(&mut self, consumer: ActorId, offset: u64) {
         if offset > self.processed_end_offset() {
-            self.consumer_with_early_commit = Some(consumer);
+            self.early_committer = Some(consumer);
         }
     }
 
@@ -89,9 +89,9 @@ impl ConsumerProcessingChecker {
         is_offset_visible: &ChunkedVec<bool>,
         report: &mut MonitorReport,
     ) {
-        self.consumer_with_early_commit.take_if(|holder| *holder == consumer);
+        self.early_committer.take_if(|holder| *holder == consumer);
         self.max_resume_offset = self.max_resume_offset.max(resume_offset.unwrap_or(0));
-        if self.consumer_with_early_commit.is_none()
+        if self.early_committer.is_none()
             && let Some(passed) =
                 first_visible_offset(is_offset_visible, self.processed_end_offset(), self.max_resume_offset)
         {
@@ -100,7 +100,7 @@ impl ConsumerProcessingChecker {
                  partition p{partition}",
                 self.max_resume_offset
             );
-            report.report_violation(Invariant::NoRecordSkipped, sentence);
+            report.violation(Invariant::NoRecordSkipped, sentence);
         }
     }
 }

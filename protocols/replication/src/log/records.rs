@@ -1,6 +1,6 @@
 //! A partition's log: its records, their leader epochs, duplicate detection and transactional reads.
 
-use super::coordinator_state::DurableCoordinatorState;
+use super::coordinator_state::CoordinatorSnapshot;
 use serde::Serialize;
 use sim::{ActorId, ChunkedVec};
 use smallvec::SmallVec;
@@ -39,7 +39,7 @@ pub enum RecordContent {
     /// A marker that ends a producer's transaction. The producer's later records must have at least this `epoch`.
     End { producer: ActorId, epoch: u64, committed: bool },
     /// A snapshot of the coordinator's state.
-    State(Arc<DurableCoordinatorState>),
+    State(Arc<CoordinatorSnapshot>),
 }
 
 impl Record {
@@ -106,7 +106,7 @@ impl PartitionLog {
 
     /// Returns the highest epoch up to `epoch` that has records in this log, and the offset at which it ends. Returns `(epoch,
     /// 0)` if there is none.
-    pub fn latest_epoch_and_end_offset(&self, epoch: u64) -> (u64, u64) {
+    pub fn end_offset_for_epoch(&self, epoch: u64) -> (u64, u64) {
         let end = self.0.partition_point(|record| record.epoch <= epoch);
         let found = end.checked_sub(1).and_then(|last| self.get(last));
         (found.map_or(epoch, |record| record.epoch), end)
@@ -220,9 +220,9 @@ mod tests {
             ("g: no epoch in common", &[1], &[2, 2], Some(0)),
         ] {
             let (leader, follower) = (of(leader), of(follower));
-            let (epoch, at) = leader.latest_epoch_and_end_offset(follower.last_epoch());
+            let (epoch, at) = leader.end_offset_for_epoch(follower.last_epoch());
             let differ = epoch < follower.last_epoch() || at < follower.end_offset();
-            assert_eq!(differ.then(|| at.min(follower.latest_epoch_and_end_offset(epoch).1)), end, "{case}");
+            assert_eq!(differ.then(|| at.min(follower.end_offset_for_epoch(epoch).1)), end, "{case}");
         }
     }
 

@@ -1,26 +1,26 @@
 //! Checks that a write reached `min_insync` brokers before it was acknowledged. It looks at the brokers' logs, and not at
 //! watermarks or in-sync sets.
 
-use super::coordinator::DurableCoordinatorState;
+use super::coordinator::CoordinatorSnapshot;
 use super::records::PartitionLog;
 use sim::ActorId;
 use sim::ordered::{SortedMap, SortedSet};
 
 /// The brokers that have stored one write.
 #[derive(Clone, Debug, Default)]
-struct BrokersHoldingWrite {
+struct WriteHolders {
     /// The number of the request that sent the record, or that began the transaction.
-    request_id: u64,
+    write_request_id: u64,
     brokers: SortedSet<ActorId>,
 }
 
-impl BrokersHoldingWrite {
+impl WriteHolders {
     /// Records that `broker` has a write. Only a client's latest write is tracked, because it has one pending request at a time.
-    fn add_holder(&mut self, request_id: u64, broker: ActorId) {
-        if request_id > self.request_id {
-            *self = Self { request_id, brokers: SortedSet::default() };
+    fn add_holder(&mut self, write_request_id: u64, broker: ActorId) {
+        if write_request_id > self.write_request_id {
+            *self = Self { write_request_id, brokers: SortedSet::default() };
         }
-        if request_id == self.request_id {
+        if write_request_id == self.write_request_id {
             self.brokers.insert(broker);
         }
     }
@@ -35,7 +35,7 @@ pub(super) enum WriteKind {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReplicatedBeforeAckChecker {
-    holders_by_write: SortedMap<(ActorId, WriteKind), BrokersHoldingWrite>,
+    holders_by_write: SortedMap<(ActorId, WriteKind), WriteHolders>,
     /// How many brokers must store each client's pending request.
     required_replicas_by_client: SortedMap<ActorId, u16>,
 }
@@ -69,7 +69,7 @@ impl ReplicatedBeforeAckChecker {
     /// Records that `broker` has stored the commit decisions in its replica of the coordinator's log.
     pub fn on_commit_decisions_stored(&mut self, broker: ActorId, log: &PartitionLog) {
         for (producer, transaction) in
-            DurableCoordinatorState::latest_before_offset(log, log.end_offset()).transactions.iter()
+            CoordinatorSnapshot::latest_before_offset(log, log.end_offset()).transactions.iter()
         {
             if transaction.end == Some(true) {
                 self.holders_by_write
@@ -85,11 +85,11 @@ impl ReplicatedBeforeAckChecker {
     pub fn check_acknowledgement(&self, client: ActorId, kind: WriteKind, request_id: u64) -> Option<String> {
         let required_replicas = usize::from(*self.required_replicas_by_client.get(&client)?);
         let stored =
-            self.holders_by_write.get(&(client, kind)).filter(|stored| stored.request_id == request_id);
+            self.holders_by_write.get(&(client, kind)).filter(|stored| stored.write_request_id == request_id);
         let count = stored.map_or(0, |stored| stored.brokers.len());
         let what = if kind == WriteKind::Record { "a record" } else { "a transaction commit" };
         (count < required_replicas).then(|| {
-            let brokers = if count == 0 { "no broker".to_owned() } else { format!("only {}", sim::kit::count_with_noun(count as u64, "broker")) };
+            let brokers = if count == 0 { "no broker".to_owned() } else { format!("only {}", sim::kit::pluralize(count as u64, "broker")) };
             format!("{client} got an acknowledgement for {what} when {brokers} had stored it, although min_insync is {required_replicas}")
         })
     }

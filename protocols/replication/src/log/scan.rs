@@ -6,7 +6,7 @@ use sim::protocol::Cluster;
 
 /// Returns the current violations of log matching: two live brokers with different records below both their high watermarks.
 pub(super) fn find_violations(cluster: &Cluster<'_, KafkaLogLab>) -> Vec<(Invariant, String)> {
-    let brokers: Vec<_> = cluster.running_actors(Actor::broker).collect();
+    let brokers: Vec<_> = cluster.running(Actor::broker).collect();
     let mut violations = Vec::new();
     for partition in 1..=cluster.settings.partitions {
         let committed = |at: usize| {

@@ -9,9 +9,9 @@
 
 use super::Context;
 use super::broker::Broker;
-use super::coordinator::{COORDINATOR_PARTITION, DurableCoordinatorState};
+use super::coordinator::{COORDINATOR_PARTITION, CoordinatorSnapshot};
 use super::fact::Fact;
-use super::leader::{DeferredRequest, DeferredResponseKind};
+use super::leader::{DeferredKind, DeferredRequest};
 use super::message::{BrokerRequest, BrokerResponse, Message};
 use super::records::RecordContent;
 use crate::caller::Caller;
@@ -22,7 +22,7 @@ pub use super::coordinator_state::{Transaction, TransactionMarker, TransactionMa
 impl Transaction {
     /// Returns this transaction as aborted by the coordinator, which always starts a new producer epoch.
     fn aborted(self) -> Self {
-        Self { next_producer_epoch: self.epoch + 1, end: Some(false), ..self }
+        Self { next_epoch: self.epoch + 1, end: Some(false), ..self }
     }
 }
 
@@ -53,38 +53,38 @@ impl Broker {
             }
             // The producer gave up on its previous transaction, so abort it.
             (BrokerRequest::BeginTransaction, Some(transaction)) if transaction.end.is_none() => {
-                self.try_log_transaction_outcome(from, transaction.aborted(), context);
-                BrokerResponse::PreviousTransactionPending
+                self.try_log_outcome(from, transaction.aborted(), context);
+                BrokerResponse::TransactionPending
             }
             (BrokerRequest::BeginTransaction, Some(transaction)) if !transaction.marked => {
-                BrokerResponse::PreviousTransactionPending
+                BrokerResponse::TransactionPending
             }
             (BrokerRequest::BeginTransaction, last) => {
-                let epoch = last.map_or(1, |last| last.next_producer_epoch);
+                let epoch = last.map_or(1, |last| last.next_epoch);
                 let begun = Transaction {
                     begin_request_id: request_id,
                     epoch,
-                    next_producer_epoch: epoch,
+                    next_epoch: epoch,
                     end: None,
                     marked: false,
                 };
-                let mut next_producer_epoch = DurableCoordinatorState::clone(&state);
-                next_producer_epoch.transactions.insert(from, begun);
-                if !self.try_persist_coordinator_state(next_producer_epoch, context) {
+                let mut next_epoch = CoordinatorSnapshot::clone(&state);
+                next_epoch.transactions.insert(from, begun);
+                if !self.try_persist_state(next_epoch, context) {
                     return;
                 }
                 BrokerResponse::Begun { epoch }
             }
             (BrokerRequest::End { epoch, commit }, Some(transaction)) if transaction.epoch == *epoch => {
                 if transaction.end.is_none() {
-                    let next_producer_epoch = if context.settings().potholes.one_epoch {
+                    let next_epoch = if context.settings().potholes.one_epoch {
                         transaction.epoch
                     } else {
                         transaction.epoch + 1
                     };
-                    if !self.try_log_transaction_outcome(
+                    if !self.try_log_outcome(
                         from,
-                        Transaction { next_producer_epoch, end: Some(*commit), ..transaction },
+                        Transaction { next_epoch, end: Some(*commit), ..transaction },
                         context,
                     ) {
                         return;
@@ -103,22 +103,22 @@ impl Broker {
 
     /// Logs a transaction's outcome, which is final once that record is committed. Returns false if too few replicas are in sync
     /// to log it.
-    fn try_log_transaction_outcome(
+    fn try_log_outcome(
         &mut self,
         producer: ActorId,
         transaction: Transaction,
         context: &mut Context<'_>,
     ) -> bool {
-        let (next_epoch, committed) = (transaction.next_producer_epoch, transaction.end == Some(true));
-        let mut state = DurableCoordinatorState::clone(&self.coordinator_state());
+        let (next_epoch, committed) = (transaction.next_epoch, transaction.end == Some(true));
+        let mut state = CoordinatorSnapshot::clone(&self.coordinator_state());
         state.transactions.insert(producer, Transaction { marked: false, ..transaction });
-        if !self.try_persist_coordinator_state(state, context) {
+        if !self.try_persist_state(state, context) {
             return false;
         }
-        self.volatile_coordinator_state.marking.confirmed_partitions_by_producer.remove(&producer);
+        self.volatile_coordinator.marking.confirmed_partitions.remove(&producer);
         context.report_fact(Fact::Decided { producer, committed });
         context.rule("transaction", || format!("logs the outcome of {producer}'s transaction in producer epoch {}; the next one will use epoch {next_epoch}", transaction.epoch));
-        self.advance_watermark_and_respond(COORDINATOR_PARTITION, context);
+        self.advance_watermark(COORDINATOR_PARTITION, context);
         true
     }
 
@@ -129,23 +129,19 @@ impl Broker {
         if self.is_below_min_insync(COORDINATOR_PARTITION, context) {
             return;
         }
-        let decided = DurableCoordinatorState::latest_before_offset(
+        let decided = CoordinatorSnapshot::latest_before_offset(
             &self.partition_log(COORDINATOR_PARTITION),
             self.high_watermark(COORDINATOR_PARTITION),
         );
-        let markers = &mut self.volatile_coordinator_state.marking.confirmed_partitions_by_producer;
+        let markers = &mut self.volatile_coordinator.marking.confirmed_partitions;
         for (producer, it) in decided.transactions.iter().filter(|(_, it)| !it.marked) {
             let Some(committed) = it.end else { continue };
             if !resend_unconfirmed && markers.contains_key(producer) {
                 continue;
             }
             let marked = markers.entry(*producer).or_default();
-            let marker = TransactionMarker {
-                producer: *producer,
-                epoch: it.epoch,
-                next: it.next_producer_epoch,
-                committed,
-            };
+            let marker =
+                TransactionMarker { producer: *producer, epoch: it.epoch, next: it.next_epoch, committed };
             for (partition, it) in
                 self.metadata.topic_partitions().filter(|(partition, _)| !marked.contains(partition))
             {
@@ -173,24 +169,17 @@ impl Broker {
         {
             return;
         }
-        let marked = self
-            .volatile_coordinator_state
-            .marking
-            .confirmed_partitions_by_producer
-            .entry(marker.producer)
-            .or_default();
+        let marked =
+            self.volatile_coordinator.marking.confirmed_partitions.entry(marker.producer).or_default();
         marked.insert(partition);
         if marked.len() == usize::from(partitions) {
-            let mut next = DurableCoordinatorState::clone(&state);
+            let mut next = CoordinatorSnapshot::clone(&state);
             next.transactions.insert(marker.producer, Transaction { marked: true, ..transaction });
-            if self.try_persist_coordinator_state(next, context) {
-                self.advance_watermark_and_respond(COORDINATOR_PARTITION, context);
+            if self.try_persist_state(next, context) {
+                self.advance_watermark(COORDINATOR_PARTITION, context);
             } else {
                 // Resend the markers until their completion can be logged.
-                self.volatile_coordinator_state
-                    .marking
-                    .confirmed_partitions_by_producer
-                    .remove(&marker.producer);
+                self.volatile_coordinator.marking.confirmed_partitions.remove(&marker.producer);
             }
         }
     }
@@ -204,16 +193,16 @@ impl Broker {
             state.transactions.iter().filter(|(_, transaction)| transaction.end.is_none())
         {
             let since = self
-                .volatile_coordinator_state
+                .volatile_coordinator
                 .marking
-                .begin_and_first_seen_by_producer
+                .transaction_starts
                 .entry(*producer)
                 .or_insert((transaction.begin_request_id, now));
             if since.0 != transaction.begin_request_id {
                 *since = (transaction.begin_request_id, now);
             }
             if now.since(since.1) > give_up {
-                self.try_log_transaction_outcome(*producer, transaction.aborted(), context);
+                self.try_log_outcome(*producer, transaction.aborted(), context);
             }
         }
         self.send_transaction_markers(true, context);
@@ -249,18 +238,18 @@ impl Broker {
             let answer = BrokerResponse::Marked { partition, marker };
             let is_retried = |waiting: &DeferredRequest| {
                 waiting.client == from
-                    && matches!(&waiting.wants, DeferredResponseKind::Answer(other) if *other == answer)
+                    && matches!(&waiting.wants, DeferredKind::Answer(other) if *other == answer)
             };
             if !leader.waiting.iter().any(is_retried) {
                 leader.waiting.push(DeferredRequest {
                     client: from,
                     number: 0,
                     upto,
-                    wants: DeferredResponseKind::Answer(answer),
+                    wants: DeferredKind::Answer(answer),
                 });
             }
         }
-        self.advance_watermark_and_respond(partition, context);
+        self.advance_watermark(partition, context);
     }
 }
 

@@ -9,13 +9,13 @@
 
 use super::broker::{Broker, PartitionRole};
 use super::consumer::Consumer;
-use super::coordinator::{COORDINATOR_PARTITION, DurableCoordinatorState};
+use super::coordinator::{COORDINATOR_PARTITION, CoordinatorSnapshot};
 use super::durable::Durable;
 use super::fact::join_node_ids;
 use super::metadata::{ClusterMetadata, PartitionMetadata};
 use super::{Actor, KafkaLogLab, fact};
 use sim::kit::inspector::*;
-use sim::kit::{capitalized, count_with_noun, join_with, join_with_and};
+use sim::kit::{capitalized, join_and, join_with, pluralize};
 use std::fmt::Display;
 use std::sync::Arc;
 
@@ -34,9 +34,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Durabl
         }
         Some(Actor::Consumer(consumer)) => describe_consumer(consumer, view),
         Some(Actor::Client(client)) => {
-            client.fill_view(view, |request| {
-                super::names::display_text_for_hashed(&request.label()).into_owned()
-            });
+            client.fill_view(view, |request| super::names::current_wording(&request.label()).into_owned());
             for (partition, next) in &client.memory.positions {
                 let position = format!("offset {next} of p{partition}");
                 view.add_field("next", "next offset to read", position, "answered");
@@ -54,28 +52,28 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Durabl
 }
 
 fn describe_cluster_metadata(map: &ClusterMetadata, view: &mut ActorView) {
-    let fenced = join_with_and(map.brokers.keys().filter(|broker| !map.is_live(**broker)));
+    let fenced = join_and(map.brokers.keys().filter(|broker| !map.is_live(**broker)));
     if !fenced.is_empty() {
         view.subline = format!("Fenced brokers: {fenced}");
     }
     for (number, partition) in map.topic_partitions() {
         let leader = partition.leader.map_or_else(|| "none".to_owned(), |leader| leader.to_string());
-        view.add_field("leader", "leader", prefix_with_partition(number, map, leader), "elected");
+        view.add_field("leader", "leader", with_partition_prefix(number, map, leader), "elected");
         view.add_field(
             "epoch",
             "leader epoch",
-            prefix_with_partition(number, map, partition.epoch),
+            with_partition_prefix(number, map, partition.epoch),
             "elected",
         );
-        let in_sync = prefix_with_partition(number, map, join_node_ids(&partition.in_sync));
+        let in_sync = with_partition_prefix(number, map, join_node_ids(&partition.in_sync));
         view.add_field("in-sync", "in-sync replicas", in_sync, "in-sync");
     }
     let coordinator = map.partitions.get(&COORDINATOR_PARTITION).and_then(|log| log.leader);
-    view.optional_field("coordinator", "coordinator", coordinator, "elected");
+    view.add_field_if_some("coordinator", "coordinator", coordinator, "elected");
 }
 
 /// Formats a per-partition value, prefixed with the partition's name if there are several.
-fn prefix_with_partition(partition: u16, map: &ClusterMetadata, value: impl ToString) -> String {
+fn with_partition_prefix(partition: u16, map: &ClusterMetadata, value: impl ToString) -> String {
     if map.topic_partitions().count() == 1 {
         value.to_string()
     } else {
@@ -104,7 +102,7 @@ fn describe_broker(broker: &Broker, view: &mut ActorView) {
             }
             PartitionRole::Idle => format!("replica of p{number}, which has no known leader"),
         });
-        let shown = |value: &dyn Display| prefix_with_partition(*number, map, value);
+        let shown = |value: &dyn Display| with_partition_prefix(*number, map, value);
         view.add_field("end", "log end offset", shown(&broker.log_end_offset(*number)), "appended");
         view.add_field("watermark", "high watermark", shown(&replica.watermark), "watermark");
         view.add_field("in-sync", "in-sync replicas", shown(&join_node_ids(&partition.in_sync)), "");
@@ -125,7 +123,7 @@ fn describe_broker(broker: &Broker, view: &mut ActorView) {
             view.add_field(
                 "done",
                 "committed offset",
-                prefix_with_partition(*partition, map, offset),
+                with_partition_prefix(*partition, map, offset),
                 "committed",
             );
         }
@@ -164,9 +162,9 @@ fn describe_consumer(consumer: &Consumer, view: &mut ActorView) {
     view.headline = match works.is_empty() {
         true if consumer.generation == 0 => "Consumer waiting to join the group".to_owned(),
         true => "Idle consumer with no partition assigned".to_owned(),
-        false => format!("Consumer {}", join_with_and(&works)),
+        false => format!("Consumer {}", join_and(&works)),
     };
-    let partitions = join_with_and(consumer.tasks.keys().map(|partition| format!("p{partition}")));
+    let partitions = join_and(consumer.tasks.keys().map(|partition| format!("p{partition}")));
     view.badge = if works.is_empty() { "idle".to_owned() } else { format!("owns {partitions}") };
 }
 
@@ -175,17 +173,18 @@ fn describe_consumer(consumer: &Consumer, view: &mut ActorView) {
 /// The titles of the log strips, which must be static strings.
 const PARTITION_LOG_TITLES: [&str; 3] = ["Log of p1", "Log of p2", "Log of p3"];
 
-pub(super) fn state_strips(cluster: &Cluster<'_, KafkaLogLab>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, KafkaLogLab>) -> Vec<StatePanel> {
     let legend = "The number and colour show the leader epoch in which a record was appended. Filled records are \
                   below the broker's high watermark.";
     let partitions = (1..=cluster.settings.partitions).zip(PARTITION_LOG_TITLES);
-    let logs = partitions.map(|(partition, title)| Strip::cells(title, legend, log_rows(cluster, partition)));
+    let logs =
+        partitions.map(|(partition, title)| StatePanel::cells(title, legend, log_rows(cluster, partition)));
     let group = (cluster.settings.consumers > 0).then(|| consumer_group_strip(cluster));
     logs.chain([replica_status_strip(cluster)]).chain(group).collect()
 }
 
 /// The coordinator's state, according to the most up-to-date replica of its log.
-pub(super) fn coordinator_state(cluster: &Cluster<'_, KafkaLogLab>) -> Arc<DurableCoordinatorState> {
+pub(super) fn coordinator_state(cluster: &Cluster<'_, KafkaLogLab>) -> Arc<CoordinatorSnapshot> {
     let brokers = cluster.nodes_with_disks(Actor::broker);
     let copies = brokers.map(|(_, broker, disk)| {
         broker.map_or_else(
@@ -195,10 +194,10 @@ pub(super) fn coordinator_state(cluster: &Cluster<'_, KafkaLogLab>) -> Arc<Durab
     });
     let newest =
         copies.max_by_key(|records| (records.last_epoch(), records.end_offset())).unwrap_or_default();
-    DurableCoordinatorState::latest_before_offset(&newest, newest.end_offset())
+    CoordinatorSnapshot::latest_before_offset(&newest, newest.end_offset())
 }
 
-fn consumer_group_strip(cluster: &Cluster<'_, KafkaLogLab>) -> Strip {
+fn consumer_group_strip(cluster: &Cluster<'_, KafkaLogLab>) -> StatePanel {
     let state = coordinator_state(cluster);
     let partitions = 1..=cluster.settings.partitions;
     let consumer = |id: ActorId| {
@@ -206,10 +205,10 @@ fn consumer_group_strip(cluster: &Cluster<'_, KafkaLogLab>) -> Strip {
             let Some(Actor::Consumer(consumer)) = cluster.actor_state(id) else { return TableEntry::new("") };
             match consumer.tasks.get(&partition).map(|task| (task.next, &task.record)) {
                 Some((_, Some((offset, value)))) => {
-                    TableEntry::new(format!("{value} ({offset})")).with_emphasis(Emphasis::Leader)
+                    TableEntry::new(format!("{value} ({offset})")).emphasised(Emphasis::Leader)
                 }
                 Some((next, None)) => TableEntry::new(format!("awaits offset {next}")),
-                None => TableEntry::new("").with_emphasis(Emphasis::Faint),
+                None => TableEntry::new("").emphasised(Emphasis::Faint),
             }
         };
         TableRow::for_actor(id, partitions.clone().map(entry))
@@ -217,11 +216,11 @@ fn consumer_group_strip(cluster: &Cluster<'_, KafkaLogLab>) -> Strip {
     let committed = |partition: u16| {
         TableEntry::new(state.group.offsets.get(&partition).copied().unwrap_or(0).to_string())
     };
-    let committed = TableRow::named(None, "committed", partitions.clone().map(committed));
+    let committed = TableRow::with_label(None, "committed", partitions.clone().map(committed));
     let rows = cluster.settings.consumer_ids().map(consumer).chain([committed]);
     let legend = "Each column shows the record that a consumer is processing in that partition, and the group's \
                   committed offset. After a rebalance, processing resumes at that offset.";
-    Strip::table("Group", legend, partitions.clone().map(|it| format!("p{it}")), rows)
+    StatePanel::table("Group", legend, partitions.clone().map(|it| format!("p{it}")), rows)
 }
 
 fn log_rows(cluster: &Cluster<'_, KafkaLogLab>, partition: u16) -> Vec<LogRow> {
@@ -263,7 +262,7 @@ pub(super) fn current_metadata(cluster: &Cluster<'_, KafkaLogLab>) -> ClusterMet
     on_disk.unwrap_or_else(|| ClusterMetadata::initial(cluster.settings))
 }
 
-fn replica_status_strip(cluster: &Cluster<'_, KafkaLogLab>) -> Strip {
+fn replica_status_strip(cluster: &Cluster<'_, KafkaLogLab>) -> StatePanel {
     let map = current_metadata(cluster);
     let rows = cluster.settings.broker_ids().map(|id| {
         let broker = cluster.actor_state(id).and_then(Actor::broker);
@@ -273,7 +272,7 @@ fn replica_status_strip(cluster: &Cluster<'_, KafkaLogLab>) -> Strip {
     });
     let legend = "Each column shows a partition's leader and in-sync replicas. The numbers are the broker's high \
                   watermark and log end offset. Outlined replicas are out of sync.";
-    Strip::table("Copies", legend, map.topic_partitions().map(|(it, _)| format!("p{it}")), rows)
+    StatePanel::table("Copies", legend, map.topic_partitions().map(|(it, _)| format!("p{it}")), rows)
 }
 
 fn replica_cell(
@@ -289,12 +288,11 @@ fn replica_cell(
         (false, false) => ("lagging", Emphasis::Divergent),
     };
     let Some(broker) = broker else {
-        return TableEntry::new(what).with_emphasis(tone).with_tooltip(format!("{id} is down"));
+        return TableEntry::new(what).emphasised(tone).with_tooltip(format!("{id} is down"));
     };
     let (end, watermark) = (broker.log_end_offset(partition_number), broker.high_watermark(partition_number));
-    let detail =
-        format!("{id} has {}, and its high watermark is {watermark}", count_with_noun(end, "record"));
+    let detail = format!("{id} has {}, and its high watermark is {watermark}", pluralize(end, "record"));
     let entry =
-        TableEntry::new(format!("{what} ({watermark} of {end})")).with_emphasis(tone).with_tooltip(detail);
+        TableEntry::new(format!("{what} ({watermark} of {end})")).emphasised(tone).with_tooltip(detail);
     if partition.leader == Some(id) { entry.with_version(partition.epoch) } else { entry }
 }

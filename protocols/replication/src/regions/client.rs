@@ -6,12 +6,12 @@ use super::message::{ClientResponse, Message, RequestOrigin};
 use super::region::{Region, RowRange};
 use super::settings::Settings;
 use super::{Context, MultiRegionLab, Timer};
-use crate::chain::client::{Request, parse_request};
+use crate::chain::client::{ClientRequest, parse_request};
 use crate::chain::message::ClientOperation;
 use crate::chain::settings::DEFAULT_KEY;
 use crate::chain::write_log::WriteId;
 use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, UniqueValueGenerator};
+use sim::client::{Client, OpenRequest, Requests, UniqueValues};
 use sim::rand::RngExt;
 use sim::timeline_data::{OperationOutcome, ToValue, Value};
 use sim::{ActorId, Message as _, OperationId, Span};
@@ -22,9 +22,9 @@ pub const EU_ONLY_KEY: &str = "eu/anna";
 /// The percentage of a European client's requests that go to the EU-only row.
 const EU_ONLY_ROW_REQUEST_PERCENT: u64 = 30;
 /// How many requests after a failover a client returns to its nearest gateway.
-const REQUESTS_BEFORE_GATEWAY_FAILBACK: u8 = 8;
+const FAILBACK_AFTER_REQUESTS: u8 = 8;
 /// The modulus of the gateway index: a multiple of both 7 and 3, the possible numbers of gateways.
-const GATEWAY_COUNTS_COMMON_MULTIPLE: u8 = 21;
+const GATEWAY_INDEX_MODULUS: u8 = 21;
 
 /// The client's routing state: which gateway it currently uses.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -32,8 +32,8 @@ pub struct ClientState {
     /// The index of the current gateway in the client's preference order.
     current_gateway_index: u8,
     /// The number of requests left before the client returns to its nearest gateway.
-    requests_until_gateway_failback: u8,
-    value_generator: UniqueValueGenerator,
+    requests_until_failback: u8,
+    value_generator: UniqueValues,
 }
 
 impl ClientState {
@@ -50,16 +50,16 @@ impl ClientState {
 
 impl Requests for ClientState {
     type Protocol = MultiRegionLab;
-    type Request = Request;
+    type Request = ClientRequest;
 
     sim::default_pacing!(Timer, Settings);
 
-    fn read(verb: &str, arguments: &[Arc<str>]) -> Result<Request, String> {
+    fn read(verb: &str, arguments: &[Arc<str>]) -> Result<ClientRequest, String> {
         parse_request(verb, arguments)
     }
 
     /// Picks a random request. Every write has a unique value, which makes histories easy to check.
-    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<Request> {
+    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<ClientRequest> {
         let (mut draw, settings, me) = (context.new_rng(), context.settings(), context.me());
         let (kind, of) = (draw.random_range(0..100), draw.random_range(0..100));
         let is_european = Region::of_actor(me) == Region::Europe;
@@ -73,16 +73,16 @@ impl Requests for ClientState {
                 value: client.memory.value_generator.next_value(me, settings.clients),
             }
         };
-        Some(Request { ask, only: None })
+        Some(ClientRequest { ask, only: None })
     }
 
-    fn begin(&mut self, request: &Request, context: &mut Context<'_>) -> (OperationId, ActorId) {
+    fn begin(&mut self, request: &ClientRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let (function, input) = match &request.ask {
             ClientOperation::Get { .. } => ("read", None),
             ClientOperation::Put { value, .. } => ("write", Some(value.to_value())),
         };
-        self.requests_until_gateway_failback = self.requests_until_gateway_failback.saturating_sub(1);
-        if self.requests_until_gateway_failback == 0 {
+        self.requests_until_failback = self.requests_until_failback.saturating_sub(1);
+        if self.requests_until_failback == 0 {
             self.current_gateway_index = 0;
         }
         let id = context.invoke_operation(function, request.ask.key(), input, request.ask.label());
@@ -92,17 +92,15 @@ impl Requests for ClientState {
     /// Sends the pending request. A retry goes to the next gateway, unless the request is pinned to one node.
     fn send(
         &mut self,
-        pending: &mut OpenRequest<Request>,
+        pending: &mut OpenRequest<ClientRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
         let text = pending.request.ask.label().into();
         if is_retry {
             if pending.request.only.is_none() {
-                (self.current_gateway_index, self.requests_until_gateway_failback) = (
-                    (self.current_gateway_index + 1) % GATEWAY_COUNTS_COMMON_MULTIPLE,
-                    REQUESTS_BEFORE_GATEWAY_FAILBACK,
-                );
+                (self.current_gateway_index, self.requests_until_failback) =
+                    ((self.current_gateway_index + 1) % GATEWAY_INDEX_MODULUS, FAILBACK_AFTER_REQUESTS);
                 pending.node = self.gateway_for_operation(context.me(), &pending.request.ask);
             }
             context.report_fact(Fact::Retried { text, node: pending.node });
@@ -118,7 +116,7 @@ impl Requests for ClientState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, pending: &OpenRequest<Request>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &OpenRequest<ClientRequest>, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.ask.label().into() });
     }
 
@@ -126,7 +124,7 @@ impl Requests for ClientState {
         let Message::Reply { asker, answer, node } = message else { return };
         let Some(pending) = client.take_request_if_current(asker.number, context) else { return };
         let (text, answer_label) = (pending.request.ask.label().into(), answer.label().into());
-        let is_open = RowRange::of_key(pending.request.ask.key()) == RowRange::StorableAnywhere;
+        let is_open = RowRange::of_key(pending.request.ask.key()) == RowRange::Unrestricted;
         let (outcome, output, wrote): (OperationOutcome, Option<Value>, WriteId) = match answer {
             ClientResponse::Done { id } => (OperationOutcome::Ok, None, id),
             ClientResponse::Found(value) => {
@@ -137,6 +135,6 @@ impl Requests for ClientState {
         let (wrote, wrote_bound) =
             if is_open { (wrote, WriteId::default()) } else { (WriteId::default(), wrote) };
         context.report_fact(Fact::Answered { text, answer: answer_label, node, wrote, wrote_bound });
-        client.record_response_and_finish_request(pending.id, outcome, output, node, context);
+        client.complete_request(pending.id, outcome, output, node, context);
     }
 }

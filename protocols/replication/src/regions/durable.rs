@@ -9,14 +9,14 @@ use std::sync::Arc;
 /// A disk write.
 #[derive(Clone, Debug, Serialize)]
 pub enum DiskRecord {
-    Log(RowRange, RangeDurableUpdate),
+    Log(RowRange, RangeUpdate),
     /// Adds an EU-only key to the node's copy of the global metadata.
     Lists(Arc<str>),
 }
 
 /// An update to one range's durable state.
 #[derive(Clone, Debug, Serialize)]
-pub enum RangeDurableUpdate {
+pub enum RangeUpdate {
     /// Records this epoch. The replica rejects leaders of earlier epochs from now on.
     Promise(u64),
     Take(Arc<[LogEntry]>),
@@ -39,17 +39,17 @@ pub struct RangeDurableState {
 }
 
 impl RangeDurableState {
-    pub fn apply(&mut self, change: &RangeDurableUpdate) {
+    pub fn apply(&mut self, change: &RangeUpdate) {
         match change {
-            RangeDurableUpdate::Promise(epoch) => self.promised = *epoch,
-            RangeDurableUpdate::Take(updates) => {
+            RangeUpdate::Promise(epoch) => self.promised = *epoch,
+            RangeUpdate::Take(updates) => {
                 updates.iter().for_each(|update| self.history.append(update.clone()))
             }
-            RangeDurableUpdate::Fits => self.fits = self.promised,
-            RangeDurableUpdate::Copy(history) => {
+            RangeUpdate::Fits => self.fits = self.promised,
+            RangeUpdate::Copy(history) => {
                 (self.history, self.fits) = (WriteLog::clone(history), self.promised)
             }
-            RangeDurableUpdate::Fold(upto) => self.history.compact_through(*upto),
+            RangeUpdate::Fold(upto) => self.history.compact_through(*upto),
         }
     }
 }

@@ -4,7 +4,7 @@ use super::region::{Region, RowRange};
 use crate::chain::fact::format_write_count;
 use crate::chain::write_log::WriteId;
 use serde::Serialize;
-use sim::kit::quote_client_result;
+use sim::kit::quote_result;
 use sim::timeline_data::{Role, RoleCategory};
 use sim::{ActorId, Span};
 use std::sync::Arc;
@@ -40,7 +40,7 @@ impl ReplicaRole {
             ReplicaRole::Voter => RoleCategory::Follower,
             ReplicaRole::NonVoter => RoleCategory::Learner,
         };
-        (range == RowRange::StorableAnywhere).then_some(Role { rank, label: self.id(), version: epoch })
+        (range == RowRange::Unrestricted).then_some(Role { rank, label: self.id(), version: epoch })
     }
 }
 
@@ -61,12 +61,12 @@ pub enum Fact {
     HandsOver { rows: RowRange, node: ActorId },
     /// A replica appended a write to its log. `from` is the sender, or `None` at the leader that ordered the write.
     #[says("{me} {} {key}={text}{}", if from.is_some() { "replicates" } else { "writes" }, from.map_or_else(String::new, |from| format!(" from {from}")))]
-    #[values(key, text, from, id.place, id.config, (RowRange::of_key(key) == RowRange::StorableAnywhere).then_some(id.place))]
+    #[values(key, text, from, id.place, id.config, (RowRange::of_key(key) == RowRange::Unrestricted).then_some(id.place))]
     Takes { id: WriteId, key: Arc<str>, text: Arc<str>, from: Option<ActorId> },
     #[says("{me}, which leads the {} range in epoch {epoch}, acknowledges {client}'s write", rows.display_name())]
     #[values(client, rows.to_string(), epoch)]
     Confirms { rows: RowRange, epoch: u64, client: ActorId },
-    #[says("{}", describe_snapshot_install(me, *rows, *from, *has, *dropped))]
+    #[says("{}", describe_snapshot(me, *rows, *from, *has, *dropped))]
     #[values(from, rows.to_string(), has, dropped)]
     #[matters]
     Copied { rows: RowRange, from: ActorId, has: u64, dropped: u64 },
@@ -99,7 +99,7 @@ pub enum Fact {
     Retried { text: Arc<str>, node: ActorId },
     /// A client received a response. `wrote` identifies an acknowledged write to an unrestricted row and `wrote_bound` one to an
     /// EU-only row. Each is 0 otherwise.
-    #[says("{me} receives {} from {node} in response to “{text}”", quote_client_result(&super::names::modernize_legacy_wording(answer)))]
+    #[says("{me} receives {} from {node} in response to “{text}”", quote_result(&super::names::current_wording(answer)))]
     #[values(text, answer, node, wrote.place, wrote.config, wrote_bound.place, wrote_bound.config)]
     #[matters]
     Answered {
@@ -137,7 +137,7 @@ fn describe_follower_read(me: ActorId, client: ActorId, age_ms: Option<u64>) -> 
     }
 }
 
-fn describe_snapshot_install(
+fn describe_snapshot(
     me: ActorId,
     range: RowRange,
     from: ActorId,

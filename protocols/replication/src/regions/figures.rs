@@ -1,12 +1,12 @@
 //! A figure of write latency by replica placement and by the client's region.
 
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod};
+use sim::figure::{Axis, CurvePoint, FigureMethod};
 use sim::kit::Experiment;
 use sim::timeline_data::OperationRecord;
 use sim::{Span, bars};
 
-const ZONE_SURVIVAL_GOAL_CURVE_NAME: &str = "survives a zone";
-const REGION_SURVIVAL_GOAL_CURVE_NAME: &str = "survives a region";
+const ZONE_SURVIVAL_CURVE: &str = "survives a zone";
+const REGION_SURVIVAL_CURVE: &str = "survives a region";
 
 sim::figures! {
     /// The one-way latency is 33 ms between east and west, 30 ms between east and Europe, and 70 ms between
@@ -19,14 +19,14 @@ sim::figures! {
         provenance: OwnMeasurement,
         x: Axis::categories("client's region", &["east", "west", "Europe"]),
         y: Axis::linear("write latency", "ms"),
-        published: &[bars!(ZONE_SURVIVAL_GOAL_CURVE_NAME => 0.0, 66.0, 60.0), bars!(REGION_SURVIVAL_GOAL_CURVE_NAME => 60.0, 126.0, 120.0)],
-        ours: FigureComputationMethod::Computed { names: &[ZONE_SURVIVAL_GOAL_CURVE_NAME, REGION_SURVIVAL_GOAL_CURVE_NAME], parts: 6, part: measure_write_latency },
+        published: &[bars!(ZONE_SURVIVAL_CURVE => 0.0, 66.0, 60.0), bars!(REGION_SURVIVAL_CURVE => 60.0, 126.0, 120.0)],
+        ours: FigureMethod::Computed { names: &[ZONE_SURVIVAL_CURVE, REGION_SURVIVAL_CURVE], parts: 6, part: measure_write_latency },
         tolerance: "within 0.01 ms",
     }
 }
 
 /// Measures one point: the latency of a single write, in ms, for the placement and client that `point_index` selects.
-fn measure_write_latency(point_index: u32) -> Vec<CurveIndexAndPoint> {
+fn measure_write_latency(point_index: u32) -> Vec<CurvePoint> {
     let (curve, region) = (point_index as usize / 3, point_index % 3);
     let trace = Experiment::new(&super::LAB)
         .set("load=off latency_min=0s latency_max=0s sync_min=0s sync_max=0s work=0s")

@@ -14,13 +14,13 @@ pub enum Invariant {
     /// No replica, key or backup of an EU-only row is stored outside Europe, although requests may pass through other
     /// regions.
     #[always("bound rows stay at home")]
-    DataResidencyAlwaysRespected,
+    DataResidency,
     /// A node in another region becomes the leader after the home region fails or is partitioned.
     #[sometimes("another region takes over")]
     CrossRegionFailoverObserved,
     /// Leadership returns to the home region once a voter there has caught up.
     #[sometimes("somebody at home leads again")]
-    LeaderHomeRegionReturnObserved,
+    LeaderFailbackObserved,
     /// A leader stops serving requests because its lease has expired.
     #[sometimes("a leader stops answering", when = Fact::NoLease { .. })]
     LeaderLeaseExpiryObserved,
@@ -29,7 +29,7 @@ pub enum Invariant {
     StaleReadRejectionObserved,
     /// A replica discards writes that never reached the new leader.
     #[sometimes("a copy throws writes away")]
-    DivergentWriteDiscardObserved,
+    DivergenceObserved,
     /// A leader recognises a retried request and does not execute it again.
     #[sometimes("a repeated request is recognised", when = Fact::Recognised { .. })]
     DuplicateRequestDetected,

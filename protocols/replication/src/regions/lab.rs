@@ -2,7 +2,7 @@
 
 use super::invariants::Invariant;
 use super::region::{NODE_COUNT, Region};
-use super::settings::{Copies, Potholes, ReadPolicy, Settings};
+use super::settings::{Potholes, ReadPolicy, Settings, VoterPlacement};
 use crate::notes::SettingNotes;
 use sim::prelude::*;
 use sim::roster::node_ids;
@@ -25,13 +25,13 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "epoch",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request(
         "put",
         "put c1 list=milk",
         "The client writes a value. A row whose key begins with eu/ must stay in Europe.",
     ),
-    LabCommandSpec::client_request(
+    CommandSpec::request(
         "get",
         "get c1 [list] [to n4]",
         "The client reads a key. With “to n4”, it sends the request only to that node.",
@@ -49,7 +49,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let tolerated = fault_model(settings);
     let always = |guarantee| GuaranteeClaim::always(guarantee, &tolerated);
     let mut claims = Vec::new();
-    if settings.copies != Copies::AsyncStandby {
+    if settings.copies != VoterPlacement::AsyncStandby {
         if settings.allows_follower_reads() {
             claims.push(GuaranteeClaim { within: Some(settings.max_age), ..always("bounded-staleness") });
         } else {
@@ -58,21 +58,17 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(always(Invariant::AckedWriteSurvives.name()));
     }
     claims.extend(
-        [Invariant::DeposedLeaderNeverAcks, Invariant::DataResidencyAlwaysRespected]
+        [Invariant::DeposedLeaderNeverAcks, Invariant::DataResidency]
             .map(|invariant| always(invariant.name())),
     );
     if settings.can_guarantee_progress() {
-        claims.push(GuaranteeClaim::progress_after_healing(
-            settings.max_client_recovery_time(),
-            false,
-            &tolerated,
-        ));
+        claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &tolerated));
     }
     claims
 }
 
 /// Places every actor in its region and sets the latencies between regions.
-pub(super) fn region_placement_and_latencies(settings: &Settings) -> Sites {
+pub(super) fn region_sites(settings: &Settings) -> Sites {
     let mut sites = Sites::default();
     let nodes = (1..=NODE_COUNT).map(ActorId::node);
     let everybody: Vec<ActorId> = nodes.chain((1..=settings.clients).map(ActorId::client)).collect();
@@ -90,8 +86,8 @@ pub(super) fn region_placement_and_latencies(settings: &Settings) -> Sites {
 }
 
 /// The regions are sites, which the canvas already labels.
-pub(super) fn actor_roles(_: &Settings) -> ActorRoster {
-    ActorRoster::default().with_actor_kind("replica", ActorIcon::Database, &node_ids(1, NODE_COUNT))
+pub(super) fn actor_roles(_: &Settings) -> Roster {
+    Roster::default().with_kind("replica", ActorIcon::Database, &node_ids(1, NODE_COUNT))
 }
 
 pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
@@ -100,28 +96,28 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let Potholes { stale_without_bound, promote_unfenced, .. } = settings.potholes;
     let any_age = "the nearest replica answers reads, however stale it is";
     if stale_without_bound {
-        notes.add_overruled("reads", "stale_without_bound", any_age);
+        notes.note_if_overridden("reads", "stale_without_bound", any_age);
     }
     if !settings.allows_follower_reads() {
-        notes.add_overruled("max_age", "reads", "the leader answers every read");
-        notes.add_overruled("close_after", "reads", "the leader answers every read");
+        notes.note_if_overridden("max_age", "reads", "the leader answers every read");
+        notes.note_if_overridden("close_after", "reads", "the leader answers every read");
     }
     if settings.reads == ReadPolicy::NearestReplica
         && !stale_without_bound
         && settings.close_after >= settings.max_age
     {
-        notes.add(
+        notes.add_note(
             "{close_after} is not shorter than {max_age}, so followers are never fresh enough and forward \
              reads to the leader.",
         );
     }
     if settings.patience <= settings.beat {
-        notes.add(
+        notes.add_note(
             "{patience} is not longer than {beat}, so the leader's lease expires between two heartbeats.",
         );
     }
-    if promote_unfenced && settings.copies == Copies::AcrossHomeRegionZones {
-        notes.add(
+    if promote_unfenced && settings.copies == VoterPlacement::AcrossHomeZones {
+        notes.add_note(
             "{copies} is partly overridden by {promote_unfenced}, so the leader acknowledges writes \
              without waiting for another zone.",
         );
@@ -140,11 +136,7 @@ mod tests {
             set.split_whitespace().for_each(|set| parameters.assign(set).unwrap());
             claimed_guarantees(&Settings::read(&parameters)).iter().map(|claim| claim.guarantee).collect()
         };
-        let always = [
-            Invariant::DeposedLeaderNeverAcks.name(),
-            Invariant::DataResidencyAlwaysRespected.name(),
-            "progress",
-        ];
+        let always = [Invariant::DeposedLeaderNeverAcks.name(), Invariant::DataResidency.name(), "progress"];
         assert_eq!(claimed("copies=standby"), always);
         let survives = Invariant::AckedWriteSurvives.name();
         assert_eq!(claimed(""), [&["bounded-staleness", survives][..], &always].concat());

@@ -1,7 +1,7 @@
 //! The leader's side of a replica. It orders writes, replicates them, and replies once a quorum has them and its lease is valid.
 
 use super::Context;
-use super::durable::RangeDurableUpdate;
+use super::durable::RangeUpdate;
 use super::fact::Fact;
 use super::message::{ClientResponse, ClosedTimestamp, Message, RequestOrigin};
 use super::region::RowRange;
@@ -15,22 +15,22 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// How many samples of the commit position the leader takes per closed timestamp lag.
-const SAMPLES_PER_CLOSED_TIMESTAMP_LAG: u64 = 16;
+const SAMPLES_PER_LAG_PERIOD: u64 = 16;
 
 /// The leader's view of one follower's replication progress.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 struct FollowerProgress {
-    acked_log_position: u64,
+    acked_position: u64,
     /// The last log position sent to the follower. Some of those entries may have been lost.
-    sent_log_position: u64,
-    /// True if the follower's log is known to match the leader's up to `acked_log_position`.
+    sent_position: u64,
+    /// True if the follower's log is known to match the leader's up to `acked_position`.
     log_matches_leader: bool,
     /// True if the follower can reach a majority of the voters, and so could lead.
     can_reach_majority: bool,
     /// The send time of the latest message that the follower acknowledged, on the leader's clock.
-    latest_acked_message_send_time: Option<Time>,
+    last_acked_send_time: Option<Time>,
     /// The send time of the follower's latest acknowledgement, on the follower's clock.
-    last_ack_time_on_follower: Time,
+    last_ack_follower_time: Time,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -63,16 +63,16 @@ pub struct LeaderState {
 
 impl Replica {
     pub(super) fn become_leader(&mut self, context: &mut Context<'_>) {
-        self.last_heard_from_leader_at = context.monotonic_time();
+        self.leader_last_heard_at = context.monotonic_time();
         let log_end_at_takeover = self.log().last_write_id().place;
         self.leader_state = Some(LeaderState {
-            elected_at: self.last_heard_from_leader_at,
+            elected_at: self.leader_last_heard_at,
             log_end_at_takeover,
             ..LeaderState::default()
         });
         self.report_role_fact(context);
         self.replicate_to_followers(true, context);
-        self.advance_commit_and_send_replies(context);
+        self.commit_and_reply(context);
     }
 
     /// Returns when the leader's lease expires, on its own clock. No other leader can be elected before then.
@@ -81,7 +81,7 @@ impl Replica {
         let settings = context.settings();
         let voters = settings.voter_nodes(self.range).iter();
         let mut answered: Vec<Time> =
-            voters.filter_map(|voter| leading.followers.get(voter)?.latest_acked_message_send_time).collect();
+            voters.filter_map(|voter| leading.followers.get(voter)?.last_acked_send_time).collect();
         answered.sort_unstable_by(|one, other| other.cmp(one));
         // The leader itself counts towards the majority.
         answered.get(settings.majority_size(self.range) - 2).map(|at| *at + settings.lease_duration())
@@ -118,9 +118,9 @@ impl Replica {
             return self.step_down_to_follower(context);
         }
         self.sample_commit_position(context);
-        self.replace_unresponsive_replica(context);
+        self.replace_dead_replica(context);
         self.replicate_to_followers(true, context);
-        self.maybe_transfer_leadership_to_home(context);
+        self.maybe_fail_back(context);
     }
 
     // --- requests ---
@@ -132,7 +132,7 @@ impl Replica {
         context: &mut Context<'_>,
     ) {
         let RequestOrigin { client, number, .. } = origin;
-        let known = self.log().latest_request_id_and_position(client);
+        let known = self.log().last_write_of(client);
         let wants = match (ask, known) {
             (ClientOperation::Get { key }, _) => PendingClientReply::ReadResponseForKey(Arc::clone(key)),
             (ClientOperation::Put { .. }, Some((newest, _))) if newest > number => {
@@ -157,7 +157,7 @@ impl Replica {
                 format!("withholds its reply to {client}, because a majority has not renewed its lease")
             });
         }
-        self.advance_commit_and_send_replies(context);
+        self.commit_and_reply(context);
     }
 
     fn append_write(
@@ -173,7 +173,7 @@ impl Replica {
         context.report_fact(Fact::Takes { id, key: Arc::clone(key), text: Arc::clone(value), from: None });
         let RequestOrigin { client, number, .. } = origin;
         let update = LogEntry { id, client, number, key: Arc::clone(key), value: Arc::clone(value) };
-        self.apply_and_persist(RangeDurableUpdate::Take([update].into()), context);
+        self.apply_and_persist(RangeUpdate::Take([update].into()), context);
         self.replicate_to_followers(false, context);
         context.rule("write", || {
             format!(
@@ -185,14 +185,14 @@ impl Replica {
         if is_new && self.range == RowRange::EuOnly && context.settings().potholes.keys_in_global_map {
             context.rule("write", || format!("sends the new key “{key}” to the metadata on every node"));
             for node in (1..=context.node_count()).map(ActorId::node) {
-                self.send_when_durable(node, Message::Lists { key: Arc::clone(key) }, context);
+                self.send_after_sync(node, Message::Lists { key: Arc::clone(key) }, context);
             }
         }
         id.place
     }
 
     /// Advances the commit position to what a quorum has stored, and replies to the requests that were waiting for it.
-    pub(super) fn advance_commit_and_send_replies(&mut self, context: &mut Context<'_>) {
+    pub(super) fn commit_and_reply(&mut self, context: &mut Context<'_>) {
         let Some(leading) = &self.leader_state else { return };
         let settings = context.settings();
         let position = if settings.acks_without_replication(self.range) {
@@ -201,7 +201,7 @@ impl Replica {
             let me = context.me();
             let has = |voter: &ActorId| match leading.followers.get(voter) {
                 _ if *voter == me => self.durable_log_position,
-                Some(known) if known.log_matches_leader => known.acked_log_position,
+                Some(known) if known.log_matches_leader => known.acked_position,
                 _ => 0,
             };
             let mut has: Vec<u64> = settings.voter_nodes(self.range).iter().map(has).collect();
@@ -254,10 +254,9 @@ impl Replica {
     /// snapshot.
     fn compact_log(&mut self, context: &mut Context<'_>) {
         let Some(leading) = &self.leader_state else { return };
-        let needed =
-            leading.followers.values().map(|known| known.acked_log_position).min().unwrap_or_default();
+        let needed = leading.followers.values().map(|known| known.acked_position).min().unwrap_or_default();
         if let Some(upto) = self.log().compaction_point(self.commit_position, needed) {
-            self.apply_and_persist(RangeDurableUpdate::Fold(upto), context);
+            self.apply_and_persist(RangeUpdate::Fold(upto), context);
         }
     }
 
@@ -286,11 +285,11 @@ impl Replica {
         });
         let known = leading.followers.get_mut(&follower).map(|known| {
             let from = if resend_unacked {
-                known.acked_log_position
+                known.acked_position
             } else {
-                known.sent_log_position.max(known.acked_log_position)
+                known.sent_position.max(known.acked_position)
             };
-            known.sent_log_position = last.place;
+            known.sent_position = last.place;
             from
         });
         let after = known.and_then(|position| self.log().write_id_at(position)).unwrap_or(last);
@@ -298,7 +297,7 @@ impl Replica {
             Some(updates) => Message::Updates { rows, epoch, after, updates, committed, sent, closed },
             None => self.build_snapshot_message(sent),
         };
-        self.send_when_durable(follower, message, context);
+        self.send_after_sync(follower, message, context);
     }
 
     fn build_snapshot_message(&self, sent_at: Time) -> Message {
@@ -325,18 +324,15 @@ impl Replica {
         let logs_match = self.log().write_id_at(last_write.place) == Some(last_write);
         let Some(leading) = &mut self.leader_state else { return };
         let known = leading.followers.entry(from).or_default();
-        known.latest_acked_message_send_time = known.latest_acked_message_send_time.max(Some(echoed_sent_at));
-        if known.last_ack_time_on_follower <= ack_sent_at {
-            (known.last_ack_time_on_follower, known.can_reach_majority) = (ack_sent_at, can_reach_majority);
+        known.last_acked_send_time = known.last_acked_send_time.max(Some(echoed_sent_at));
+        if known.last_ack_follower_time <= ack_sent_at {
+            (known.last_ack_follower_time, known.can_reach_majority) = (ack_sent_at, can_reach_majority);
         }
         if logs_match {
             // A follower that requests entries has nothing beyond `last_write`, whatever it reported before: its disk may have been
             // replaced.
-            known.acked_log_position = if requests_missing {
-                last_write.place
-            } else {
-                known.acked_log_position.max(last_write.place)
-            };
+            known.acked_position =
+                if requests_missing { last_write.place } else { known.acked_position.max(last_write.place) };
             known.log_matches_leader |= is_log_matched;
             if requests_missing || !is_log_matched {
                 self.send_log_entries_to(from, true, context);
@@ -346,9 +342,9 @@ impl Replica {
                 format!("sends {from} a snapshot, because their logs differ at write {}", last_write.place)
             });
             let whole = self.build_snapshot_message(context.monotonic_time());
-            self.send_when_durable(from, whole, context);
+            self.send_after_sync(from, whole, context);
         }
-        self.advance_commit_and_send_replies(context);
+        self.commit_and_reply(context);
     }
 
     /// Samples the commit position, and discards samples older than the one that provides the current closed timestamp.
@@ -359,13 +355,10 @@ impl Replica {
         let recent = leading
             .commit_position_samples
             .back()
-            .is_some_and(|last| last.taken_at + Span(lag.0 / SAMPLES_PER_CLOSED_TIMESTAMP_LAG) > now);
+            .is_some_and(|last| last.taken_at + Span(lag.0 / SAMPLES_PER_LAG_PERIOD) > now);
         if has_lease && !recent {
-            let follower_ack_times = leading
-                .followers
-                .iter()
-                .map(|(node, known)| (*node, known.last_ack_time_on_follower))
-                .collect();
+            let follower_ack_times =
+                leading.followers.iter().map(|(node, known)| (*node, known.last_ack_follower_time)).collect();
             leading.commit_position_samples.push_back(CommitPositionSample {
                 taken_at: now,
                 commit_position,
@@ -379,7 +372,7 @@ impl Replica {
 
     /// Transfers leadership back to the home region, to a voter that has every committed write and can reach a majority.
     /// Uncommitted writes are not required, because under load some are always in flight.
-    fn maybe_transfer_leadership_to_home(&mut self, context: &mut Context<'_>) {
+    fn maybe_fail_back(&mut self, context: &mut Context<'_>) {
         let (now, settings) = (context.monotonic_time(), context.settings());
         let (election_timeout, voters) = (settings.patience, settings.voter_nodes(self.range));
         let needed = self.commit_position;
@@ -394,26 +387,22 @@ impl Replica {
                 && known.is_some_and(|it| {
                     it.can_reach_majority
                         && it.log_matches_leader
-                        && it.acked_log_position >= needed
-                        && it.latest_acked_message_send_time.is_some_and(recent)
+                        && it.acked_position >= needed
+                        && it.last_acked_send_time.is_some_and(recent)
                 })
         };
         if let Some(node) = voters.iter().copied().find(|node| is_ready(&node)) {
             context.report_fact(Fact::HandsOver { rows: self.range, node });
             context.rule("transfer", || format!("steps down for {node}, which is in the home region and has every write up to the commit position, {needed}"));
-            self.send_when_durable(
-                node,
-                Message::TakeOver { rows: self.range, epoch: self.epoch() },
-                context,
-            );
-            self.last_heard_from_leader_at = now;
+            self.send_after_sync(node, Message::TakeOver { rows: self.range, epoch: self.epoch() }, context);
+            self.leader_last_heard_at = now;
             self.step_down_to_follower(context);
         }
     }
 
     /// The `repair_abroad` pothole: replaces an unresponsive replica of the EU-only rows with one outside Europe. Every European
     /// node already has a replica, so no compliant replacement exists.
-    fn replace_unresponsive_replica(&mut self, context: &mut Context<'_>) {
+    fn replace_dead_replica(&mut self, context: &mut Context<'_>) {
         let (now, settings) = (context.monotonic_time(), context.settings());
         let (election_timeout, voters, me) =
             (settings.patience, settings.voter_nodes(self.range), context.me());
@@ -422,8 +411,7 @@ impl Replica {
         }
         let Some(leading) = &mut self.leader_state else { return };
         let is_silent = |voter: &&ActorId| {
-            let answered =
-                leading.followers.get(voter).and_then(|known| known.latest_acked_message_send_time);
+            let answered = leading.followers.get(voter).and_then(|known| known.last_acked_send_time);
             **voter != me && now.since(answered.unwrap_or(leading.elected_at)) > election_timeout
         };
         let missing = voters.iter().find(is_silent).copied();

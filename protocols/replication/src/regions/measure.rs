@@ -26,7 +26,7 @@ sim::measures! {
     /// The average staleness of the replicas that served local reads.
     age in "ms" = sample_facts!(trace, Fact::Near { age_ms: Some(age), .. } => *age as f64).mean();
     /// Requests completed per second.
-    answered in "1/s" = ResponseStats::of_successes(trace, end).successes_per_second();
+    answered in "1/s" = ResponseStats::from_successes(trace, end).successes_per_second();
 }
 
 /// The median latency, in milliseconds, of the successful writes of a region's clients.
@@ -40,14 +40,14 @@ fn count_lost_writes(trace: &Trace, range: RowRange) -> u64 {
     let mut detector = LostWriteDetector::default();
     let losses = trace.facts_of_type().map(|(_, node, fact)| match fact {
         Fact::Stands { rows, post, epoch, last } if *rows == range => {
-            detector.record_role_and_count_lost(node, *post == ReplicaRole::Leader, *epoch, *last)
+            detector.count_lost_on_role_change(node, *post == ReplicaRole::Leader, *epoch, *last)
         }
         Fact::Takes { id, key, from: None, .. } if RowRange::of_key(key) == range => {
-            detector.record_write_and_count_overwritten(node, *id)
+            detector.count_lost_on_write(node, *id)
         }
         Fact::Answered { wrote, wrote_bound, .. } => {
-            let id = if range == RowRange::StorableAnywhere { wrote } else { wrote_bound };
-            u64::from(id.place > 0 && detector.record_ack_and_check_lost(*id))
+            let id = if range == RowRange::Unrestricted { wrote } else { wrote_bound };
+            u64::from(id.place > 0 && detector.is_lost_when_acked(*id))
         }
         _ => 0,
     });

@@ -48,8 +48,8 @@ pub enum Message {
     #[detail("request {} from {}: {} (key “{}”)", asker.number, asker.client, ask.label(), ask.key())]
     #[asks]
     Request { asker: RequestOrigin, ask: ClientOperation, hops: u8 },
-    #[says("{}", super::names::modernize_legacy_wording(&answer.label()))]
-    #[detail("{node}'s response to request {} from {}: {}", asker.number, asker.client, super::names::modernize_legacy_wording(&answer.label()))]
+    #[says("{}", super::names::current_wording(&answer.label()))]
+    #[detail("{node}'s response to request {} from {}: {}", asker.number, asker.client, super::names::current_wording(&answer.label()))]
     Reply { asker: RequestOrigin, answer: ClientResponse, node: ActorId },
 
     /// A leader replicates `updates`, which follow the entry `after`. With no updates, it is a heartbeat. `sent` is the send time

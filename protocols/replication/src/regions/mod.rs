@@ -104,7 +104,7 @@ pub enum Timer {
     nodes = region::NODE_COUNT,
     roles = ["leader"],
     setting_notes = lab::setting_notes,
-    sites = lab::region_placement_and_latencies,
+    sites = lab::region_sites,
     by_hand = crate::chain::client::to_user_command
 )]
 impl Protocol for MultiRegionLab {
@@ -127,7 +127,7 @@ impl Protocol for MultiRegionLab {
 
     /// Returns the leader of the unrestricted rows in the highest epoch.
     fn who(_: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
-        view::newest_leader(cluster, region::RowRange::StorableAnywhere).map(|(id, _)| id)
+        view::newest_leader(cluster, region::RowRange::Unrestricted).map(|(id, _)| id)
     }
 
     fn check_verb_under(_: &Settings, verb: &str, arguments: &[Arc<str>]) -> Result<(), String> {

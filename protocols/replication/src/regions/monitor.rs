@@ -6,7 +6,7 @@ use super::region::{Region, RowRange};
 use super::settings::Settings;
 use super::{Actor, MultiRegionLab};
 use crate::chain::lost_writes::LostWriteDetector;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::ordered::SortedMap;
 use sim::protocol::MonitorReport;
 use sim::{ActorId, Parameters, Time};
@@ -15,13 +15,13 @@ use std::sync::Arc;
 #[derive(Clone, Debug)]
 pub struct Monitor {
     /// For each range, the highest epoch in which a write was acknowledged, and that epoch's leader.
-    newest_acking_leader_by_range: SortedMap<RowRange, (u64, ActorId)>,
+    newest_acking_leaders: SortedMap<RowRange, (u64, ActorId)>,
     lost_write_detectors: SortedMap<RowRange, Arc<LostWriteDetector>>,
 }
 
 impl sim::Monitor<MultiRegionLab> for Monitor {
     fn new(_: &Settings, _: &Parameters) -> Self {
-        Self { newest_acking_leader_by_range: SortedMap::new(), lost_write_detectors: SortedMap::new() }
+        Self { newest_acking_leaders: SortedMap::new(), lost_write_detectors: SortedMap::new() }
     }
 
     fn on_fact(
@@ -38,50 +38,48 @@ impl sim::Monitor<MultiRegionLab> for Monitor {
         let region_name = Region::of_actor(actor).display_name();
         match fact {
             Fact::Confirms { rows: range, epoch, client } => {
-                match self.newest_acking_leader_by_range.get(range).copied() {
+                match self.newest_acking_leaders.get(range).copied() {
                     Some((newest, by)) if newest > *epoch => {
                         let sentence = format!(
                             "{actor} acknowledged {client}'s write as the leader of epoch {epoch}, although {by} \
                          had already acknowledged a write as the leader of epoch {newest}"
                         );
-                        report.report_violation(Invariant::DeposedLeaderNeverAcks, sentence);
+                        report.violation(Invariant::DeposedLeaderNeverAcks, sentence);
                     }
                     _ => {
-                        self.newest_acking_leader_by_range.insert(*range, (*epoch, actor));
+                        self.newest_acking_leaders.insert(*range, (*epoch, actor));
                     }
                 }
             }
             Fact::Takes { key, text, .. } if abroad(RowRange::of_key(key)) => {
                 let sentence =
                     format!("{actor}, in {region_name}, stores the EU-only row {key}={text} on its disk");
-                report.report_violation(Invariant::DataResidencyAlwaysRespected, sentence);
+                report.violation(Invariant::DataResidency, sentence);
             }
             Fact::Copied { rows: range, has, dropped, .. } => {
-                report.report_violation_if(
-                    *has > 0 && abroad(*range),
-                    Invariant::DataResidencyAlwaysRespected,
-                    || format!("{actor}, in {region_name}, holds a replica of the EU-only rows"),
-                );
-                report.report_goal_reached_if(*dropped > 0, Invariant::DivergentWriteDiscardObserved);
+                report.violation_if(*has > 0 && abroad(*range), Invariant::DataResidency, || {
+                    format!("{actor}, in {region_name}, holds a replica of the EU-only rows")
+                });
+                report.goal_reached_if(*dropped > 0, Invariant::DivergenceObserved);
             }
             Fact::Lists { key } if abroad(RowRange::of_key(key)) => {
                 let sentence = format!(
                     "{actor}, in {region_name}, stores the EU-only key “{key}” in its copy of the global metadata"
                 );
-                report.report_violation(Invariant::DataResidencyAlwaysRespected, sentence);
+                report.violation(Invariant::DataResidency, sentence);
             }
             Fact::Stands { rows: range, post: ReplicaRole::Leader, .. }
                 if Region::of_actor(actor) != range.home_region() =>
             {
-                report.report_goal_reached(Invariant::CrossRegionFailoverObserved);
+                report.goal_reached(Invariant::CrossRegionFailoverObserved);
             }
             Fact::Stands { rows: range, post: ReplicaRole::Leader, .. }
                 if self
-                    .newest_acking_leader_by_range
+                    .newest_acking_leaders
                     .get(range)
                     .is_some_and(|(_, by)| Region::of_actor(*by) != range.home_region()) =>
             {
-                report.report_goal_reached(Invariant::LeaderHomeRegionReturnObserved);
+                report.goal_reached(Invariant::LeaderFailbackObserved);
             }
             _ => {}
         }
@@ -89,44 +87,43 @@ impl sim::Monitor<MultiRegionLab> for Monitor {
 }
 
 impl Monitor {
-    fn lost_write_detector(&mut self, range: RowRange) -> &mut LostWriteDetector {
+    fn detector_mut(&mut self, range: RowRange) -> &mut LostWriteDetector {
         Arc::make_mut(self.lost_write_detectors.entry(range).or_default())
     }
 
     fn check_lost_writes(&mut self, actor: ActorId, fact: &Fact, report: &mut MonitorReport) {
         let sentence = match fact {
             Fact::Stands { rows: range, post, epoch, last } => {
-                let lost = self.lost_write_detector(*range).record_role_and_count_lost(
+                let lost = self.detector_mut(*range).count_lost_on_role_change(
                     actor,
                     *post == ReplicaRole::Leader,
                     *epoch,
                     *last,
                 );
                 let range = range.display_name();
-                let missing = || count_with_noun(lost, "acknowledged write");
+                let missing = || pluralize(lost, "acknowledged write");
                 (lost > 0).then(|| {
                     format!("{actor} leads the {range} range in epoch {epoch}, but is missing {}", missing())
                 })
             }
-            Fact::Takes { id, key, from: None, .. } => (self
-                .lost_write_detector(RowRange::of_key(key))
-                .record_write_and_count_overwritten(actor, *id)
-                > 0)
-            .then(|| format!("{actor} overwrote an acknowledged write at log position {}", id.place)),
+            Fact::Takes { id, key, from: None, .. } => {
+                (self.detector_mut(RowRange::of_key(key)).count_lost_on_write(actor, *id) > 0)
+                    .then(|| format!("{actor} overwrote an acknowledged write at log position {}", id.place))
+            }
             Fact::Answered { text, node, wrote, wrote_bound, .. } => {
                 let (range, id) = if wrote.place > 0 {
-                    (RowRange::StorableAnywhere, wrote)
+                    (RowRange::Unrestricted, wrote)
                 } else {
                     (RowRange::EuOnly, wrote_bound)
                 };
-                (id.place > 0 && self.lost_write_detector(range).record_ack_and_check_lost(*id)).then(|| {
+                (id.place > 0 && self.detector_mut(range).is_lost_when_acked(*id)).then(|| {
                     format!("{node} acknowledged {actor}'s request “{text}”, but a newer leader does not have that write")
                 })
             }
             _ => None,
         };
         if let Some(sentence) = sentence {
-            report.report_violation(Invariant::AckedWriteSurvives, sentence);
+            report.violation(Invariant::AckedWriteSurvives, sentence);
         }
     }
 }
@@ -154,17 +151,14 @@ mod tests {
         let ok = |rows, epoch| Fact::Confirms { rows, epoch, client: ActorId::client(1) };
         assert!(
             violations_after(&[
-                (1, ok(RowRange::StorableAnywhere, 1)),
-                (5, ok(RowRange::StorableAnywhere, 3)),
+                (1, ok(RowRange::Unrestricted, 1)),
+                (5, ok(RowRange::Unrestricted, 3)),
                 (5, ok(RowRange::EuOnly, 1))
             ])
             .is_empty()
         );
         assert_eq!(
-            violations_after(&[
-                (5, ok(RowRange::StorableAnywhere, 3)),
-                (1, ok(RowRange::StorableAnywhere, 1))
-            ]),
+            violations_after(&[(5, ok(RowRange::Unrestricted, 3)), (1, ok(RowRange::Unrestricted, 1))]),
             [Invariant::DeposedLeaderNeverAcks.name()]
         );
     }
@@ -176,7 +170,7 @@ mod tests {
         let copied = Fact::Copied { rows: RowRange::EuOnly, from: ActorId::node(5), has: 1, dropped: 0 };
         for fact in [takes, copied, Fact::Lists { key }] {
             assert!(violations_after(&[(6, fact.clone())]).is_empty(), "{fact:?}");
-            assert_eq!(violations_after(&[(4, fact)]), [Invariant::DataResidencyAlwaysRespected.name()]);
+            assert_eq!(violations_after(&[(4, fact)]), [Invariant::DataResidency.name()]);
         }
     }
 }

@@ -8,19 +8,19 @@ pub(super) const NAMES: &[Name] = &[
     // Settings
     Name::setting("copies", "Replica placement")
         .with_alias("placement")
-        .with_real_system_setting("CockroachDB: SURVIVE ZONE FAILURE or SURVIVE REGION FAILURE"),
-    Name::setting_choice("copies=regions", "across regions"),
-    Name::setting_choice("copies=zones", "across zones"),
-    Name::setting_choice("copies=standby", "asynchronous standbys"),
+        .with_equivalent("CockroachDB: SURVIVE ZONE FAILURE or SURVIVE REGION FAILURE"),
+    Name::choice("copies=regions", "across regions"),
+    Name::choice("copies=zones", "across zones"),
+    Name::choice("copies=standby", "asynchronous standbys"),
     Name::setting("reads", "Reads served by"),
-    Name::setting_choice("reads=near", "the nearest replica").with_alias("nearest"),
-    Name::setting_choice("reads=home", "the leader").with_alias("leader"),
+    Name::choice("reads=near", "the nearest replica").with_alias("nearest"),
+    Name::choice("reads=home", "the leader").with_alias("leader"),
     Name::setting("max_age", "Maximum staleness")
         .with_alias("max_staleness")
-        .with_real_system_setting("CockroachDB: with_max_staleness()"),
+        .with_equivalent("CockroachDB: with_max_staleness()"),
     Name::setting("close_after", "Closed timestamp lag")
         .with_alias("closed_timestamp_lag")
-        .with_real_system_setting("CockroachDB: kv.closed_timestamp.target_duration"),
+        .with_equivalent("CockroachDB: kv.closed_timestamp.target_duration"),
     Name::setting("beat", "Heartbeat interval").with_alias("heartbeat_interval"),
     Name::setting("patience", "Election timeout").with_alias("election_timeout"),
     Name::setting("drift_limit", "Maximum clock drift"),
@@ -33,7 +33,7 @@ pub(super) const NAMES: &[Name] = &[
         .with_alias("unbounded_staleness"),
     Name::pothole("readers_everywhere", "EU replicas only in Europe", "EU replicas in every region")
         .with_alias("non_voters_everywhere")
-        .with_real_system_setting("CockroachDB: PLACEMENT DEFAULT"),
+        .with_equivalent("CockroachDB: PLACEMENT DEFAULT"),
     Name::pothole("keys_in_global_map", "EU keys stay in Europe", "EU keys in global metadata")
         .with_alias("keys_in_global_metadata"),
     Name::pothole("repair_abroad", "Replicas rebuilt only in Europe", "Replicas rebuilt in any region"),
@@ -42,17 +42,17 @@ pub(super) const NAMES: &[Name] = &[
         .with_alias("single-active-leader"),
     Name::guarantee("an acknowledged write survives", "Write durability", "Lost write")
         .with_alias("durability")
-        .with_lost_write_detection(),
+        .detects_lost_writes(),
     Name::guarantee("bound rows stay at home", "Data residency", "EU-only data stored outside Europe")
         .with_alias("data-residency"),
     // Coverage goals
-    Name::coverage_goal("another region takes over", "Another region takes over"),
-    Name::coverage_goal("somebody at home leads again", "Leadership returns to the home region"),
-    Name::coverage_goal("a leader stops answering", "A leader's lease expires"),
-    Name::coverage_goal("a read is refused as too old", "A read is rejected as too stale"),
-    Name::coverage_goal("a copy throws writes away", "A replica discards writes"),
-    Name::coverage_goal("a repeated request is recognised", "A duplicate request is detected"),
-    Name::coverage_goal("a client gives up", "A client gives up"),
+    Name::goal("another region takes over", "Another region takes over"),
+    Name::goal("somebody at home leads again", "Leadership returns to the home region"),
+    Name::goal("a leader stops answering", "A leader's lease expires"),
+    Name::goal("a read is refused as too old", "A read is rejected as too stale"),
+    Name::goal("a copy throws writes away", "A replica discards writes"),
+    Name::goal("a repeated request is recognised", "A duplicate request is detected"),
+    Name::goal("a client gives up", "A client gives up"),
     // Measures
     Name::measure("lost", "Lost writes"),
     Name::measure("unanswered", "Longest write outage").with_alias("write_outage"),
@@ -111,26 +111,22 @@ pub(super) const NAMES: &[Name] = &[
     // Timers
     Name::timer("beat", "heartbeat").with_alias("heartbeat"),
     // Commands
-    Name::lab_command("put", "Write", "{who} writes {1}"),
-    Name::lab_command("get", "Read", "{who} reads key “{1}” | {who} reads the list"),
+    Name::command("put", "Write", "{who} writes {1}"),
+    Name::command("get", "Read", "{who} reads key “{1}” | {who} reads the list"),
     // Released texts that are hashed or that goals can match
-    Name::reworded_text("too old", "too stale"),
-    Name::reworded_text("reader", "non-voter"),
-    Name::reworded_text("reader: {}", "non-voter: {}"),
-    Name::reworded_text("open to all regions", "unrestricted rows"),
-    Name::reworded_text("surely complete", "up to date as of"),
-    Name::reworded_text("bound to Europe (eu/)", "EU-only rows (eu/)"),
-    Name::reworded_text("knows the keys", "keys in metadata"),
+    Name::reworded("too old", "too stale"),
+    Name::reworded("reader", "non-voter"),
+    Name::reworded("reader: {}", "non-voter: {}"),
+    Name::reworded("open to all regions", "unrestricted rows"),
+    Name::reworded("surely complete", "up to date as of"),
+    Name::reworded("bound to Europe (eu/)", "EU-only rows (eu/)"),
+    Name::reworded("knows the keys", "keys in metadata"),
     // Legends of figures and charts.
-    Name::reworded_text("survives a zone", "survives a zone failure"),
-    Name::reworded_text("survives a region", "survives a region failure"),
+    Name::reworded("survives a zone", "survives a zone failure"),
+    Name::reworded("survives a region", "survives a region failure"),
 ];
 
 /// The current wording of a hashed text. A single word may be a stored value, so it is left alone.
-pub(super) fn modernize_legacy_wording(text: &str) -> Cow<'_, str> {
-    if text.contains(' ') {
-        DisplayNames::new(NAMES).modernize_legacy_wording(text)
-    } else {
-        Cow::Borrowed(text)
-    }
+pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
+    if text.contains(' ') { DisplayNames::new(NAMES).current_wording(text) } else { Cow::Borrowed(text) }
 }

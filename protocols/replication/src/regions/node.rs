@@ -22,13 +22,12 @@ const MAX_FORWARDING_HOPS: u8 = 3;
 pub struct Node {
     pub(super) replicas: SortedMap<RowRange, Replica>,
     /// The EU-only keys in this node's copy of the global metadata.
-    pub(super) eu_keys_in_global_metadata: SortedSet<Arc<str>>,
+    pub(super) replicated_eu_keys: SortedSet<Arc<str>>,
 }
 
 impl Node {
     pub fn start(durable: &Durable, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
-        let mut node =
-            Self { replicas: SortedMap::new(), eu_keys_in_global_metadata: durable.listed.clone() };
+        let mut node = Self { replicas: SortedMap::new(), replicated_eu_keys: durable.listed.clone() };
         for range in RowRange::ALL {
             let log = durable.logs.get(&range);
             if log.is_some() || context.settings().voter_nodes(range).contains(&context.me()) {
@@ -62,7 +61,7 @@ impl Node {
             // This node forwarded the request, so it relays the response to the client.
             Message::Reply { asker: origin, .. } => return context.send(origin.client, message),
             Message::Lists { key } => {
-                if self.eu_keys_in_global_metadata.insert(Arc::clone(&key)) {
+                if self.replicated_eu_keys.insert(Arc::clone(&key)) {
                     context.report_fact(Fact::Lists { key: Arc::clone(&key) });
                     context.write(DiskRecord::Lists(key));
                     context.sync();

@@ -38,7 +38,7 @@ impl Replica {
         }
         let since = self.election_deadline;
         if !self.is_leader()
-            && self.has_pre_vote_majority_where(
+            && self.has_pre_vote_majority(
                 |response| response.is_granted && response.requested_at >= since,
                 context,
             )
@@ -50,14 +50,11 @@ impl Replica {
     /// Returns true if a majority of the voters responded to a pre-vote request within the last election timeout.
     pub(super) fn can_reach_majority(&self, context: &Context<'_>) -> bool {
         let (now, election_timeout) = (context.monotonic_time(), context.settings().patience);
-        self.has_pre_vote_majority_where(
-            |response| now.since(response.requested_at) < election_timeout,
-            context,
-        )
+        self.has_pre_vote_majority(|response| now.since(response.requested_at) < election_timeout, context)
     }
 
     /// Returns true if this replica and the voters whose responses satisfy `predicate` form a majority.
-    fn has_pre_vote_majority_where(
+    fn has_pre_vote_majority(
         &self,
         predicate: impl Fn(&PreVoteResponse) -> bool,
         context: &Context<'_>,

@@ -71,43 +71,43 @@ impl Region {
 pub enum RowRange {
     /// Unrestricted rows, which may be stored in any region.
     #[display("open")]
-    StorableAnywhere,
+    Unrestricted,
     /// EU-only rows, which must not leave Europe. Their keys begin with `eu/`.
     #[display("bound")]
     EuOnly,
 }
 
 impl RowRange {
-    pub const ALL: [RowRange; 2] = [RowRange::StorableAnywhere, RowRange::EuOnly];
+    pub const ALL: [RowRange; 2] = [RowRange::Unrestricted, RowRange::EuOnly];
 
     /// The adjective that users see. The `Display` form is the ID.
     pub(super) fn display_name(self) -> &'static str {
         match self {
-            RowRange::StorableAnywhere => "unrestricted",
+            RowRange::Unrestricted => "unrestricted",
             RowRange::EuOnly => "EU-only",
         }
     }
 
     pub fn of_key(key: &str) -> Self {
-        if key.starts_with("eu/") { RowRange::EuOnly } else { RowRange::StorableAnywhere }
+        if key.starts_with("eu/") { RowRange::EuOnly } else { RowRange::Unrestricted }
     }
 
     /// Returns the region where the range's leader should be.
     pub fn home_region(self) -> Region {
         match self {
-            RowRange::StorableAnywhere => Region::East,
+            RowRange::Unrestricted => Region::East,
             RowRange::EuOnly => Region::Europe,
         }
     }
 
     /// Returns true if data residency rules allow `node` to store this range.
     pub fn may_be_stored_on(self, node: ActorId) -> bool {
-        self == RowRange::StorableAnywhere || Region::of_actor(node) == self.home_region()
+        self == RowRange::Unrestricted || Region::of_actor(node) == self.home_region()
     }
 
     /// Returns the range's voters, which elect the leader and form write quorums. Those in the home region come first, as the
     /// preferred leaders.
-    pub fn voter_nodes(self, placement: Copies) -> &'static [ActorId] {
+    pub fn voter_nodes(self, placement: VoterPlacement) -> &'static [ActorId] {
         const ZONE_SURVIVAL_VOTERS: &[ActorId] = &[node_id(1), node_id(2), node_id(3)];
         const REGION_SURVIVAL_VOTERS: &[ActorId] =
             &[node_id(1), node_id(2), node_id(5), node_id(6), node_id(4)];
@@ -115,16 +115,16 @@ impl RowRange {
         const EU_ONLY_VOTERS: &[ActorId] = &[node_id(5), node_id(6), node_id(7)];
         match (self, placement) {
             (RowRange::EuOnly, _) => EU_ONLY_VOTERS,
-            (RowRange::StorableAnywhere, Copies::AcrossRegions) => REGION_SURVIVAL_VOTERS,
-            (RowRange::StorableAnywhere, Copies::AcrossHomeRegionZones) => ZONE_SURVIVAL_VOTERS,
-            (RowRange::StorableAnywhere, Copies::AsyncStandby) => ASYNC_STANDBY_VOTERS,
+            (RowRange::Unrestricted, VoterPlacement::AcrossRegions) => REGION_SURVIVAL_VOTERS,
+            (RowRange::Unrestricted, VoterPlacement::AcrossHomeZones) => ZONE_SURVIVAL_VOTERS,
+            (RowRange::Unrestricted, VoterPlacement::AsyncStandby) => ASYNC_STANDBY_VOTERS,
         }
     }
 
     /// Returns the non-voters that serve follower reads, one in each region that has no voter.
-    pub fn non_voter_nodes(self, placement: Copies) -> &'static [ActorId] {
+    pub fn non_voter_nodes(self, placement: VoterPlacement) -> &'static [ActorId] {
         const REMOTE_NON_VOTERS: &[ActorId] = &[node_id(4), node_id(5)];
-        if self == RowRange::StorableAnywhere && placement == Copies::AcrossHomeRegionZones {
+        if self == RowRange::Unrestricted && placement == VoterPlacement::AcrossHomeZones {
             REMOTE_NON_VOTERS
         } else {
             &[]
@@ -132,7 +132,7 @@ impl RowRange {
     }
 
     /// Returns the only voter that may lead `epoch`. Epochs are assigned round-robin, so no epoch has two leaders.
-    pub fn leader_of_epoch(self, placement: Copies, epoch: u64) -> ActorId {
+    pub fn leader_of_epoch(self, placement: VoterPlacement, epoch: u64) -> ActorId {
         let voters = self.voter_nodes(placement);
         let index = epoch.saturating_sub(1) % voters.len() as u64;
         voters[usize::try_from(index).unwrap_or_default()]
@@ -141,13 +141,13 @@ impl RowRange {
 
 /// The placement of the voters for unrestricted rows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
-pub enum Copies {
+pub enum VoterPlacement {
     /// Five voters in three regions, two of them in the home region. A write waits for three.
     #[named("regions")]
     AcrossRegions,
     /// Three voters in the home region, one per zone. A write waits for two.
     #[named("zones")]
-    AcrossHomeRegionZones,
+    AcrossHomeZones,
     /// One voter per region, replicated asynchronously. A write waits only for the leader.
     #[named("standby")]
     AsyncStandby,
@@ -174,7 +174,9 @@ mod tests {
 
     #[test]
     fn first_leader_is_in_the_home_region_and_eu_voters_are_in_europe() {
-        for copies in [Copies::AcrossRegions, Copies::AcrossHomeRegionZones, Copies::AsyncStandby] {
+        for copies in
+            [VoterPlacement::AcrossRegions, VoterPlacement::AcrossHomeZones, VoterPlacement::AsyncStandby]
+        {
             for rows in RowRange::ALL {
                 assert_eq!(Region::of_actor(rows.leader_of_epoch(copies, 1)), rows.home_region());
                 assert!(rows.voter_nodes(copies).iter().all(|node| rows.may_be_stored_on(*node)));
@@ -182,7 +184,7 @@ mod tests {
                 assert_eq!(rows.leader_of_epoch(copies, 2), rows.leader_of_epoch(copies, 2 + round));
             }
         }
-        let voters = RowRange::StorableAnywhere.voter_nodes(Copies::AcrossRegions);
+        let voters = RowRange::Unrestricted.voter_nodes(VoterPlacement::AcrossRegions);
         let of = |region| voters.iter().filter(|node| Region::of_actor(**node) == region).count();
         assert!(Region::ALL.into_iter().all(|region| of(region) <= 2), "any region may be lost");
     }

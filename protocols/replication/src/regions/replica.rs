@@ -9,7 +9,7 @@
 //! slightly less than that time, which is its lease.
 
 use super::Context;
-use super::durable::{DiskRecord, RangeDurableState, RangeDurableUpdate};
+use super::durable::{DiskRecord, RangeDurableState, RangeUpdate};
 use super::fact::{Fact, ReplicaRole};
 use super::leader::LeaderState;
 use super::message::{ClientResponse, ClosedTimestamp, Message};
@@ -36,17 +36,17 @@ pub struct Replica {
     /// True if this replica is a voter.
     is_voter: bool,
     /// The current log and epoch, including writes that are not yet durable.
-    pub(super) range_log_including_unsynced: RangeDurableState,
+    pub(super) working_state: RangeDurableState,
     unsynced_writes: UnsyncedWrites,
     /// Pending fsyncs, each with the log position that it will make durable.
-    log_position_per_pending_sync: Vec<(SyncId, u64)>,
+    pending_syncs: Vec<(SyncId, u64)>,
     pub(super) durable_log_position: u64,
     /// The highest log position known to be committed.
     pub(super) commit_position: u64,
     /// The leader that this replica follows.
     known_leader: Option<ActorId>,
     /// When the replica last heard from its leader, on its own clock.
-    pub(super) last_heard_from_leader_at: Time,
+    pub(super) leader_last_heard_at: Time,
     /// When the election timeout expires, on the replica's own clock.
     pub(super) election_deadline: Time,
     pub(super) pre_votes: SortedMap<ActorId, PreVoteResponse>,
@@ -69,13 +69,13 @@ impl Replica {
         let mut replica = Self {
             range,
             is_voter: context.settings().voter_nodes(range).contains(&context.me()),
-            range_log_including_unsynced: durable.clone(),
+            working_state: durable.clone(),
             unsynced_writes: UnsyncedWrites::default(),
-            log_position_per_pending_sync: Vec::new(),
+            pending_syncs: Vec::new(),
             durable_log_position: durable.history.last_write_id().place,
             commit_position: durable.history.last_compacted().place,
             known_leader: None,
-            last_heard_from_leader_at: now,
+            leader_last_heard_at: now,
             election_deadline: now,
             pre_votes: SortedMap::new(),
             candidacy: None,
@@ -85,8 +85,8 @@ impl Replica {
         };
         replica.reset_election_deadline(context);
         if recovery.starts == 0 {
-            replica.apply_and_persist(RangeDurableUpdate::Promise(1), context);
-            replica.apply_and_persist(RangeDurableUpdate::Fits, context);
+            replica.apply_and_persist(RangeUpdate::Promise(1), context);
+            replica.apply_and_persist(RangeUpdate::Fits, context);
             if range.leader_of_epoch(context.settings().copies, 1) == context.me() {
                 replica.become_leader(context);
                 return replica;
@@ -99,11 +99,11 @@ impl Replica {
     }
 
     pub fn log(&self) -> &WriteLog {
-        &self.range_log_including_unsynced.history
+        &self.working_state.history
     }
 
     pub fn epoch(&self) -> u64 {
-        self.range_log_including_unsynced.promised
+        self.working_state.promised
     }
 
     pub fn commit_position(&self) -> u64 {
@@ -129,31 +129,31 @@ impl Replica {
     /// Returns the leader, if this replica has heard from it within the election timeout.
     pub fn recently_heard_leader(&self, context: &Context<'_>) -> Option<ActorId> {
         let is_silent =
-            context.monotonic_time().since(self.last_heard_from_leader_at) > context.settings().patience;
+            context.monotonic_time().since(self.leader_last_heard_at) > context.settings().patience;
         self.known_leader.filter(|_| !is_silent)
     }
 
     // --- disk and network ---
 
-    pub(super) fn apply_and_persist(&mut self, change: RangeDurableUpdate, context: &mut Context<'_>) {
-        self.range_log_including_unsynced.apply(&change);
+    pub(super) fn apply_and_persist(&mut self, change: RangeUpdate, context: &mut Context<'_>) {
+        self.working_state.apply(&change);
         self.unsynced_writes.write_and_sync(DiskRecord::Log(self.range, change), context);
-        self.log_position_per_pending_sync
+        self.pending_syncs
             .extend(self.unsynced_writes.pending_sync().map(|sync| (sync, self.log().last_write_id().place)));
     }
 
     /// Sends `message` once all earlier disk writes are durable.
-    pub(super) fn send_when_durable(&self, to: ActorId, message: Message, context: &mut Context<'_>) {
-        self.unsynced_writes.send_when_durable(to, message, context);
+    pub(super) fn send_after_sync(&self, to: ActorId, message: Message, context: &mut Context<'_>) {
+        self.unsynced_writes.send_after_sync(to, message, context);
     }
 
     pub fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
         self.unsynced_writes.on_synced(sync);
-        let done = self.log_position_per_pending_sync.partition_point(|(other, _)| *other <= sync);
-        let last = self.log_position_per_pending_sync.drain(..done).next_back();
+        let done = self.pending_syncs.partition_point(|(other, _)| *other <= sync);
+        let last = self.pending_syncs.drain(..done).next_back();
         if let Some((_, place)) = last {
             self.durable_log_position = place;
-            self.advance_commit_and_send_replies(context);
+            self.commit_and_reply(context);
         }
     }
 
@@ -201,7 +201,7 @@ impl Replica {
     pub(super) fn start_election(&mut self, context: &mut Context<'_>) {
         let epoch = self.request_votes(0, context);
         context.report_fact(Fact::Bids { rows: self.range, epoch });
-        let silence = context.monotonic_time().since(self.last_heard_from_leader_at);
+        let silence = context.monotonic_time().since(self.leader_last_heard_at);
         context.rule("elect", || format!("requests votes, because it has heard from no leader for {} and a majority granted its pre-vote", silence.rounded()));
     }
 
@@ -217,7 +217,7 @@ impl Replica {
         self.candidacy = Some(Candidacy { epoch, epoch_and_log_by_voter: SortedMap::new() });
         self.reset_election_deadline(context);
         for voter in voters.iter().filter(|voter| **voter != me) {
-            self.send_when_durable(
+            self.send_after_sync(
                 *voter,
                 Message::Bid { rows: self.range, epoch, released: released_epoch },
                 context,
@@ -229,7 +229,7 @@ impl Replica {
     /// Returns true if a leader's lease may still depend on this replica, in which case it must not vote.
     pub(super) fn is_bound_by_leader_lease(&self, context: &Context<'_>) -> bool {
         let now = context.monotonic_time();
-        now < self.last_heard_from_leader_at + context.settings().patience
+        now < self.leader_last_heard_at + context.settings().patience
             || self.lease_expires_at(context).is_some_and(|until| now < until)
     }
 
@@ -244,16 +244,12 @@ impl Replica {
         let again = epoch == mine
             && self.known_leader.is_none()
             && !self.is_leader()
-            && self.range_log_including_unsynced.fits < epoch;
+            && self.working_state.fits < epoch;
         if epoch <= mine && !again {
             context.rule("vote", || {
                 format!("refuses to vote for {from}, because epoch {epoch} is not newer than its own, {mine}")
             });
-            return self.send_when_durable(
-                from,
-                Message::Outdated { rows: self.range, epoch: mine },
-                context,
-            );
+            return self.send_after_sync(from, Message::Outdated { rows: self.range, epoch: mine }, context);
         }
         let is_released = released_epoch > 0 && released_epoch >= mine;
         if !again && !is_released && self.is_bound_by_leader_lease(context) {
@@ -273,11 +269,10 @@ impl Replica {
             self.candidacy = None;
             self.step_down_to_follower(context);
             self.known_leader = None;
-            self.apply_and_persist(RangeDurableUpdate::Promise(epoch), context);
+            self.apply_and_persist(RangeUpdate::Promise(epoch), context);
         }
-        let (last_matched_epoch, history) =
-            (self.range_log_including_unsynced.fits, Arc::new(self.log().clone()));
-        self.send_when_durable(
+        let (last_matched_epoch, history) = (self.working_state.fits, Arc::new(self.log().clone()));
+        self.send_after_sync(
             from,
             Message::Promise { rows: self.range, epoch, fits: last_matched_epoch, history },
             context,
@@ -302,20 +297,20 @@ impl Replica {
         context.rule("elect", || {
             format!(
                 "wins epoch {epoch}, because it needs {needed} votes and has its own as well as those of {}",
-                sim::kit::join_with_and(promises.keys())
+                sim::kit::join_and(promises.keys())
             )
         });
         let newest = promises.iter().max_by_key(|(_, (last_matched_epoch, history))| {
             (*last_matched_epoch, history.last_write_id().place)
         });
-        self.apply_and_persist(RangeDurableUpdate::Promise(epoch), context);
+        self.apply_and_persist(RangeUpdate::Promise(epoch), context);
         if let Some((from, (last_matched_epoch, history))) = newest
             && (*last_matched_epoch, history.last_write_id().place)
-                > (self.range_log_including_unsynced.fits, self.log().last_write_id().place)
+                > (self.working_state.fits, self.log().last_write_id().place)
         {
             self.install_snapshot(*from, Arc::clone(history), context);
         }
-        self.apply_and_persist(RangeDurableUpdate::Fits, context);
+        self.apply_and_persist(RangeUpdate::Fits, context);
         self.become_leader(context);
     }
 
@@ -341,15 +336,15 @@ impl Replica {
             context.rule("replicate", || {
                 format!("tells {from} to step down, because its epoch, {epoch}, is older than epoch {mine}")
             });
-            self.send_when_durable(from, Message::Outdated { rows: self.range, epoch: mine }, context);
+            self.send_after_sync(from, Message::Outdated { rows: self.range, epoch: mine }, context);
             return false;
         }
         let is_new = epoch > mine || self.known_leader != Some(from);
         if epoch > mine {
-            self.apply_and_persist(RangeDurableUpdate::Promise(epoch), context);
+            self.apply_and_persist(RangeUpdate::Promise(epoch), context);
         }
         (self.leader_state, self.candidacy, self.known_leader) = (None, None, Some(from));
-        self.last_heard_from_leader_at = context.monotonic_time();
+        self.leader_last_heard_at = context.monotonic_time();
         self.reset_election_deadline(context);
         if is_new {
             self.report_role_fact(context);
@@ -357,8 +352,8 @@ impl Replica {
         true
     }
 
-    fn log_matches_current_leader(&self) -> bool {
-        self.range_log_including_unsynced.fits == self.epoch()
+    fn matches_leader_log(&self) -> bool {
+        self.working_state.fits == self.epoch()
     }
 
     #[expect(clippy::too_many_arguments, reason = "what the message has")]
@@ -377,7 +372,7 @@ impl Replica {
             return;
         }
         let last = self.log().last_write_id();
-        if previous_write.place > last.place || !self.log_matches_current_leader() && previous_write != last {
+        if previous_write.place > last.place || !self.matches_leader_log() && previous_write != last {
             context.rule("replicate", || format!("cannot append the writes after position {}, because its log does not yet match the leader's up \
                  to that position", previous_write.place));
             return self.send_ack(from, sent_at, true, false, context);
@@ -396,10 +391,10 @@ impl Replica {
                 let (range, position) = (self.range.display_name(), last.place);
                 format!("appends the leader's writes to the {range} rows after position {position}{place}")
             });
-            self.apply_and_persist(RangeDurableUpdate::Take(new), context);
+            self.apply_and_persist(RangeUpdate::Take(new), context);
         }
-        if !self.log_matches_current_leader() {
-            self.apply_and_persist(RangeDurableUpdate::Fits, context);
+        if !self.matches_leader_log() {
+            self.apply_and_persist(RangeUpdate::Fits, context);
         }
         self.advance_commit_position(commit_position, closed_timestamp, context);
         self.send_ack(from, sent_at, false, has_appended, context);
@@ -417,9 +412,7 @@ impl Replica {
         if !self.follow_leader_unless_stale(from, epoch, context) {
             return;
         }
-        if !self.log_matches_current_leader()
-            || history.last_write_id().place > self.log().last_write_id().place
-        {
+        if !self.matches_leader_log() || history.last_write_id().place > self.log().last_write_id().place {
             self.install_snapshot(from, history, context);
             self.advance_commit_position(commit_position, None, context);
         }
@@ -431,9 +424,9 @@ impl Replica {
         let (has, dropped) = (history.last_write_id().place, self.log().count_missing_from(&history));
         context.report_fact(Fact::Copied { rows: self.range, from, has, dropped });
         // Pending fsyncs belong to the old history, so they make no position of the new one durable.
-        self.log_position_per_pending_sync.clear();
+        self.pending_syncs.clear();
         (self.commit_position, self.durable_log_position) = (self.commit_position.min(has), 0);
-        self.apply_and_persist(RangeDurableUpdate::Copy(history), context);
+        self.apply_and_persist(RangeUpdate::Copy(history), context);
     }
 
     fn advance_commit_position(
@@ -449,7 +442,7 @@ impl Replica {
         };
         self.closed_timestamp = closed_timestamp.filter(newer).or(self.closed_timestamp);
         if self.log().is_worth_compacting(self.commit_position) {
-            self.apply_and_persist(RangeDurableUpdate::Fold(self.commit_position), context);
+            self.apply_and_persist(RangeUpdate::Fold(self.commit_position), context);
         }
     }
 
@@ -462,7 +455,7 @@ impl Replica {
         context: &mut Context<'_>,
     ) {
         let (range, epoch, last, is_log_matched) =
-            (self.range, self.epoch(), self.log().last_write_id(), self.log_matches_current_leader());
+            (self.range, self.epoch(), self.log().last_write_id(), self.matches_leader_log());
         let (spoke, able) = (context.monotonic_time(), self.can_reach_majority(context));
         let has = Message::Has {
             rows: range,
@@ -475,7 +468,7 @@ impl Replica {
             answers: echoed_sent_at,
             spoke,
         };
-        self.send_when_durable(leader, has, context);
+        self.send_after_sync(leader, has, context);
     }
 
     /// Serves a follower read of `key` at the closed timestamp. Returns `None` if that timestamp exceeds the staleness bound.
@@ -489,7 +482,7 @@ impl Replica {
             .closed_timestamp
             .map(|closed_timestamp| context.monotonic_time().since(closed_timestamp.since));
         let any = context.settings().potholes.stale_without_bound;
-        let bound = context.settings().drift_adjusted_staleness_bound();
+        let bound = context.settings().local_staleness_bound();
         let is_refused = !any && age.is_none_or(|age| age > bound);
         context.rule("follower-read", || {
             let staleness = age.map_or("unknown".to_owned(), |age| age.rounded().to_string());
@@ -510,7 +503,7 @@ impl Replica {
     }
 
     /// Returns true if this replica, on node `me`, complies with data residency: it is allowed there or is empty.
-    pub fn complies_with_data_residency(&self, me: ActorId) -> bool {
+    pub fn respects_residency(&self, me: ActorId) -> bool {
         self.range.may_be_stored_on(me) || self.log().last_write_id().place == 0
     }
 

@@ -15,16 +15,13 @@ pub(super) fn find_violations(cluster: &Cluster<'_, MultiRegionLab>) -> Vec<(Inv
             disk.logs.get(&RowRange::EuOnly).is_some_and(|log| log.history.last_write_id().place > 0);
         let keeps = match node {
             Some(node) => {
-                !node.eu_keys_in_global_metadata.is_empty()
-                    || node.replicas.values().any(|it| !it.complies_with_data_residency(id))
+                !node.replicated_eu_keys.is_empty()
+                    || node.replicas.values().any(|it| !it.respects_residency(id))
             }
             None => !disk.listed.is_empty() || has_rows_on_disk,
         };
         keeps.then(|| {
-            (
-                Invariant::DataResidencyAlwaysRespected,
-                format!("{id} stores data from an EU-only row outside Europe"),
-            )
+            (Invariant::DataResidency, format!("{id} stores data from an EU-only row outside Europe"))
         })
     });
     wrong.collect()

@@ -5,7 +5,7 @@ use super::region::{NODE_COUNT, RowRange};
 use crate::chain::settings::drift_safe_lease_duration;
 use sim::{ActorId, Span};
 
-pub use super::region::Copies;
+pub use super::region::VoterPlacement;
 
 /// Which replica serves reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
@@ -29,7 +29,7 @@ pub struct Settings {
     /// survives a region failure. With “zones”, it waits for two of three replicas in the home region and survives a
     /// zone failure. With “standby”, it waits only for the leader and is replicated asynchronously.
     #[choice]
-    pub copies: Copies,
+    pub copies: VoterPlacement,
     /// Which replica serves reads: the “nearest” replica, which may be slightly stale, or the “leader”.
     #[choice]
     pub reads: ReadPolicy,
@@ -100,13 +100,13 @@ pub struct Potholes {
     #[breaks("Unbounded stale reads", "bounded-staleness")]
     pub stale_without_bound: bool,
     /// Every region gets a non-voting replica of every row, including the EU-only rows.
-    #[breaks("Non-voting replicas in every region", Invariant::DataResidencyAlwaysRespected)]
+    #[breaks("Non-voting replicas in every region", Invariant::DataResidency)]
     pub readers_everywhere: bool,
     /// The metadata that says where each row is stored contains the rows' keys, and it is replicated to every region.
-    #[breaks("Keys in global metadata", Invariant::DataResidencyAlwaysRespected)]
+    #[breaks("Keys in global metadata", Invariant::DataResidency)]
     pub keys_in_global_map: bool,
     /// When a replica is lost, the leader creates a replacement on another node, regardless of that node's region.
-    #[breaks("Replace a replica outside Europe", Invariant::DataResidencyAlwaysRespected)]
+    #[breaks("Replace a replica outside Europe", Invariant::DataResidency)]
     pub repair_abroad: bool,
 }
 
@@ -132,7 +132,7 @@ impl Settings {
     /// Returns true if the leader acknowledges writes to `rows` without waiting for any other replica.
     pub fn acks_without_replication(&self, range: RowRange) -> bool {
         self.potholes.promote_unfenced
-            || range == RowRange::StorableAnywhere && self.copies == Copies::AsyncStandby
+            || range == RowRange::Unrestricted && self.copies == VoterPlacement::AsyncStandby
     }
 
     pub fn allows_follower_reads(&self) -> bool {
@@ -146,7 +146,7 @@ impl Settings {
     }
 
     /// Returns the staleness bound as measured on a replica's clock, shortened because that clock may run slow.
-    pub fn drift_adjusted_staleness_bound(&self) -> Span {
+    pub fn local_staleness_bound(&self) -> Span {
         let (whole, slow) = (1_000_000u128, u128::from(self.drift_limit.unsigned_abs()));
         Span(u64::try_from(u128::from(self.max_age.0) * (whole - slow) / whole).unwrap_or_default())
     }
@@ -168,7 +168,7 @@ impl Settings {
 
     /// An upper bound on a client's response time after all faults have healed. It allows for two elections, a leadership
     /// transfer to the home region, and the client's retries.
-    pub fn max_client_recovery_time(&self) -> Span {
+    pub fn max_recovery_time(&self) -> Span {
         let slowest_disk = self.sync_max * 100;
         self.patience * 10
             + self.max_round_trip() * 10

@@ -1,6 +1,6 @@
 //! The lab's views: each node's role in each range, a table of replica placement, the replicas' logs, and RPO and RTO gauges.
 //!
-//! Conditions can refer to these fields: `open`, `epoch`, `has`, `bound`, `bound_has` and `eu_keys_in_global_metadata` on a node; `asks`, `waits` and
+//! Conditions can refer to these fields: `open`, `epoch`, `has`, `bound`, `bound_has` and `replicated_eu_keys` on a node; `asks`, `waits` and
 //! `queue` on a client.
 
 use super::durable::Durable;
@@ -13,7 +13,7 @@ use crate::chain::fact::format_write_count;
 use crate::chain::write_log::WriteLog;
 use sim::kit::join_with;
 use sim::protocol::Cluster;
-use sim::view::{ActorView, Emphasis, Gauge, Strip, TableEntry, TableRow};
+use sim::view::{ActorView, Emphasis, Gauge, StatePanel, TableEntry, TableRow};
 use sim::{ActorId, Message as _, Span, Time};
 
 pub(super) fn describe_actor(me: ActorId, state: Option<&Actor>, durable: &Durable, view: &mut ActorView) {
@@ -23,7 +23,7 @@ pub(super) fn describe_actor(me: ActorId, state: Option<&Actor>, durable: &Durab
         None => {
             for (range, log) in &durable.logs {
                 let (id, name) = match range {
-                    RowRange::StorableAnywhere => ("has", "unrestricted writes on disk"),
+                    RowRange::Unrestricted => ("has", "unrestricted writes on disk"),
                     RowRange::EuOnly => ("bound", "EU-only writes on disk"),
                 };
                 view.add_field(id, name, log.history.last_write_id().place, "");
@@ -40,7 +40,7 @@ fn is_empty_non_voter(replica: &Replica) -> bool {
 fn fill_node_view(me: ActorId, node: &Node, view: &mut ActorView) {
     let replica_and_role =
         |range: RowRange| node.replicas.get(&range).map(|replica| (replica, replica.current_role()));
-    let (open, bound) = (replica_and_role(RowRange::StorableAnywhere), replica_and_role(RowRange::EuOnly));
+    let (open, bound) = (replica_and_role(RowRange::Unrestricted), replica_and_role(RowRange::EuOnly));
     let bound = bound.filter(|(replica, _)| !is_empty_non_voter(replica));
     view.badge = match (open, bound) {
         (Some((_, ReplicaRole::Leader)), _) => "leader",
@@ -57,7 +57,7 @@ fn fill_node_view(me: ActorId, node: &Node, view: &mut ActorView) {
             format!("{} for the {range} rows in epoch {}", name(post), replica.epoch())
         })
     };
-    let all: Vec<String> = of(open, RowRange::StorableAnywhere.display_name())
+    let all: Vec<String> = of(open, RowRange::Unrestricted.display_name())
         .into_iter()
         .chain(of(bound, RowRange::EuOnly.display_name()))
         .collect();
@@ -81,11 +81,11 @@ fn fill_node_view(me: ActorId, node: &Node, view: &mut ActorView) {
         view.add_field("bound", "role for EU-only rows", post.display_name(), "stands");
         view.add_field("bound_has", "writes to EU-only rows", replica.log().last_write_id().place, "takes");
     }
-    if !node.eu_keys_in_global_metadata.is_empty() {
+    if !node.replicated_eu_keys.is_empty() {
         view.add_field(
             "listed",
             "keys in global metadata",
-            join_with(&node.eu_keys_in_global_metadata, " "),
+            join_with(&node.replicated_eu_keys, " "),
             "lists",
         );
     }
@@ -106,29 +106,31 @@ pub(super) fn newest_leader<'a>(
     range: RowRange,
 ) -> Option<(ActorId, &'a Replica)> {
     let replicas =
-        cluster.running_actors(Actor::node).filter_map(|(id, node)| Some((id, node.replicas.get(&range)?)));
+        cluster.running(Actor::node).filter_map(|(id, node)| Some((id, node.replicas.get(&range)?)));
     replicas.filter(|(_, replica)| replica.is_leader()).max_by_key(|(_, replica)| replica.epoch())
 }
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, MultiRegionLab>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, MultiRegionLab>) -> Vec<StatePanel> {
     let legend = "The number and colour show the epoch in which a write was made. Filled writes are known to be committed.";
-    let logs = |title, rows| Strip::cells(title, legend, log_rows(cluster, rows));
-    let (open, bound) = (logs("Open rows", RowRange::StorableAnywhere), logs("Bound rows", RowRange::EuOnly));
+    let logs = |title, rows| StatePanel::cells(title, legend, log_rows(cluster, rows));
+    let (open, bound) = (logs("Open rows", RowRange::Unrestricted), logs("Bound rows", RowRange::EuOnly));
     vec![replica_placement_strip(cluster), open, bound, rpo_rto_gauges(cluster)]
 }
 
 /// Builds the RPO and RTO gauges: the writes that losing the leader's region now would lose, and the length of the current write
 /// outage.
-fn rpo_rto_gauges(cluster: &Cluster<'_, MultiRegionLab>) -> Strip {
+fn rpo_rto_gauges(cluster: &Cluster<'_, MultiRegionLab>) -> StatePanel {
     let all = || {
         (1..=NODE_COUNT)
             .map(ActorId::node)
-            .filter_map(|id| Some((id, running_replica(cluster, id, RowRange::StorableAnywhere)?)))
+            .filter_map(|id| Some((id, running_replica(cluster, id, RowRange::Unrestricted)?)))
     };
-    let ago = |id: ActorId, at: Time| cluster.clock_readings(id).map_or(Span::ZERO, |(now, _)| now.since(at));
-    let leader = newest_leader(cluster, RowRange::StorableAnywhere);
+    let ago = |id: ActorId, at: Time| {
+        cluster.monotonic_and_wall_time(id).map_or(Span::ZERO, |(now, _)| now.since(at))
+    };
+    let leader = newest_leader(cluster, RowRange::Unrestricted);
     let mut gauges = Vec::new();
     if let Some((leader, replica)) = leader {
         let region = Region::of_actor(leader);
@@ -143,17 +145,17 @@ fn rpo_rto_gauges(cluster: &Cluster<'_, MultiRegionLab>) -> Strip {
         gauges.push(Gauge::new(&name, alone as f64, "writes", detail));
     }
     let able = leader.and_then(|(id, replica)| Some(ago(id, replica.closed_timestamp()?.since)));
-    let silent = able.or_else(|| all().map(|(id, replica)| ago(id, replica.last_heard_from_leader_at)).min());
+    let silent = able.or_else(|| all().map(|(id, replica)| ago(id, replica.leader_last_heard_at)).min());
     let seconds = (silent.unwrap_or_default().0 / 100_000_000) as f64 / 10.0;
     let detail = "The time since a leader last confirmed its leadership. A recovery time objective (RTO) limits this \
                   outage.";
     gauges.push(Gauge::new("write outage so far", seconds, "s", detail));
     let legend = "Data loss and outage time are measured for the rows that any region may store.";
-    Strip::gauges("What a cut costs", legend, gauges)
+    StatePanel::gauges("What a cut costs", legend, gauges)
 }
 
 /// Returns a node's history of `range` and its known commit position, read from disk if the node is down.
-pub(super) fn log_and_commit_position<'a>(
+pub(super) fn log_and_commit<'a>(
     cluster: &'a Cluster<'_, MultiRegionLab>,
     id: ActorId,
     range: RowRange,
@@ -170,7 +172,7 @@ pub(super) fn log_and_commit_position<'a>(
 
 fn log_rows(cluster: &Cluster<'_, MultiRegionLab>, range: RowRange) -> Vec<sim::view::LogRow> {
     let row = |(id, _, durable): &sim::protocol::ActorSnapshot<'_, MultiRegionLab>| {
-        let (history, committed) = log_and_commit_position(cluster, *id, range)?;
+        let (history, committed) = log_and_commit(cluster, *id, range)?;
         let nothing = WriteLog::default();
         let disk = durable.logs.get(&range).map_or(&nothing, |log| &log.history);
         Some(history.to_view_row(*id, committed, disk))
@@ -178,13 +180,12 @@ fn log_rows(cluster: &Cluster<'_, MultiRegionLab>, range: RowRange) -> Vec<sim::
     cluster.actors.iter().filter(|(id, ..)| id.is_node()).filter_map(row).collect()
 }
 
-fn replica_placement_strip(cluster: &Cluster<'_, MultiRegionLab>) -> Strip {
-    let any_listed =
-        cluster.running_actors(Actor::node).any(|(_, node)| !node.eu_keys_in_global_metadata.is_empty());
+fn replica_placement_strip(cluster: &Cluster<'_, MultiRegionLab>) -> StatePanel {
+    let any_listed = cluster.running(Actor::node).any(|(_, node)| !node.replicated_eu_keys.is_empty());
     let row = |id: ActorId| {
         let node = cluster.actor_state(id).and_then(Actor::node);
         let keeps = |range: RowRange| {
-            let Some((history, _)) = log_and_commit_position(cluster, id, range) else {
+            let Some((history, _)) = log_and_commit(cluster, id, range) else {
                 return TableEntry::default();
             };
             let replica = node.and_then(|node| node.replicas.get(&range));
@@ -205,27 +206,29 @@ fn replica_placement_strip(cluster: &Cluster<'_, MultiRegionLab>) -> Strip {
                 1 | 2 => format!("{is}: {values}"),
                 _ => format!("{is}: … {values}"),
             };
-            TableEntry::new(text).with_emphasis(tone).with_tooltip(format_write_count(all))
+            TableEntry::new(text).emphasised(tone).with_tooltip(format_write_count(all))
         };
-        let closed = node.and_then(|node| node.replicas.get(&RowRange::StorableAnywhere)?.closed_timestamp());
+        let closed = node.and_then(|node| node.replicas.get(&RowRange::Unrestricted)?.closed_timestamp());
         let since = |(now, _)| closed.map(|closed| sim::Time::since(now, closed.since));
-        let old = cluster.clock_readings(id).and_then(since).map_or_else(TableEntry::default, |old| {
-            let rounded = old.0 / 100_000_000 * 100;
-            let tone = if old > cluster.settings.max_age { Emphasis::InTransition } else { Emphasis::Plain };
-            TableEntry::new(if rounded == 0 {
-                "now".to_owned()
-            } else {
-                format!("{} ago", span_from_millis(rounded))
-            })
-            .with_emphasis(tone)
-        });
-        let mut entries = vec![keeps(RowRange::StorableAnywhere), old, keeps(RowRange::EuOnly)];
+        let old =
+            cluster.monotonic_and_wall_time(id).and_then(since).map_or_else(TableEntry::default, |old| {
+                let rounded = old.0 / 100_000_000 * 100;
+                let tone =
+                    if old > cluster.settings.max_age { Emphasis::InTransition } else { Emphasis::Plain };
+                TableEntry::new(if rounded == 0 {
+                    "now".to_owned()
+                } else {
+                    format!("{} ago", span_from_millis(rounded))
+                })
+                .emphasised(tone)
+            });
+        let mut entries = vec![keeps(RowRange::Unrestricted), old, keeps(RowRange::EuOnly)];
         if any_listed {
-            let keys = node.map(|node| join_with(&node.eu_keys_in_global_metadata, " "));
+            let keys = node.map(|node| join_with(&node.replicated_eu_keys, " "));
             let is_odd =
                 keys.as_ref().is_some_and(|keys| !keys.is_empty()) && !RowRange::EuOnly.may_be_stored_on(id);
             let tone = if is_odd { Emphasis::Divergent } else { Emphasis::Plain };
-            entries.push(TableEntry::new(keys.unwrap_or_default()).with_emphasis(tone));
+            entries.push(TableEntry::new(keys.unwrap_or_default()).emphasised(tone));
         }
         TableRow {
             actor: Some(id),
@@ -236,5 +239,5 @@ fn replica_placement_strip(cluster: &Cluster<'_, MultiRegionLab>) -> Strip {
     let mut columns = vec!["unrestricted rows", "up to date as of", "EU-only rows (eu/)"];
     columns.extend(any_listed.then_some("keys in metadata"));
     let legend = "Each entry shows a replica's role and its latest writes. Outlined entries break the data residency rule.";
-    Strip::table("Where copies lie", legend, columns, (1..=NODE_COUNT).map(ActorId::node).map(row))
+    StatePanel::table("Where copies lie", legend, columns, (1..=NODE_COUNT).map(ActorId::node).map(row))
 }

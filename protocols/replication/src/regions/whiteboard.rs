@@ -3,7 +3,7 @@
 use super::fact::ReplicaRole;
 use super::region::{NODE_COUNT, Region, RowRange};
 use super::replica::Replica;
-use super::view::{log_and_commit_position, newest_leader, running_replica};
+use super::view::{log_and_commit, newest_leader, running_replica};
 use super::{Actor, Fact, MultiRegionLab};
 use crate::whiteboard_helpers::{RequestTimeline, draw_leadership_lane, lookback_period};
 use sim::prelude::drawing::*;
@@ -15,7 +15,7 @@ pub(super) fn draw(cluster: &RegionsCluster<'_>, past: &TraceSoFar<'_>) -> White
     let mut requests = RequestTimeline::new(past, settings.load);
     // The node that lacks an acknowledged write or served a stale read, and the rows in question.
     let culprit = past.violation().and_then(|_| {
-        find_and_mark_lost_write(cluster, past, &mut requests).or_else(|| {
+        mark_lost_write(cluster, past, &mut requests).or_else(|| {
             let read = requests.mark_stale_read(if settings.allows_follower_reads() {
                 settings.max_age
             } else {
@@ -46,7 +46,7 @@ fn region_label(region: Region) -> &'static str {
 }
 
 /// Marks an acknowledged write that the current leader lacks, and returns that leader.
-fn find_and_mark_lost_write(
+fn mark_lost_write(
     cluster: &RegionsCluster<'_>,
     past: &TraceSoFar<'_>,
     requests: &mut RequestTimeline,
@@ -54,12 +54,12 @@ fn find_and_mark_lost_write(
     let leaders = RowRange::ALL.map(|range| newest_leader(cluster, range));
     past.facts::<Fact>(lookback_period(past)).find_map(|(at, client, fact)| {
         let Fact::Answered { text, node, wrote, wrote_bound, .. } = fact else { return None };
-        let (range, id) = if wrote.place > 0 { (RowRange::StorableAnywhere, wrote) } else { (RowRange::EuOnly, wrote_bound) };
+        let (range, id) = if wrote.place > 0 { (RowRange::Unrestricted, wrote) } else { (RowRange::EuOnly, wrote_bound) };
         let (leader, current) = leaders[range as usize]?;
         if current.epoch() < id.config || current.log().write_id_at(id.place) == Some(*id) {
             return None;
         }
-        requests.anomaly_note = Some(format!(
+        requests.anomaly_caption = Some(format!(
             "Lost write: {node} acknowledged {client}'s “{text}”, but the current leader, {leader} in {}, does not \
              have it.",
             Region::of_actor(leader).display_name()
@@ -72,7 +72,7 @@ fn find_and_mark_lost_write(
 /// Draws the regions with the leader's in the middle, and arrows to the regions that it replicates to.
 fn draw_regions_panel(cluster: &RegionsCluster<'_>, culprit: Option<(ActorId, RowRange)>) -> Panel {
     let settings = cluster.settings;
-    let order = match newest_leader(cluster, RowRange::StorableAnywhere).map(|(id, _)| Region::of_actor(id)) {
+    let order = match newest_leader(cluster, RowRange::Unrestricted).map(|(id, _)| Region::of_actor(id)) {
         Some(Region::West) => [Region::East, Region::West, Region::Europe],
         Some(Region::Europe) => [Region::West, Region::Europe, Region::East],
         _ => [Region::West, Region::East, Region::Europe],
@@ -95,7 +95,7 @@ fn draw_regions_panel(cluster: &RegionsCluster<'_>, culprit: Option<(ActorId, Ro
             Region::West => settings.east_europe,
             Region::East => settings.west_europe,
         };
-        let style = if settings.acks_without_replication(RowRange::StorableAnywhere) {
+        let style = if settings.acks_without_replication(RowRange::Unrestricted) {
             ItemStyle::Pending
         } else {
             ItemStyle::Plain
@@ -117,14 +117,12 @@ fn add_replica_lines(
     is_culprit: bool,
 ) {
     if let Some(Actor::Node(node)) = cluster.actor_state(id)
-        && let Some(key) =
-            node.eu_keys_in_global_metadata.iter().next().filter(|_| !range.may_be_stored_on(id))
+        && let Some(key) = node.replicated_eu_keys.iter().next().filter(|_| !range.may_be_stored_on(id))
     {
-        card.lines.push(
-            DiagramItem::new(&format!("{id} metadata: {key}"), ItemStyle::Violation).select_on_click(id),
-        );
+        card.lines
+            .push(DiagramItem::new(&format!("{id} metadata: {key}"), ItemStyle::Violation).selecting(id));
     }
-    let Some((history, _)) = log_and_commit_position(cluster, id, range) else { return };
+    let Some((history, _)) = log_and_commit(cluster, id, range) else { return };
     let (replica, latest) = (running_replica(cluster, id, range), history.entries().next_back());
     if latest.is_none() && !range.may_be_stored_on(id) {
         return;
@@ -137,19 +135,18 @@ fn add_replica_lines(
         Some(ReplicaRole::Leader) => (" leader", ItemStyle::Leader),
         Some(_) => ("", ItemStyle::Plain),
     };
-    let empty = if range == RowRange::StorableAnywhere { "no data" } else { "no EU-only rows" };
+    let empty = if range == RowRange::Unrestricted { "no data" } else { "no EU-only rows" };
     let data = latest.map_or(empty.to_owned(), |update| format!("{}={}", update.key, update.value));
     let style = if is_culprit || !range.may_be_stored_on(id) { ItemStyle::Violation } else { style };
     let detail = format!("A replica of the {} rows.", range.display_name());
-    card.lines
-        .push(DiagramItem::new(&format!("{id}{role}: {data}"), style).tooltip(&detail).select_on_click(id));
+    card.lines.push(DiagramItem::new(&format!("{id}{role}: {data}"), style).tooltip(&detail).selecting(id));
 
-    let serves_reads = range == RowRange::StorableAnywhere
+    let serves_reads = range == RowRange::Unrestricted
         && cluster.settings.allows_follower_reads()
         && Region::of_actor(id).gateway_preference_order()[0] == id;
     if let Some(closed) =
         replica.filter(|it| serves_reads && !it.is_leader()).and_then(Replica::closed_timestamp)
-        && let Some((now, _)) = cluster.clock_readings(id)
+        && let Some((now, _)) = cluster.monotonic_and_wall_time(id)
     {
         let age = now.since(closed.since);
         let style = if age > cluster.settings.max_age { ItemStyle::InTransition } else { ItemStyle::Faint };

@@ -1,7 +1,7 @@
 //! A service's in-memory cache of values read from the store. It is soft state: a crash loses it, and it is refilled on demand.
 //!
 //! A cold cache sends all its traffic to the store, which was never sized for that load. To prevent a stampede, misses on the
-//! same key share one read ([`Cache::add_waiter_and_check_coalesced`]), and a bulkhead limits the number of reads in flight ([`Cache::pop_pending_read`]). Cache hits
+//! same key share one read ([`Cache::join_waiters`]), and a bulkhead limits the number of reads in flight ([`Cache::pop_pending_read`]). Cache hits
 //! are served as usual in the meantime.
 
 use super::message::ItemKey;
@@ -51,7 +51,7 @@ impl Cache {
     }
 
     /// Makes `job` wait for its key to be read. Returns true if another request was already waiting for that key.
-    pub fn add_waiter_and_check_coalesced(&mut self, job: ReceivedRequest) -> bool {
+    pub fn join_waiters(&mut self, job: ReceivedRequest) -> bool {
         let waiters = self.waiters_by_key.entry(job.key).or_default();
         waiters.push(job);
         if waiters.len() == 1 {

@@ -10,7 +10,7 @@ use super::server::ReceivedRequest;
 use super::settings::time_until;
 use super::{Context, Fact, Timer};
 use serde::Serialize;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::ordered::SortedMap;
 use sim::{ActorId, OperationId, RecoveryInfo, Span, Time};
 use smallvec::SmallVec;
@@ -32,7 +32,7 @@ struct CallAttempt {
     /// The attempt number within the call, starting at 1.
     attempt_number: u32,
     target: ActorId,
-    /// The breaker generation that [`CalleeOverloadGuard::admit_and_get_breaker_generation`] returned for this attempt.
+    /// The breaker generation that [`CalleeOverloadGuard::try_admit`] returned for this attempt.
     breaker_generation: u32,
 }
 
@@ -99,7 +99,7 @@ impl OutboundCallManager {
     }
 
     /// The key and attempt count of the oldest call in progress.
-    pub fn oldest_call_key_and_attempts(&self) -> Option<(ItemKey, u32)> {
+    pub fn oldest_call_summary(&self) -> Option<(ItemKey, u32)> {
         self.open_calls.values().next().map(|call| (call.key, call.attempt_count))
     }
 
@@ -143,7 +143,7 @@ impl OutboundCallManager {
         if !self.try_send_attempt(call_id, context) {
             return self.finish_call(call_id, ResponseStatus::DownstreamFailed, context);
         }
-        let (_, callee_count) = context.settings().first_callee_and_count(context.me());
+        let (_, callee_count) = context.settings().callee_id_start_and_len(context.me());
         if callee_count > 1 && context.settings().hedge > Span::ZERO {
             context.set_timer(Timer::Hedge(call_id), context.settings().hedge);
         }
@@ -154,7 +154,7 @@ impl OutboundCallManager {
     /// Returns false if nothing was sent.
     fn try_send_attempt(&mut self, call_id: u64, context: &mut Context<'_>) -> bool {
         let Some(call) = self.open_calls.get_mut(&call_id) else { return false };
-        let (first, count) = context.settings().first_callee_and_count(context.me());
+        let (first, count) = context.settings().callee_id_start_and_len(context.me());
         let now = context.monotonic_time();
         let start = (call_id + u64::from(call.attempt_count)) % u64::from(count.max(1));
         let mut draw = context.new_rng();
@@ -164,7 +164,7 @@ impl OutboundCallManager {
                 return None;
             }
             let gate = self.callee_guards.entry(target).or_default();
-            gate.admit_and_get_breaker_generation(now, context.settings(), &mut draw)
+            gate.try_admit(now, context.settings(), &mut draw)
                 .map(|breaker_generation| (target, breaker_generation))
         });
         let Some((target, breaker_generation)) = target else {
@@ -231,17 +231,13 @@ impl OutboundCallManager {
             if attempt > 1 {
                 context.report_fact(Fact::Helped { attempt, hedged });
             }
-            self.record_outcome_in_guard(from, generation, true, context);
+            self.record_guard_outcome(from, generation, true, context);
             return self.finish_call(call_id, ResponseStatus::Ok, context);
         }
         call.last_error = answer;
         generation.as_ref()?;
-        self.record_outcome_in_guard(from, generation, false, context);
-        if self.schedule_retry(call_id, context) {
-            None
-        } else {
-            self.fail_if_no_attempt_pending(call_id, context)
-        }
+        self.record_guard_outcome(from, generation, false, context);
+        if self.schedule_retry(call_id, context) { None } else { self.fail_if_exhausted(call_id, context) }
     }
 
     /// Handles an attempt's timeout, and returns the call's result if that ends the call.
@@ -252,7 +248,7 @@ impl OutboundCallManager {
         let call = self.open_calls.get_mut(&call_id)?;
         let for_cache = call.purpose == CallPurpose::CacheFill;
         for late in std::mem::take(&mut call.attempts_in_flight) {
-            self.record_outcome_in_guard(late.target, Some(late.breaker_generation), false, context);
+            self.record_guard_outcome(late.target, Some(late.breaker_generation), false, context);
         }
         if self.schedule_retry(call_id, context) || !for_cache {
             None
@@ -268,7 +264,7 @@ impl OutboundCallManager {
             return None;
         }
         self.retry_budget.refund_retry();
-        self.fail_if_no_attempt_pending(call_id, context)
+        self.fail_if_exhausted(call_id, context)
     }
 
     /// Sends a hedged request to another callee if the first attempt is still in flight and the retry budget allows it.
@@ -311,7 +307,7 @@ impl OutboundCallManager {
         }
         if call.attempt_count >= context.settings().max_attempts_for(context.me()) {
             context.rule("retry", || {
-                let attempts = count_with_noun(u64::from(call.attempt_count), "attempt");
+                let attempts = pluralize(u64::from(call.attempt_count), "attempt");
                 format!("does not retry because the limit is reached after {attempts}")
             });
             return false;
@@ -346,11 +342,7 @@ impl OutboundCallManager {
     }
 
     /// Fails the call with its last error, unless an attempt is still in flight or a retry is pending.
-    fn fail_if_no_attempt_pending(
-        &mut self,
-        call_id: u64,
-        context: &mut Context<'_>,
-    ) -> Option<FinishedCall> {
+    fn fail_if_exhausted(&mut self, call_id: u64, context: &mut Context<'_>) -> Option<FinishedCall> {
         let call = self.open_calls.get(&call_id)?;
         let answer = call.last_error;
         if call.attempts_in_flight.is_empty() && !call.is_backing_off {
@@ -377,7 +369,7 @@ impl OutboundCallManager {
     }
 
     /// Reports an attempt's outcome to the guard for `callee`. See [`CalleeOverloadGuard::record_outcome`] for `generation`.
-    fn record_outcome_in_guard(
+    fn record_guard_outcome(
         &mut self,
         callee: ActorId,
         generation: Option<u32>,

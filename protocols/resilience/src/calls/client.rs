@@ -10,7 +10,7 @@ use sim::prelude::*;
 use sim::rand::RngExt;
 
 /// The number of recent call outcomes that a client tracks.
-const RECENT_CALL_OUTCOME_COUNT: u32 = 32;
+const OUTCOME_WINDOW_LEN: u32 = 32;
 
 /// A sliding window of recent call outcomes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -23,7 +23,7 @@ pub struct RecentCallOutcomes {
 impl RecentCallOutcomes {
     fn record(&mut self, is_success: bool) {
         self.success_bits = self.success_bits << 1 | u32::from(is_success);
-        self.outcome_count = (self.outcome_count + 1).min(RECENT_CALL_OUTCOME_COUNT);
+        self.outcome_count = (self.outcome_count + 1).min(OUTCOME_WINDOW_LEN);
     }
 
     /// Returns the number of recent calls that completed in time, and the number of calls in the window.

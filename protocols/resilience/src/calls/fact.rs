@@ -2,7 +2,7 @@
 
 use super::message::{ItemKey, ResponseStatus};
 use serde::Serialize;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::timeline_data::{Role, RoleCategory};
 use sim::{ActorId, Span};
 
@@ -29,7 +29,7 @@ pub enum Fact {
     #[named("cold")]
     CacheEmptied,
     /// The backlog changed: `waiting` requests are queued, and `held` requests are waiting on a downstream call.
-    #[says("{me} has {} in its queue{}", count_with_noun(u64::from(*waiting), "request"), match held {
+    #[says("{me} has {} in its queue{}", pluralize(u64::from(*waiting), "request"), match held {
         0 => String::new(),
         held => format!(" and {held} waiting on a downstream call"),
     })]
@@ -62,24 +62,24 @@ pub enum Fact {
     #[values(target, if *open { "open" } else { "closed" })]
     #[matters]
     Breaker { target: ActorId, open: bool },
-    #[says("{me} reads {key} from the store ({} in flight)", count_with_noun(u64::from(*on_way), "read"))]
+    #[says("{me} reads {key} from the store ({} in flight)", pluralize(u64::from(*on_way), "read"))]
     #[values(key.to_string(), on_way)]
     Fetches { key: ItemKey, on_way: u32 },
     #[says("{me} coalesces another request for {key} into the read that is already in flight")]
     #[values(key.to_string())]
     Shares { key: ItemKey },
-    #[says("{me} caches {key} and now has {} in its cache", count_with_noun(u64::from(*size), "key"))]
+    #[says("{me} caches {key} and now has {} in its cache", pluralize(u64::from(*size), "key"))]
     #[values(key.to_string(), size)]
     Keeps { key: ItemKey, size: u32 },
-    #[says("one of {me}'s devices gets a response after {} ms", whole_millis(*took))]
-    #[values(whole_millis(*took))]
+    #[says("one of {me}'s devices gets a response after {} ms", span_in_millis(*took))]
+    #[values(span_in_millis(*took))]
     Answered { took: Span },
     /// A device's call failed. `answer` is its final error.
-    #[says("one of {me}'s devices gives up after {} ms{}", whole_millis(*took), match answer {
+    #[says("one of {me}'s devices gives up after {} ms{}", span_in_millis(*took), match answer {
         ResponseStatus::DeadlineExceeded => String::new(),
         refused => format!(" with the error “{}”", refused.label()),
     })]
-    #[values(whole_millis(*took), answer.label())]
+    #[values(span_in_millis(*took), answer.label())]
     #[matters]
     GaveUp { took: Span, answer: ResponseStatus },
     #[says("{me}'s devices reconnect")]
@@ -103,7 +103,7 @@ pub(super) fn display_role(tier: Tier) -> Role {
     }
 }
 
-fn whole_millis(span: Span) -> u64 {
+fn span_in_millis(span: Span) -> u64 {
     span.0 / 1_000_000
 }
 

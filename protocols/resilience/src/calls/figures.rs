@@ -1,7 +1,7 @@
 //! Figures of overload, retries and tail latency. Most come from runs of this lab; `tail_latency_points` and `backoff_jitter_points` use small models.
 
 use super::measure::measure;
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::random::{KeyedRng, RandomPurpose};
 use sim::{Span, bars};
@@ -28,7 +28,7 @@ sim::figures! {
                 points: &[(100.0, 100.0), (140.0, 100.0), (160.0, 0.0), (280.0, 0.0)],
             },
         ],
-        ours: FigureComputationMethod::Computed {
+        ours: FigureMethod::Computed {
             names: &["one retry", "no retry"],
             parts: (OFFERED_LOADS_PER_SECOND.len() * 2) as u32,
             part: metastable_failure_points,
@@ -44,7 +44,7 @@ sim::figures! {
         x: Axis::categories("retry policy", RETRY_POLICY_LABELS),
         y: Axis::linear("requests per call", ""),
         published: &[bars!("requests" => 3.0, 1.1, 64.0)],
-        ours: FigureComputationMethod::Computed { names: &["requests"], parts: RETRY_POLICY_LABELS.len() as u32, part: retry_amplification_points },
+        ours: FigureMethod::Computed { names: &["requests"], parts: RETRY_POLICY_LABELS.len() as u32, part: retry_amplification_points },
         tolerance: "within 3 %, and exact for the three nested layers",
     }
 
@@ -61,7 +61,7 @@ sim::figures! {
                 points: &[(10.0, 1.11), (30.0, 1.39), (50.0, 1.75), (70.0, 2.19), (90.0, 2.71)],
             },
         ],
-        ours: FigureComputationMethod::Computed { names: &["three attempts"], parts: 5, part: attempts_per_call_points },
+        ours: FigureMethod::Computed { names: &["three attempts"], parts: 5, part: attempts_per_call_points },
         tolerance: "within 5 %",
     }
 
@@ -78,9 +78,9 @@ sim::figures! {
             ReferenceCurve { name: "one in 100", points: &[(1.0, 1.0), (100.0, 63.4)] },
             ReferenceCurve { name: "one in 10,000", points: &[(2_000.0, 18.13)] },
         ],
-        ours: FigureComputationMethod::Computed {
+        ours: FigureMethod::Computed {
             names: &["one in 100", "one in 10,000"],
-            parts: FAN_OUT_SIZES.len() as u32,
+            parts: FAN_OUT_DEGREES.len() as u32,
             part: tail_latency_points,
         },
         tolerance: "within 5 %",
@@ -96,7 +96,7 @@ sim::figures! {
         x: Axis::linear("clients", ""),
         y: Axis::linear("calls", ""),
         published: &[],
-        ours: FigureComputationMethod::Computed {
+        ours: FigureMethod::Computed {
             names: &["no back-off", "exponential", "equal jitter", "full jitter", "decorrelated"],
             parts: (CONTENDING_CLIENT_COUNTS.len() * BACKOFF_STRATEGY_COUNT) as u32,
             part: backoff_jitter_points,
@@ -112,7 +112,7 @@ const OFFERED_LOADS_PER_SECOND: [u32; 5] = [100, 140, 160, 200, 280];
 /// The number of devices that share the load.
 const SIMULATED_DEVICE_COUNT: u64 = 100;
 
-fn metastable_failure_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
+fn metastable_failure_points(part_index: u32) -> Vec<CurvePoint> {
     let load = OFFERED_LOADS_PER_SECOND[part_index as usize % OFFERED_LOADS_PER_SECOND.len()];
     let retries = part_index as usize / OFFERED_LOADS_PER_SECOND.len() == 0;
     // The interval between a device's calls that gives a tenth of the paper's load.
@@ -136,7 +136,7 @@ fn metastable_failure_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
 const RETRY_POLICY_LABELS: &[&str] =
     &["three attempts", "three attempts, 10 % retry budget", "four attempts at each of three layers"];
 
-fn retry_amplification_points(case: u32) -> Vec<CurveIndexAndPoint> {
+fn retry_amplification_points(case: u32) -> Vec<CurvePoint> {
     let experiment = Experiment::new(&super::LAB).set("guard=off hedge=0s backoff=1ms");
     let requests = if case < 2 {
         let experiment = experiment.set(if case == 0 { "budget=1000" } else { "budget=10" });
@@ -156,7 +156,7 @@ fn retry_amplification_points(case: u32) -> Vec<CurveIndexAndPoint> {
     vec![(0, f64::from(case), requests)]
 }
 
-fn attempts_per_call_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
+fn attempts_per_call_points(part_index: u32) -> Vec<CurvePoint> {
     let lost = 10 + 20 * (part_index % 5);
     let measures = Experiment::new(&super::LAB)
         .set("clients=1 devices=40 timeout=400ms budget=1000 guard=off hedge=0s backoff=1ms")
@@ -167,18 +167,18 @@ fn attempts_per_call_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
 
 // --- the tail at scale ---
 
-const FAN_OUT_SIZES: [u32; 9] = [1, 2, 5, 10, 20, 50, 100, 500, 2_000];
+const FAN_OUT_DEGREES: [u32; 9] = [1, 2, 5, 10, 20, 50, 100, 500, 2_000];
 /// Each point samples at least this many requests.
-const MIN_SAMPLED_FAN_OUT_REQUESTS: u64 = 4_000;
+const MIN_FAN_OUT_SAMPLES: u64 = 4_000;
 /// Each point samples at least this many calls to servers, because slow requests are rare when the fan-out is small.
 const MIN_SAMPLED_CALLS: u64 = 400_000;
 
-fn tail_latency_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
-    let fan = FAN_OUT_SIZES[part_index as usize % FAN_OUT_SIZES.len()];
-    let requests = MIN_SAMPLED_FAN_OUT_REQUESTS.max(MIN_SAMPLED_CALLS / u64::from(fan));
+fn tail_latency_points(part_index: u32) -> Vec<CurvePoint> {
+    let fan = FAN_OUT_DEGREES[part_index as usize % FAN_OUT_DEGREES.len()];
+    let requests = MIN_FAN_OUT_SAMPLES.max(MIN_SAMPLED_CALLS / u64::from(fan));
     let share = |one_in: u64| {
         let slow = (0..requests).filter(|request| {
-            let mut draw = KeyedRng::new(1, RandomPurpose::Latency, one_in, *request, u64::from(fan));
+            let mut draw = KeyedRng::new(1, RandomPurpose::MessageLatency, one_in, *request, u64::from(fan));
             (0..fan).any(|_| draw.random_below(one_in) == 0)
         });
         100.0 * slow.count() as f64 / requests as f64
@@ -196,14 +196,13 @@ const BACKOFF_CAP_MICROS: u64 = 2_000_000;
 /// The number of runs averaged for each point.
 const RUNS_PER_POINT: u64 = 8;
 
-fn backoff_jitter_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
+fn backoff_jitter_points(part_index: u32) -> Vec<CurvePoint> {
     let (strategy, clients) = (
         part_index as usize % BACKOFF_STRATEGY_COUNT,
         CONTENDING_CLIENT_COUNTS
             [part_index as usize / BACKOFF_STRATEGY_COUNT % CONTENDING_CLIENT_COUNTS.len()],
     );
-    let calls: u64 =
-        (0..RUNS_PER_POINT).map(|run| count_calls_under_contention(strategy, clients, run)).sum();
+    let calls: u64 = (0..RUNS_PER_POINT).map(|run| count_contended_calls(strategy, clients, run)).sum();
     vec![(strategy, f64::from(clients), calls as f64 / RUNS_PER_POINT as f64)]
 }
 
@@ -217,7 +216,7 @@ enum OptimisticLockingRequest {
 }
 
 /// Simulates `clients` clients that each update one row under optimistic concurrency control. Returns the total number of calls.
-fn count_calls_under_contention(strategy: usize, clients: u32, seed: u64) -> u64 {
+fn count_contended_calls(strategy: usize, clients: u32, seed: u64) -> u64 {
     let mut draw = KeyedRng::new(seed, RandomPurpose::Workload, strategy as u64, u64::from(clients), 0);
     let mut moves: BinaryHeap<Reverse<(u64, u32, OptimisticLockingRequest)>> = BinaryHeap::new();
     let mut tries = vec![(0u32, BACKOFF_BASE_MICROS); clients as usize];
@@ -275,10 +274,10 @@ mod tests {
     /// Returns (curve name, x, published y, our y) for each published point of a figure.
     fn compare_with_published(id: &str) -> Vec<(&'static str, f64, f64, f64)> {
         let figure = FIGURES.iter().find(|figure| figure.id == id).unwrap();
-        let FigureComputationMethod::Computed { names, parts, part } = figure.ours else {
+        let FigureMethod::Computed { names, parts, part } = figure.ours else {
             panic!("{id} is not computed")
         };
-        let ours: Vec<CurveIndexAndPoint> = (0..parts).flat_map(part).collect();
+        let ours: Vec<CurvePoint> = (0..parts).flat_map(part).collect();
         let published = figure
             .published
             .iter()

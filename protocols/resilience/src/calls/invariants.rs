@@ -26,7 +26,7 @@ pub enum Invariant {
     NoExpiredRequestServed,
     /// Once a circuit breaker opens, it blocks calls and does not close until breaker_open_time has passed.
     #[always("a breaker stays open")]
-    BreakerStaysOpenForCooldown,
+    BreakerHonoursCooldown,
     /// Most calls fail for a while, and later most succeed again.
     #[sometimes("goodput is lost and returns")]
     GoodputRecoveryObserved,
@@ -44,7 +44,7 @@ pub enum Invariant {
     HedgeWinObserved,
     /// A caller skips a retry because its retry budget is exhausted.
     #[sometimes("there is no budget for a retry", when = Fact::RetryBudgetExhausted)]
-    RetryBudgetExhaustionObserved,
+    BudgetExhaustedObserved,
     /// A circuit breaker opens after repeated failures.
     #[sometimes("a breaker opens", when = Fact::Breaker { open: true, .. })]
     BreakerOpeningObserved,

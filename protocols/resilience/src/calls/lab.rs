@@ -22,14 +22,14 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request("get", "get c1 milk", "One of the client's devices requests an item."),
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request("get", "get c1 milk", "One of the client's devices requests an item."),
+    CommandSpec::request(
         "surge",
         "surge c1 4x 2s",
         "Multiplies the request rate of the client's devices for the given time.",
     ),
-    LabCommandSpec::operator_command("flush", "flush n2", "Empties the service's cache."),
+    CommandSpec::operator("flush", "flush n2", "Empties the service's cache."),
 ];
 
 /// The fault classes that the lab tolerates and that chaos mode injects.
@@ -42,31 +42,31 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 ///
 /// No goodput is guaranteed during a fault, but a fault must have no lasting effect. Goodput returns within
 /// [`Settings::recovery`] after all faults heal, and every client gets a response within [`Settings::client_recovery_time`], provided
-/// that there is enough capacity for the load ([`Settings::has_capacity_for_normal_load`]).
+/// that there is enough capacity for the load ([`Settings::can_handle_normal_load`]).
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);
     let mut claims = Vec::new();
-    if settings.has_capacity_for_normal_load() {
-        claims.push(GuaranteeClaim::progress_after_healing(settings.client_recovery_time(), false, faults));
+    if settings.can_handle_normal_load() {
+        claims.push(GuaranteeClaim::liveness(settings.client_recovery_time(), false, faults));
         claims.push(always(Invariant::GoodputRecovers));
     }
     claims.extend([Invariant::RetriesWithinBudget, Invariant::NoExpiredRequestServed].map(always));
     if settings.guard == OverloadGuardKind::CircuitBreaker {
-        claims.push(always(Invariant::BreakerStaysOpenForCooldown));
+        claims.push(always(Invariant::BreakerHonoursCooldown));
     }
     claims
 }
 
 /// Four tiers, each of which calls only the next.
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (devices, services, store) =
         (client_ids(settings.clients), node_ids(2, settings.services), [settings.store_node()]);
-    ActorRoster::default()
-        .with_actor_kind("client", ActorIcon::MobileDevice, &devices)
-        .with_actor_kind("front end", ActorIcon::Gateway, &[FRONT_END_NODE])
-        .with_actor_kind("service", ActorIcon::Cache, &services)
-        .with_actor_kind("store", ActorIcon::Database, &store)
+    Roster::default()
+        .with_kind("client", ActorIcon::MobileDevice, &devices)
+        .with_kind("front end", ActorIcon::Gateway, &[FRONT_END_NODE])
+        .with_kind("service", ActorIcon::Cache, &services)
+        .with_kind("store", ActorIcon::Database, &store)
         .with_connections(&devices, &[FRONT_END_NODE])
         .with_connections(&[FRONT_END_NODE], &services)
         .with_connections(&services, &store)

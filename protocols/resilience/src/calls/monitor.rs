@@ -35,7 +35,7 @@ pub struct Monitor {
     /// The clients that are currently in a surge.
     surging_clients: SortedSet<ActorId>,
     /// The outcomes of recent calls that started after the recovery time.
-    call_outcomes_after_recovery: SuccessRateWindow,
+    post_recovery_outcomes: SuccessRateWindow,
     /// The outcomes of recent calls, whenever they started.
     all_recent_outcomes: SuccessRateWindow,
     has_goodput_collapsed: bool,
@@ -44,8 +44,8 @@ pub struct Monitor {
 impl sim::Monitor<OverloadLab> for Monitor {
     fn new(settings: &Settings, _: &Parameters) -> Self {
         Self {
-            front_queue_limit: Tier::FrontEnd.serving_policy(settings).limit,
-            service_queue_limit: Tier::Service.serving_policy(settings).limit,
+            front_queue_limit: Tier::FrontEnd.serving_config(settings).limit,
+            service_queue_limit: Tier::Service.serving_config(settings).limit,
             goodput_recovery_time: settings.goodput_recovery_time(),
             breaker_open_duration: settings.open_for,
             device_call_deadline: settings.deadline,
@@ -63,7 +63,7 @@ impl sim::Monitor<OverloadLab> for Monitor {
         report: &mut MonitorReport,
     ) {
         if self.health.observe(at, happening, report) {
-            self.call_outcomes_after_recovery = SuccessRateWindow::default();
+            self.post_recovery_outcomes = SuccessRateWindow::default();
         }
         if let MonitorEvent::Fact(fact) = happening {
             self.check_fact(at, actor, fact, state, report);
@@ -89,19 +89,19 @@ impl Monitor {
             Fact::Answered { took } => self.on_call_ended(at, *took, true, report),
             Fact::GaveUp { took, .. } => self.on_call_ended(at, *took, false, report),
             Fact::Queue { waiting, held } => self.check_queue(actor_id, state, waiting + held, report),
-            Fact::Fetches { .. } => store_read_violations(actor_id, state, report),
+            Fact::Fetches { .. } => check_store_reads(actor_id, state, report),
             Fact::Retries { .. } | Fact::HedgedRequestSent => {
                 self.check_retry_budget(actor_id, state, report)
             }
             Fact::ServedLate { whom } => {
                 let sentence =
                     format!("{actor_id} served a request from {whom} after its deadline had passed");
-                report.report_violation(Invariant::NoExpiredRequestServed, sentence);
+                report.violation(Invariant::NoExpiredRequestServed, sentence);
             }
 
             Fact::Breaker { target, open } => self.on_breaker_change(actor_id, *target, *open, report),
             Fact::CacheEmptied => {
-                report.report_goal_reached_if(at > Time::ZERO, Invariant::CacheLossObserved);
+                report.goal_reached_if(at > Time::ZERO, Invariant::CacheLossObserved);
                 self.restart_recovery_period(at);
             }
             Fact::Surge { times } => {
@@ -123,7 +123,7 @@ impl Monitor {
         };
         let limit =
             if node.tier() == Tier::FrontEnd { self.front_queue_limit } else { self.service_queue_limit };
-        report.report_violation_if(backlog > limit, Invariant::QueueBounded, || {
+        report.violation_if(backlog > limit, Invariant::QueueBounded, || {
             format!("{backlog} requests are waiting at {id}, which is more than its queue limit")
         });
         // No device waits longer than its deadline, whether or not the node was told of that deadline.
@@ -137,7 +137,7 @@ impl Monitor {
                 "{id} served a request from {sender} that had been queued for {waited}, after the \
                  device had given up"
             );
-            report.report_violation(Invariant::NoExpiredRequestServed, sentence);
+            report.violation(Invariant::NoExpiredRequestServed, sentence);
         }
     }
 
@@ -145,7 +145,7 @@ impl Monitor {
     fn check_retry_budget(&self, who: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         let Some(caller) = state.map(Actor::outbound_calls) else { return };
         let retries = caller.retry_budget().retry_count();
-        report.report_violation_if(
+        report.violation_if(
             retries > INITIAL_RETRY_BUDGET + caller.started_call_count() * self.retry_budget_percent / 100,
             Invariant::RetriesWithinBudget,
             || format!("{who} made {retries} retries, more than its retry budget allows"),
@@ -160,12 +160,12 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         if is_open {
-            self.breaker_open_time_by_link.insert((actor_id, target), report.actor_clock());
+            self.breaker_open_time_by_link.insert((actor_id, target), report.actor_monotonic_time());
         } else if let Some(opened) = self.breaker_open_time_by_link.remove(&(actor_id, target)) {
-            let after = report.actor_clock().since(opened);
-            report.report_violation_if(
+            let after = report.actor_monotonic_time().since(opened);
+            report.violation_if(
                 after < self.breaker_open_duration,
-                Invariant::BreakerStaysOpenForCooldown,
+                Invariant::BreakerHonoursCooldown,
                 || {
                     format!(
                         "{actor_id}'s circuit breaker for {target} closed after only {}, but should have \
@@ -180,7 +180,7 @@ impl Monitor {
 
     fn restart_recovery_period(&mut self, at: Time) {
         self.last_disturbance_at = at;
-        self.call_outcomes_after_recovery = SuccessRateWindow::default();
+        self.post_recovery_outcomes = SuccessRateWindow::default();
     }
 
     /// Records a call's outcome and checks goodput.
@@ -192,7 +192,7 @@ impl Monitor {
             && !self.all_recent_outcomes.is_success_rate_below(90, MIN_GOODPUT_SAMPLES)
         {
             self.has_goodput_collapsed = false;
-            report.report_goal_reached(Invariant::GoodputRecoveryObserved);
+            report.goal_reached(Invariant::GoodputRecoveryObserved);
         }
         let Some(healed) = self.health.healthy_since().filter(|_| self.surging_clients.is_empty()) else {
             return;
@@ -201,32 +201,30 @@ impl Monitor {
         if since + self.goodput_recovery_time + latency > at {
             return;
         }
-        self.call_outcomes_after_recovery.record(is_success);
-        if self.call_outcomes_after_recovery.is_success_rate_below(80, MIN_GOODPUT_SAMPLES) {
+        self.post_recovery_outcomes.record(is_success);
+        if self.post_recovery_outcomes.is_success_rate_below(80, MIN_GOODPUT_SAMPLES) {
             let (successes, ago) =
-                (self.call_outcomes_after_recovery.describe_successes(), at.since(since).rounded());
+                (self.post_recovery_outcomes.describe_successes(), at.since(since).rounded());
             let sentence = format!(
                 "{successes} calls completed in time, although the last fault or surge ended {ago} ago"
             );
-            report.report_violation(Invariant::GoodputRecovers, sentence);
+            report.violation(Invariant::GoodputRecovers, sentence);
         }
     }
 }
 
 /// Checks a service's store reads in flight for duplicate keys and against the bulkhead.
-fn store_read_violations(actor_id: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
+fn check_store_reads(actor_id: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
     let Some(node) = state.and_then(Actor::node).filter(|node| node.tier() == Tier::Service) else { return };
     let mut seen = SortedSet::new();
     if let Some(twice) = node.outbound_calls().open_call_keys().find(|key| !seen.insert(*key)) {
-        report.report_violation(
+        report.violation(
             Invariant::SingleFlightPerKey,
             format!("{actor_id} has two store reads of {twice} in flight at once"),
         );
     }
     let reads = node.outbound_calls().open_call_count();
-    report.report_violation_if(
-        reads > node.max_concurrent_store_reads(),
-        Invariant::BulkheadRespected,
-        || format!("{actor_id} has {reads} store reads in flight, more than its bulkhead allows"),
-    );
+    report.violation_if(reads > node.bulkhead_limit(), Invariant::BulkheadRespected, || {
+        format!("{actor_id} has {reads} store reads in flight, more than its bulkhead allows")
+    });
 }

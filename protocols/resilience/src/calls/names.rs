@@ -8,43 +8,41 @@ pub(super) const NAMES: &[Name] = &[
     Name::setting("devices", "Devices per client"),
     Name::setting("period", "Request interval").with_alias("request_interval"),
     Name::setting("keys", "Keys"),
-    Name::setting("deadline", "Call deadline").with_real_system_setting("gRPC: deadline"),
+    Name::setting("deadline", "Call deadline").with_equivalent("gRPC: deadline"),
     Name::setting("timeout", "Device timeout"),
-    Name::setting("front_timeout", "Front-end timeout").with_real_system_setting("Envoy: per_try_timeout"),
+    Name::setting("front_timeout", "Front-end timeout").with_equivalent("Envoy: per_try_timeout"),
     Name::setting("store_timeout", "Store timeout"),
     Name::setting("attempts", "Maximum attempts")
         .with_alias("max_attempts")
-        .with_real_system_setting("gRPC: maxAttempts"),
+        .with_equivalent("gRPC: maxAttempts"),
     Name::setting("retrying", "Layers that retry"),
     Name::setting("budget", "Retry budget")
         .with_alias("retry_budget")
-        .with_real_system_setting("Finagle: percentCanRetry in RetryBudget"),
-    Name::setting("backoff", "Initial backoff").with_real_system_setting("gRPC: initialBackoff"),
-    Name::setting("backoff_max", "Maximum backoff").with_real_system_setting("gRPC: maxBackoff"),
-    Name::setting("hedge", "Hedging delay")
-        .with_alias("hedge_delay")
-        .with_real_system_setting("gRPC: hedgingDelay"),
+        .with_equivalent("Finagle: percentCanRetry in RetryBudget"),
+    Name::setting("backoff", "Initial backoff").with_equivalent("gRPC: initialBackoff"),
+    Name::setting("backoff_max", "Maximum backoff").with_equivalent("gRPC: maxBackoff"),
+    Name::setting("hedge", "Hedging delay").with_alias("hedge_delay").with_equivalent("gRPC: hedgingDelay"),
     Name::setting("guard", "Overload protection"),
     Name::setting("open_for", "Circuit breaker open time")
         .with_alias("breaker_open_time")
-        .with_real_system_setting("Resilience4j: waitDurationInOpenState"),
+        .with_equivalent("Resilience4j: waitDurationInOpenState"),
     Name::setting("queue", "Queue limit").with_alias("queue_limit"),
     Name::setting("order", "Queue discipline"),
     Name::setting("fetches", "Bulkhead size")
         .with_alias("bulkhead")
-        .with_real_system_setting("Resilience4j: maxConcurrentCalls"),
+        .with_equivalent("Resilience4j: maxConcurrentCalls"),
     Name::setting("cached", "Cache TTL").with_alias("cache_ttl"),
     Name::setting("front_work", "Front-end processing time").with_alias("front_time"),
     Name::setting("work", "Service processing time").with_alias("service_time"),
     Name::setting("refusal", "Cost of shedding a request").with_alias("shed_time"),
     Name::setting("store_work", "Store processing time").with_alias("store_time"),
-    Name::setting_choice("retrying=everywhere", "Every layer"),
-    Name::setting_choice("retrying=devices", "Devices only"),
-    Name::setting_choice("guard=breaker", "Circuit breaker"),
-    Name::setting_choice("guard=throttle", "Client-side throttling"),
-    Name::setting_choice("guard=off", "None"),
-    Name::setting_choice("order=fifo", "First in, first out"),
-    Name::setting_choice("order=lifo", "Last in, first out"),
+    Name::choice("retrying=everywhere", "Every layer"),
+    Name::choice("retrying=devices", "Devices only"),
+    Name::choice("guard=breaker", "Circuit breaker"),
+    Name::choice("guard=throttle", "Client-side throttling"),
+    Name::choice("guard=off", "None"),
+    Name::choice("order=fifo", "First in, first out"),
+    Name::choice("order=lifo", "Last in, first out"),
     // Potholes
     Name::pothole("retry_without_budget", "With a retry budget", "Without a retry budget"),
     Name::pothole("no_jitter", "With jitter", "Without jitter"),
@@ -70,22 +68,20 @@ pub(super) const NAMES: &[Name] = &[
     Name::guarantee("a breaker stays open", "Circuit breaker stays open", "Circuit breaker closed too early")
         .with_alias("breaker-stays-open"),
     // Coverage goals
-    Name::coverage_goal("goodput is lost and returns", "Goodput collapses and recovers")
+    Name::goal("goodput is lost and returns", "Goodput collapses and recovers")
         .with_alias("goodput-collapses-and-recovers"),
-    Name::coverage_goal("a request is turned away", "A request is shed").with_alias("request-shed"),
-    Name::coverage_goal("a request is passed over", "A queued request expires")
-        .with_alias("queued-request-expires"),
-    Name::coverage_goal("a retry is answered", "A retry succeeds").with_alias("retry-succeeds"),
-    Name::coverage_goal("a hedge is answered first", "A hedged request wins")
-        .with_alias("hedged-request-wins"),
-    Name::coverage_goal("there is no budget for a retry", "The retry budget runs out")
+    Name::goal("a request is turned away", "A request is shed").with_alias("request-shed"),
+    Name::goal("a request is passed over", "A queued request expires").with_alias("queued-request-expires"),
+    Name::goal("a retry is answered", "A retry succeeds").with_alias("retry-succeeds"),
+    Name::goal("a hedge is answered first", "A hedged request wins").with_alias("hedged-request-wins"),
+    Name::goal("there is no budget for a retry", "The retry budget runs out")
         .with_alias("retry-budget-runs-out"),
-    Name::coverage_goal("a breaker opens", "A circuit breaker opens").with_alias("circuit-breaker-opens"),
-    Name::coverage_goal("a breaker closes", "A circuit breaker closes").with_alias("circuit-breaker-closes"),
-    Name::coverage_goal("several wait for one read", "Cache misses are coalesced")
+    Name::goal("a breaker opens", "A circuit breaker opens").with_alias("circuit-breaker-opens"),
+    Name::goal("a breaker closes", "A circuit breaker closes").with_alias("circuit-breaker-closes"),
+    Name::goal("several wait for one read", "Cache misses are coalesced")
         .with_alias("cache-misses-coalesced"),
-    Name::coverage_goal("a cache is lost", "A cache loses its contents"),
-    Name::coverage_goal("devices connect again", "Devices reconnect after a front-end restart")
+    Name::goal("a cache is lost", "A cache loses its contents"),
+    Name::goal("devices connect again", "Devices reconnect after a front-end restart")
         .with_alias("devices-reconnect"),
     // Measures
     Name::measure("goodput", "Goodput"),
@@ -147,16 +143,16 @@ pub(super) const NAMES: &[Name] = &[
     Name::timer("retry", "backoff"),
     Name::timer("hedge", "hedging"),
     Name::timer("due", "deadline").with_alias("deadline"),
-    Name::lab_command("get", "Get", "{who} requests {1}"),
-    Name::lab_command("surge", "Surge", "{who} sends requests at {1} its normal rate for {2}"),
-    Name::lab_command("flush", "Flush the cache", "{who}'s cache is flushed"),
+    Name::command("get", "Get", "{who} requests {1}"),
+    Name::command("surge", "Surge", "{who} sends requests at {1} its normal rate for {2}"),
+    Name::command("flush", "Flush the cache", "{who}'s cache is flushed"),
     // Released wording that is hashed, is an ID or can be matched by goals
-    Name::reworded_text("asked", "started"),
-    Name::reworded_text("answered in time", "completed in time"),
-    Name::reworded_text("given up", "failed"),
-    Name::reworded_text("no back-off", "no backoff"),
+    Name::reworded("asked", "started"),
+    Name::reworded("answered in time", "completed in time"),
+    Name::reworded("given up", "failed"),
+    Name::reworded("no back-off", "no backoff"),
     // Legends of figures and charts.
-    Name::reworded_text("one in 100", "1 in 100 responses is slow"),
-    Name::reworded_text("one in 10,000", "1 in 10,000 responses is slow"),
-    Name::reworded_text("decorrelated", "decorrelated jitter"),
+    Name::reworded("one in 100", "1 in 100 responses is slow"),
+    Name::reworded("one in 10,000", "1 in 10,000 responses is slow"),
+    Name::reworded("decorrelated", "decorrelated jitter"),
 ];

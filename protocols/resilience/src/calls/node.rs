@@ -4,11 +4,11 @@ use super::cache::Cache;
 use super::caller::{CallPurpose, FinishedCall, OutboundCallManager};
 use super::client::{UserCommand, parse_command};
 use super::message::{ItemKey, Message, ResponseStatus};
-use super::server::{ReceivedRequest, RequestProcessor, RequestServingConfig, build_received_request};
+use super::server::{ReceivedRequest, RequestProcessor, ServingConfig, build_received_request};
 use super::settings::{FRONT_END_NODE, QueueDiscipline, Settings};
 use super::{Context, Event, Fact, Timer};
 use serde::Serialize;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::rand::RngExt;
 use sim::roster::client_ids;
 use sim::{ActorId, RecoveryInfo, Span};
@@ -25,19 +25,19 @@ impl Tier {
     }
 
     /// The processing costs and queueing policy of this tier.
-    pub fn serving_policy(self, settings: &Settings) -> RequestServingConfig {
+    pub fn serving_config(self, settings: &Settings) -> ServingConfig {
         let &Settings { front_work, work, refusal, store_work, queue, order, .. } = settings;
         match self {
-            Tier::FrontEnd => RequestServingConfig {
+            Tier::FrontEnd => ServingConfig {
                 work: front_work,
                 refusal: Span::ZERO,
                 limit: queue.saturating_mul(4),
                 looks: true,
                 order,
             },
-            Tier::Service => RequestServingConfig { work, refusal, limit: queue, looks: true, order },
+            Tier::Service => ServingConfig { work, refusal, limit: queue, looks: true, order },
             // The store models an off-the-shelf product: it serves in arrival order and ignores deadlines.
-            Tier::Store => RequestServingConfig {
+            Tier::Store => ServingConfig {
                 work: store_work,
                 refusal: Span::ZERO,
                 limit: STORE_QUEUE_LIMIT,
@@ -58,7 +58,7 @@ pub struct Node {
     outbound_calls: OutboundCallManager,
     cache: Cache,
     /// The largest bulkhead size in effect so far. The setting can be lowered while reads are still in flight.
-    max_concurrent_store_reads: u32,
+    bulkhead_limit: u32,
 }
 
 impl Node {
@@ -77,7 +77,7 @@ impl Node {
             request_processor: RequestProcessor::default(),
             outbound_calls: OutboundCallManager::new(recovery),
             cache: Cache::default(),
-            max_concurrent_store_reads: context.settings().fetches,
+            bulkhead_limit: context.settings().fetches,
         };
         if tier == Tier::Service && recovery.starts == 0 {
             node.warm_cache(context);
@@ -114,12 +114,12 @@ impl Node {
     }
 
     /// The maximum number of store reads that the node may have in flight.
-    pub fn max_concurrent_store_reads(&self) -> u32 {
-        self.max_concurrent_store_reads
+    pub fn bulkhead_limit(&self) -> u32 {
+        self.bulkhead_limit
     }
 
     /// The number of processed requests that are waiting on a downstream call.
-    pub fn requests_awaiting_downstream_count(&self) -> u32 {
+    pub fn awaiting_callee_count(&self) -> u32 {
         match self.tier {
             Tier::FrontEnd => self.outbound_calls.open_call_count(),
             // Without coalescing, each waiting request is a separate call.
@@ -143,13 +143,8 @@ impl Node {
         match message {
             Message::Request { call, attempt, key, left } => {
                 let job = build_received_request(from, call, attempt, key, left, context);
-                let policy = self.tier.serving_policy(context.settings());
-                self.request_processor.enqueue_or_shed(
-                    job,
-                    self.requests_awaiting_downstream_count(),
-                    &policy,
-                    context,
-                );
+                let policy = self.tier.serving_config(context.settings());
+                self.request_processor.enqueue_or_shed(job, self.awaiting_callee_count(), &policy, context);
             }
             Message::Reply { call, attempt, key, answer } => {
                 // A response that is too late for its call can still fill the cache, unless coalescing is off.
@@ -201,9 +196,9 @@ impl Node {
 
     /// Starts on the next queued request if idle, and reports changes in queue length and busy state.
     fn serve_next_request(&mut self, context: &mut Context<'_>) {
-        let policy = self.tier.serving_policy(context.settings());
+        let policy = self.tier.serving_config(context.settings());
         self.request_processor.serve_next_if_idle(&policy, context);
-        self.request_processor.report_backlog(self.requests_awaiting_downstream_count(), context);
+        self.request_processor.report_backlog(self.awaiting_callee_count(), context);
         if self.tier == Tier::Service {
             self.request_processor.report_busy_state(context);
         }
@@ -229,7 +224,7 @@ impl Node {
             Tier::Service if context.settings().potholes.cold_cache_open => {
                 context.rule("cache", || {
                     let (key, reads) =
-                        (job.key, count_with_noun(self.outbound_calls.open_call_count().into(), "read"));
+                        (job.key, pluralize(self.outbound_calls.open_call_count().into(), "read"));
                     format!(
                         "misses {key} and reads it from the store at once, with {reads} already in flight"
                     )
@@ -244,7 +239,7 @@ impl Node {
                 self.on_call_finished(done, context);
             }
             Tier::Service => {
-                if self.cache.add_waiter_and_check_coalesced(job) {
+                if self.cache.join_waiters(job) {
                     context.rule("cache", || {
                         format!("misses {} and waits for the read that another request began", job.key)
                     });
@@ -260,7 +255,7 @@ impl Node {
 
     /// Starts queued store reads while the bulkhead has room.
     fn start_store_reads(&mut self, context: &mut Context<'_>) {
-        self.max_concurrent_store_reads = self.max_concurrent_store_reads.max(context.settings().fetches);
+        self.bulkhead_limit = self.bulkhead_limit.max(context.settings().fetches);
         while self.outbound_calls.open_call_count() < context.settings().fetches {
             let Some(key) = self.cache.pop_pending_read() else { break };
             let settings = context.settings();
@@ -325,13 +320,7 @@ impl Node {
             RequestProcessor::with_queued_requests(count),
             OutboundCallManager::new(RecoveryInfo::default()),
         );
-        Self {
-            tier,
-            request_processor,
-            outbound_calls,
-            cache: Cache::default(),
-            max_concurrent_store_reads: 1,
-        }
+        Self { tier, request_processor, outbound_calls, cache: Cache::default(), bulkhead_limit: 1 }
     }
 }
 

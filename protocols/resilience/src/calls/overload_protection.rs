@@ -19,7 +19,7 @@ pub struct RetryBudget {
     /// The current balance, in hundredths of a retry.
     balance_in_retry_hundredths: u64,
     /// The total ever credited, including the initial balance, in hundredths of a retry.
-    total_earned_retry_hundredths: u64,
+    earned_hundredths: u64,
     retry_count: u64,
 }
 
@@ -27,7 +27,7 @@ impl Default for RetryBudget {
     fn default() -> Self {
         Self {
             balance_in_retry_hundredths: INITIAL_RETRY_BUDGET * 100,
-            total_earned_retry_hundredths: INITIAL_RETRY_BUDGET * 100,
+            earned_hundredths: INITIAL_RETRY_BUDGET * 100,
             retry_count: 0,
         }
     }
@@ -38,7 +38,7 @@ impl RetryBudget {
     pub fn earn_credit_for_call(&mut self, settings: &Settings) {
         let capacity = (INITIAL_RETRY_BUDGET * 100).max(settings.budget * CALLS_TO_FILL_RETRY_BUDGET);
         self.balance_in_retry_hundredths = (self.balance_in_retry_hundredths + settings.budget).min(capacity);
-        self.total_earned_retry_hundredths += settings.budget;
+        self.earned_hundredths += settings.budget;
     }
 
     /// Spends one retry. Returns false if the budget is exhausted.
@@ -69,7 +69,7 @@ impl RetryBudget {
 
     /// Returns true if the caller has not spent more than it has earned.
     pub fn is_within_budget(&self) -> bool {
-        self.retry_count * 100 <= self.total_earned_retry_hundredths
+        self.retry_count * 100 <= self.earned_hundredths
     }
 }
 
@@ -95,13 +95,13 @@ impl BreakerState {
     }
 }
 
-/// A breaker considers the last `BREAKER_WINDOW_OUTCOME_COUNT` outcomes, and needs at least `MIN_OUTCOMES_TO_OPEN_BREAKER` before it can open.
-const BREAKER_WINDOW_OUTCOME_COUNT: u32 = 20;
-const MIN_OUTCOMES_TO_OPEN_BREAKER: u32 = 8;
+/// A breaker considers the last `BREAKER_WINDOW_LEN` outcomes, and needs at least `BREAKER_MIN_OUTCOMES` before it can open.
+const BREAKER_WINDOW_LEN: u32 = 20;
+const BREAKER_MIN_OUTCOMES: u32 = 8;
 /// K in chapter 21: throttling begins when requests exceed this multiple of accepted requests.
-const THROTTLE_ACCEPTS_MULTIPLIER: u64 = 2;
+const THROTTLE_MULTIPLIER: u64 = 2;
 /// The throttle halves its counters whenever the request count exceeds this, so that old outcomes decay.
-const THROTTLE_COUNTER_HALVING_THRESHOLD: u64 = 40;
+const THROTTLE_DECAY_THRESHOLD: u64 = 40;
 
 /// The circuit breaker or adaptive throttle for one callee.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -111,7 +111,7 @@ pub struct CalleeOverloadGuard {
     breaker_generation: u32,
     /// One bit per recent outcome, newest in the lowest bit, set for a failure.
     recent_failure_bitmap: u32,
-    breaker_window_outcome_count: u32,
+    recent_outcome_count: u32,
     throttle_request_count: u64,
     throttle_accept_count: u64,
 }
@@ -130,31 +130,25 @@ impl CalleeOverloadGuard {
     }
 
     /// The throttle's rejection probability in units of 1/10,000: max(0, (requests - K accepts) / (requests + 1)).
-    pub fn throttle_rejection_basis_points(&self) -> u32 {
-        let over = self
-            .throttle_request_count
-            .saturating_sub(THROTTLE_ACCEPTS_MULTIPLIER * self.throttle_accept_count);
+    pub fn rejection_basis_points(&self) -> u32 {
+        let over =
+            self.throttle_request_count.saturating_sub(THROTTLE_MULTIPLIER * self.throttle_accept_count);
         u32::try_from(over * 10_000 / (self.throttle_request_count + 1)).unwrap_or(10_000)
     }
 
     /// Decides whether an attempt may be sent now and, if so, counts it as sent. Returns the breaker generation to pass to
     /// [`CalleeOverloadGuard::record_outcome`], or `None` if the attempt is blocked.
-    pub fn admit_and_get_breaker_generation(
-        &mut self,
-        now: Time,
-        settings: &Settings,
-        draw: &mut KeyedRng,
-    ) -> Option<u32> {
-        self.decide_whether_to_admit(now, settings, draw).then_some(self.breaker_generation)
+    pub fn try_admit(&mut self, now: Time, settings: &Settings, draw: &mut KeyedRng) -> Option<u32> {
+        self.should_admit(now, settings, draw).then_some(self.breaker_generation)
     }
 
-    fn decide_whether_to_admit(&mut self, now: Time, settings: &Settings, draw: &mut KeyedRng) -> bool {
+    fn should_admit(&mut self, now: Time, settings: &Settings, draw: &mut KeyedRng) -> bool {
         match settings.effective_overload_guard() {
-            OverloadGuardKind::Off => true,
+            OverloadGuardKind::Unguarded => true,
             OverloadGuardKind::AdaptiveThrottle => {
-                let refused = draw.random_bool_basis_points(self.throttle_rejection_basis_points());
+                let refused = draw.random_bool_basis_points(self.rejection_basis_points());
                 self.throttle_request_count += 1;
-                if self.throttle_request_count > THROTTLE_COUNTER_HALVING_THRESHOLD {
+                if self.throttle_request_count > THROTTLE_DECAY_THRESHOLD {
                     self.throttle_request_count /= 2;
                     self.throttle_accept_count /= 2;
                 }
@@ -181,13 +175,13 @@ impl CalleeOverloadGuard {
         let (verb, reason) = match (self.breaker_state, is_success) {
             (BreakerState::Closed, _) => {
                 let failed = ((self.recent_failure_bitmap << 1 | u32::from(!is_success))
-                    & ((1 << BREAKER_WINDOW_OUTCOME_COUNT) - 1))
+                    & ((1 << BREAKER_WINDOW_LEN) - 1))
                     .count_ones();
                 (
                     "opens",
                     format!(
                         "{failed} of the last {} attempts failed",
-                        (self.breaker_window_outcome_count + 1).min(BREAKER_WINDOW_OUTCOME_COUNT)
+                        (self.recent_outcome_count + 1).min(BREAKER_WINDOW_LEN)
                     ),
                 )
             }
@@ -203,10 +197,10 @@ impl CalleeOverloadGuard {
     fn set_breaker_state(&mut self, state: BreakerState) {
         self.breaker_state = state;
         self.breaker_generation = self.breaker_generation.wrapping_add(1);
-        (self.recent_failure_bitmap, self.breaker_window_outcome_count) = (0, 0);
+        (self.recent_failure_bitmap, self.recent_outcome_count) = (0, 0);
     }
 
-    /// Records an attempt's outcome and returns its effect on the breaker. `generation` comes from [`CalleeOverloadGuard::admit_and_get_breaker_generation`], and is
+    /// Records an attempt's outcome and returns its effect on the breaker. `generation` comes from [`CalleeOverloadGuard::try_admit`], and is
     /// `None` for a late response to an attempt that was already counted as failed.
     pub fn record_outcome(
         &mut self,
@@ -226,11 +220,10 @@ impl CalleeOverloadGuard {
         match (self.breaker_state, is_success) {
             (BreakerState::Closed, _) => {
                 self.recent_failure_bitmap = (self.recent_failure_bitmap << 1 | u32::from(!is_success))
-                    & ((1 << BREAKER_WINDOW_OUTCOME_COUNT) - 1);
-                self.breaker_window_outcome_count =
-                    (self.breaker_window_outcome_count + 1).min(BREAKER_WINDOW_OUTCOME_COUNT);
-                if self.breaker_window_outcome_count < MIN_OUTCOMES_TO_OPEN_BREAKER
-                    || self.recent_failure_bitmap.count_ones() * 2 < self.breaker_window_outcome_count
+                    & ((1 << BREAKER_WINDOW_LEN) - 1);
+                self.recent_outcome_count = (self.recent_outcome_count + 1).min(BREAKER_WINDOW_LEN);
+                if self.recent_outcome_count < BREAKER_MIN_OUTCOMES
+                    || self.recent_failure_bitmap.count_ones() * 2 < self.recent_outcome_count
                 {
                     return BreakerTransition::Unchanged;
                 }
@@ -293,31 +286,22 @@ mod tests {
     #[test]
     fn a_breaker_opens_probes_and_closes() {
         let settings = settings(&["open_for=500ms"]);
-        let mut draw = KeyedRng::new(1, RandomPurpose::Handler, 0, 0, 0);
+        let mut draw = KeyedRng::new(1, RandomPurpose::ActorHandler, 0, 0, 0);
         let mut gate = CalleeOverloadGuard::default();
-        let before = gate.admit_and_get_breaker_generation(at(0), &settings, &mut draw);
-        let turns: Vec<BreakerTransition> = (0..MIN_OUTCOMES_TO_OPEN_BREAKER)
-            .map(|_| gate.record_outcome(before, false, at(0), &settings))
-            .collect();
+        let before = gate.try_admit(at(0), &settings, &mut draw);
+        let turns: Vec<BreakerTransition> =
+            (0..BREAKER_MIN_OUTCOMES).map(|_| gate.record_outcome(before, false, at(0), &settings)).collect();
         assert_eq!(turns.iter().filter(|turn| **turn == BreakerTransition::Opened).count(), 1);
         assert_eq!(turns.last(), Some(&BreakerTransition::Opened));
-        assert_eq!(gate.admit_and_get_breaker_generation(at(499), &settings, &mut draw), None);
-        let first = gate.admit_and_get_breaker_generation(at(500), &settings, &mut draw);
+        assert_eq!(gate.try_admit(at(499), &settings, &mut draw), None);
+        let first = gate.try_admit(at(500), &settings, &mut draw);
         assert!(first.is_some(), "one goes through");
-        assert_eq!(
-            gate.admit_and_get_breaker_generation(at(501), &settings, &mut draw),
-            None,
-            "and no second one"
-        );
+        assert_eq!(gate.try_admit(at(501), &settings, &mut draw), None, "and no second one");
         assert_eq!(gate.record_outcome(first, false, at(600), &settings), BreakerTransition::Unchanged);
-        assert_eq!(
-            gate.admit_and_get_breaker_generation(at(1_000), &settings, &mut draw),
-            None,
-            "it failed: open again"
-        );
-        let second = gate.admit_and_get_breaker_generation(at(1_100), &settings, &mut draw);
+        assert_eq!(gate.try_admit(at(1_000), &settings, &mut draw), None, "it failed: open again");
+        let second = gate.try_admit(at(1_100), &settings, &mut draw);
         assert_eq!(gate.record_outcome(second, true, at(1_200), &settings), BreakerTransition::Closed);
-        assert!(gate.admit_and_get_breaker_generation(at(1_200), &settings, &mut draw).is_some());
+        assert!(gate.try_admit(at(1_200), &settings, &mut draw).is_some());
     }
 
     /// Neither a response to a request sent before the breaker opened nor a response after its timeout closes the breaker.
@@ -325,13 +309,12 @@ mod tests {
     fn an_open_breaker_ignores_late_responses() {
         let closed_by = |set: &[&str], generation: fn(Option<u32>) -> Option<u32>, now: u64| {
             let settings = settings(set);
-            let mut draw = KeyedRng::new(1, RandomPurpose::Handler, 0, 0, 0);
+            let mut draw = KeyedRng::new(1, RandomPurpose::ActorHandler, 0, 0, 0);
             let mut gate = CalleeOverloadGuard::default();
-            let before = gate.admit_and_get_breaker_generation(at(0), &settings, &mut draw);
-            (0..MIN_OUTCOMES_TO_OPEN_BREAKER)
-                .for_each(|_| _ = gate.record_outcome(before, false, at(0), &settings));
+            let before = gate.try_admit(at(0), &settings, &mut draw);
+            (0..BREAKER_MIN_OUTCOMES).for_each(|_| _ = gate.record_outcome(before, false, at(0), &settings));
             if now >= 500 {
-                assert!(gate.admit_and_get_breaker_generation(at(now), &settings, &mut draw).is_some());
+                assert!(gate.try_admit(at(now), &settings, &mut draw).is_some());
             }
             gate.record_outcome(generation(before), true, at(now), &settings) == BreakerTransition::Closed
         };
@@ -363,9 +346,9 @@ mod tests {
             throttle_accept_count,
             ..CalleeOverloadGuard::default()
         };
-        assert_eq!(gate(30, 30).throttle_rejection_basis_points(), 0);
-        assert_eq!(gate(30, 15).throttle_rejection_basis_points(), 0);
-        assert_eq!(gate(30, 14).throttle_rejection_basis_points(), 2 * 10_000 / 31);
-        assert_eq!(gate(30, 0).throttle_rejection_basis_points(), 30 * 10_000 / 31);
+        assert_eq!(gate(30, 30).rejection_basis_points(), 0);
+        assert_eq!(gate(30, 15).rejection_basis_points(), 0);
+        assert_eq!(gate(30, 14).rejection_basis_points(), 2 * 10_000 / 31);
+        assert_eq!(gate(30, 0).rejection_basis_points(), 30 * 10_000 / 31);
     }
 }

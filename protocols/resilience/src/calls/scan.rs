@@ -28,7 +28,7 @@ fn node_violations(actor_id: ActorId, node: &Node, settings: &Settings) -> Vec<(
         Tier::Service => settings.queue,
         Tier::Store => return violations,
     };
-    let waiting = node.request_processor().queue_len() + node.requests_awaiting_downstream_count();
+    let waiting = node.request_processor().queue_len() + node.awaiting_callee_count();
     if waiting > limit {
         let sentence =
             format!("{waiting} requests are waiting at {actor_id}, which is more than its queue limit");
@@ -43,7 +43,7 @@ fn node_violations(actor_id: ActorId, node: &Node, settings: &Settings) -> Vec<(
                 format!("{actor_id} has two reads of {} in flight", pair[0]),
             ));
         }
-        if reads.len() as u64 > u64::from(node.max_concurrent_store_reads()) {
+        if reads.len() as u64 > u64::from(node.bulkhead_limit()) {
             violations.push((
                 Invariant::BulkheadRespected,
                 format!("{actor_id} has {} reads in flight", reads.len()),

@@ -39,7 +39,7 @@ impl ReceivedRequest {
 
 /// A node's processing costs and queueing policy.
 #[derive(Clone, Copy, Debug)]
-pub struct RequestServingConfig {
+pub struct ServingConfig {
     /// The processing time per request.
     pub work: Span,
     /// The processing time spent on shedding a request.
@@ -62,7 +62,7 @@ pub struct RequestProcessor {
     /// The request being processed, and the work remaining on it after the current slice.
     request_in_service: Option<(ReceivedRequest, Span)>,
     /// How long the request that is being served had waited in the queue.
-    current_queueing_delay: Span,
+    queueing_delay: Span,
     /// The queue length that was last reported as a fact.
     last_reported_queue_length: u32,
     /// The busy state that was last reported as a fact.
@@ -80,7 +80,7 @@ impl RequestProcessor {
 
     /// The sender of the request that is being served, and how long that request had waited in the queue.
     pub fn current_sender_and_wait(&self) -> Option<(ActorId, Span)> {
-        self.request_in_service.map(|(job, _)| (job.from, self.current_queueing_delay))
+        self.request_in_service.map(|(job, _)| (job.from, self.queueing_delay))
     }
 
     /// Queues or sheds an arriving request. `awaiting_downstream` is the number of requests that are waiting on downstream calls.
@@ -88,7 +88,7 @@ impl RequestProcessor {
         &mut self,
         job: ReceivedRequest,
         awaiting_downstream: u32,
-        policy: &RequestServingConfig,
+        policy: &ServingConfig,
         context: &mut Context<'_>,
     ) {
         let full = self.queue_len() + awaiting_downstream + u32::from(self.is_busy()) >= policy.limit;
@@ -128,7 +128,7 @@ impl RequestProcessor {
     }
 
     /// Starts processing the next request if the node is idle, dropping requests that can no longer meet their deadline.
-    pub fn serve_next_if_idle(&mut self, policy: &RequestServingConfig, context: &mut Context<'_>) {
+    pub fn serve_next_if_idle(&mut self, policy: &ServingConfig, context: &mut Context<'_>) {
         while self.request_in_service.is_none() {
             let next = match policy.order {
                 QueueDiscipline::Fifo => self.queue.pop_front(),
@@ -145,16 +145,13 @@ impl RequestProcessor {
                 context.report_fact(Fact::ServedLate { whom: job.from });
             }
             let now = context.monotonic_time();
-            self.current_queueing_delay = now.since(job.arrived);
+            self.queueing_delay = now.since(job.arrived);
             context.rule("serve", || {
                 let deadline = match time_until(now, job.due) {
                     Span::ZERO => "although its deadline has passed".to_owned(),
                     left => format!("with {} left", left.rounded()),
                 };
-                format!(
-                    "serves {job} after {} in the queue, {deadline}",
-                    self.current_queueing_delay.rounded()
-                )
+                format!("serves {job} after {} in the queue, {deadline}", self.queueing_delay.rounded())
             });
             self.run_work_slice(job, policy.work, context);
         }
@@ -198,12 +195,7 @@ impl RequestProcessor {
 }
 
 /// Returns true if `job` can meet its deadline after waiting for `delay`, or if the node does not check deadlines.
-fn should_serve(
-    job: &ReceivedRequest,
-    delay: Span,
-    policy: &RequestServingConfig,
-    context: &Context<'_>,
-) -> bool {
+fn should_serve(job: &ReceivedRequest, delay: Span, policy: &ServingConfig, context: &Context<'_>) -> bool {
     let left = job.time_left(context);
     !policy.looks
         || context.settings().potholes.stale_work_served
@@ -213,7 +205,7 @@ fn should_serve(
 fn shed_request(
     job: &ReceivedRequest,
     answer: ResponseStatus,
-    policy: &RequestServingConfig,
+    policy: &ServingConfig,
     context: &mut Context<'_>,
 ) {
     context.simulate_processing_time(policy.refusal);

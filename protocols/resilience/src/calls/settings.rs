@@ -106,7 +106,8 @@ pub struct Settings {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum RetryingLayers {
-    Everywhere,
+    #[named("everywhere")]
+    AllLayers,
     #[named("devices")]
     DevicesOnly,
 }
@@ -120,7 +121,8 @@ pub enum OverloadGuardKind {
     /// Adaptive client-side throttling, which drops more calls as more of them fail.
     #[named("throttle")]
     AdaptiveThrottle,
-    Off,
+    #[named("off")]
+    Unguarded,
 }
 
 /// The queue discipline: which waiting request is served next.
@@ -174,7 +176,7 @@ pub struct Potholes {
     pub cold_cache_open: bool,
     /// An open circuit breaker closes on any successful response, even a late response to a request sent before it
     /// opened.
-    #[breaks("Late response closes the breaker", Invariant::BreakerStaysOpenForCooldown)]
+    #[breaks("Late response closes the breaker", Invariant::BreakerHonoursCooldown)]
     pub stragglers_close: bool,
 }
 
@@ -197,7 +199,7 @@ impl Settings {
     }
 
     /// The callees of `who`, as the first node number and the number of nodes.
-    pub fn first_callee_and_count(&self, caller: ActorId) -> (u16, u16) {
+    pub fn callee_id_start_and_len(&self, caller: ActorId) -> (u16, u16) {
         match caller {
             caller if caller.is_client() => (1, 1),
             FRONT_END_NODE => (2, self.services),
@@ -207,7 +209,7 @@ impl Settings {
 
     /// The nodes that `caller` sends its requests to.
     pub(super) fn callees(&self, caller: ActorId) -> impl Iterator<Item = ActorId> + use<> {
-        let (first, count) = self.first_callee_and_count(caller);
+        let (first, count) = self.callee_id_start_and_len(caller);
         (first..first + count).map(ActorId::node)
     }
 
@@ -228,7 +230,7 @@ impl Settings {
     /// The overload protection in effect. The `retry_without_budget` pothole disables it, but because that is a bug and not a
     /// configuration choice, the guarantees of the chosen `guard` are still checked.
     pub fn effective_overload_guard(&self) -> OverloadGuardKind {
-        if self.potholes.retry_without_budget { OverloadGuardKind::Off } else { self.guard }
+        if self.potholes.retry_without_budget { OverloadGuardKind::Unguarded } else { self.guard }
     }
 
     /// Adds jitter to `wait`, so that callers do not act in lockstep: uniform between 0.5 and 1.5 times `wait`.
@@ -249,7 +251,7 @@ impl Settings {
     }
 
     /// The total offered load, in thousandths of a request per second.
-    pub fn offered_millirequests_per_second(&self) -> u64 {
+    pub fn offered_milli_rps(&self) -> u64 {
         let devices = u64::from(self.clients) * u64::from(self.devices);
         devices * 1_000_000_000_000 / self.period.0.max(1)
     }
@@ -259,7 +261,7 @@ impl Settings {
     /// Utilisation must be at most two thirds for services, a third for the front end, and half for the store (from cache
     /// expiry). A cache fill must fit in its timeout, and the deadline must cover a short queue and a store read. Circuit
     /// breakers are also required: without them a few runs recover too slowly, as does a throttle at such low request rates.
-    pub fn has_capacity_for_normal_load(&self) -> bool {
+    pub fn can_handle_normal_load(&self) -> bool {
         let busy = |work: Span, asked: u64| work.0 / 1_000 * asked / 1_000_000; // thousandths
         let services = u64::from(self.services);
         let expiry_rate = u64::from(self.keys) * services * 1_000_000_000_000 / self.cached.0.max(1);
@@ -267,9 +269,9 @@ impl Settings {
         let response_time = self.front_work + self.work * 6 + self.store_work * 2 + network_time;
         self.load
             && self.guard == OverloadGuardKind::CircuitBreaker
-            && self.offered_millirequests_per_second() > 0
-            && busy(self.work, self.offered_millirequests_per_second() / services) <= 660
-            && busy(self.front_work, self.offered_millirequests_per_second()) <= 330
+            && self.offered_milli_rps() > 0
+            && busy(self.work, self.offered_milli_rps() / services) <= 660
+            && busy(self.front_work, self.offered_milli_rps()) <= 330
             && busy(self.store_work, expiry_rate) <= 500
             && self.deadline >= response_time
             && self.deadline <= Span::secs(2)

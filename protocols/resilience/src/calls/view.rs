@@ -1,6 +1,6 @@
 //! The lab-specific fields and strips that the inspector shows.
 //!
-//! Conditions refer to fields by ID. A node has `waiting`, `requests_awaiting_downstream_count`, `retry_count`, `retry_budget` (retries currently available), `breaker`
+//! Conditions refer to fields by ID. A node has `waiting`, `awaiting_callee_count`, `retry_count`, `retry_budget` (retries currently available), `breaker`
 //! (the callee and the state, such as `n2 closed`) and `cached`. A client has `open_call_count`, `success_and_total_counts` and `load_surge_factor`.
 
 use super::caller::OutboundCallManager;
@@ -11,8 +11,8 @@ use super::node::{Node, Tier};
 use super::overload_protection::BreakerState;
 use super::settings::Settings;
 use super::{Actor, OverloadLab};
-use sim::kit::count_with_noun;
 use sim::kit::inspector::*;
+use sim::kit::pluralize;
 use sim::names::{DisplayNames, NameKind};
 use sim::view::{Bar, Gauge};
 
@@ -32,7 +32,7 @@ fn fill_node_view(node: &Node, view: &mut ActorView) {
         Tier::Store => "Store: holds all the data, but is slow",
     }
     .to_owned();
-    let (waiting, held) = (node.request_processor().queue_len(), node.requests_awaiting_downstream_count());
+    let (waiting, held) = (node.request_processor().queue_len(), node.awaiting_callee_count());
     let work = if node.request_processor().is_busy() { "busy" } else { "idle" };
     view.subline = match (waiting, held) {
         (0, 0) => work.to_owned(),
@@ -73,7 +73,7 @@ fn fill_client_view(client: &Client, view: &mut ActorView) {
     view.add_field("good", "successes in the last 32 calls", good, "answered");
     view.add_field("surge", "request rate multiplier", client.load_surge_factor(), "surge");
     fill_outbound_calls_view(client.outbound_calls(), view);
-    if let Some((key, attempts)) = client.outbound_calls().oldest_call_key_and_attempts() {
+    if let Some((key, attempts)) = client.outbound_calls().oldest_call_summary() {
         let how = if attempts > 1 { format!("attempt {attempts}") } else { "waiting for n1".to_owned() };
         let more = client.outbound_calls().open_call_count() - 1;
         let what = if more > 0 { format!("get {key} and {more} more") } else { format!("get {key}") };
@@ -84,54 +84,52 @@ fn fill_client_view(client: &Client, view: &mut ActorView) {
 fn describe_recent_calls(in_time: u32, finished: u32) -> String {
     match finished {
         0 => "no calls have finished yet".to_owned(),
-        _ => format!("{in_time} of {} completed in time", count_with_noun(finished.into(), "recent call")),
+        _ => format!("{in_time} of {} completed in time", pluralize(finished.into(), "recent call")),
     }
 }
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, OverloadLab>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, OverloadLab>) -> Vec<StatePanel> {
     vec![goodput_strip(cluster), queues_strip(cluster), callers_strip(cluster)]
 }
 
 /// A gauge of the percentage of recent calls, across all clients, that completed in time.
-fn goodput_strip(cluster: &Cluster<'_, OverloadLab>) -> Strip {
-    let clients = cluster
-        .running_actors(Actor::client)
-        .map(|(_, client)| client.recent_outcomes().success_and_total_counts());
+fn goodput_strip(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
+    let clients =
+        cluster.running(Actor::client).map(|(_, client)| client.recent_outcomes().success_and_total_counts());
     let (good, seen) = clients.fold((0, 0), |(good, seen), (g, s)| (good + g, seen + s));
     let value = if seen == 0 { 100.0 } else { f64::from(good) * 100.0 / f64::from(seen) };
     let gauge = Gauge::new("goodput", value.round(), "%", &describe_recent_calls(good, seen));
     let legend = "The share of recent calls, across all devices, that completed before their deadline.";
-    Strip::gauges("Goodput", legend, [gauge])
+    StatePanel::gauges("Goodput", legend, [gauge])
 }
 
-fn queues_strip(cluster: &Cluster<'_, OverloadLab>) -> Strip {
+fn queues_strip(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
     let bars = cluster.nodes_with_disks(Actor::node).map(|(id, node, _)| {
         let part = Tier::of_node(id, cluster.settings);
         let name =
             format!("{id} {}", DisplayNames::new(NAMES).title(NameKind::Role, display_role(part).label));
-        let (waiting, held) = node.map_or((0, 0), |node| {
-            (node.request_processor().queue_len(), node.requests_awaiting_downstream_count())
-        });
+        let (waiting, held) =
+            node.map_or((0, 0), |node| (node.request_processor().queue_len(), node.awaiting_callee_count()));
         let parts = [(f64::from(waiting), Emphasis::Plain), (f64::from(held), Emphasis::InTransition)];
         let detail = format!("{waiting} queued, {held} waiting on downstream calls");
         let limit = (part == Tier::Service).then(|| f64::from(cluster.settings.queue));
         Bar { limit, ..Bar::stacked(Some(id), &name, parts, &detail) }
     });
     let legend = "The requests queued at each node. The coloured part is waiting on downstream calls.";
-    Strip::bars("Waiting", legend, "requests", bars)
+    StatePanel::bars("Waiting", legend, "requests", bars)
 }
 
 /// A table of each caller's remaining retry budget, circuit breaker states and cache size.
-fn callers_strip(cluster: &Cluster<'_, OverloadLab>) -> Strip {
+fn callers_strip(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
     let settings = cluster.settings;
     let row = |(id, actor, _): &(ActorId, Option<&Actor>, &())| {
         let Some(actor) = actor else {
             return TableRow::for_actor(
                 *id,
                 [
-                    TableEntry::new("down").with_emphasis(Emphasis::Faint),
+                    TableEntry::new("down").emphasised(Emphasis::Faint),
                     TableEntry::default(),
                     TableEntry::default(),
                 ],
@@ -139,7 +137,7 @@ fn callers_strip(cluster: &Cluster<'_, OverloadLab>) -> Strip {
         };
         let caller = actor.outbound_calls();
         let budget = TableEntry::new(caller.retry_budget().retries_left().to_string())
-            .with_emphasis(if caller.retry_budget().retries_left() == 0 {
+            .emphasised(if caller.retry_budget().retries_left() == 0 {
                 Emphasis::InTransition
             } else {
                 Emphasis::Plain
@@ -152,7 +150,7 @@ fn callers_strip(cluster: &Cluster<'_, OverloadLab>) -> Strip {
             Actor::Node(node) if node.tier() == Tier::Service => {
                 let kept = node.cache().cached_key_count();
                 let tone = if kept == 0 { Emphasis::InTransition } else { Emphasis::Plain };
-                TableEntry::new(format!("{kept} of {}", settings.keys)).with_emphasis(tone)
+                TableEntry::new(format!("{kept} of {}", settings.keys)).emphasised(tone)
             }
             _ => TableEntry::default(),
         };
@@ -161,7 +159,7 @@ fn callers_strip(cluster: &Cluster<'_, OverloadLab>) -> Strip {
     let calls = |id: ActorId| id.is_client() || Tier::of_node(id, settings) != Tier::Store;
     let rows = cluster.actors.iter().filter(|(id, ..)| calls(*id)).map(row);
     let legend = "Each caller's remaining retry budget, the state of its circuit breakers and how many keys it has cached.";
-    Strip::table("Callers", legend, ["retries left", "breakers", "cached"], rows)
+    StatePanel::table("Callers", legend, ["retries left", "breakers", "cached"], rows)
 }
 
 fn breaker_states_entry(id: ActorId, caller: &OutboundCallManager, settings: &Settings) -> TableEntry {
@@ -173,6 +171,6 @@ fn breaker_states_entry(id: ActorId, caller: &OutboundCallManager, settings: &Se
     if open.is_empty() {
         TableEntry::new("closed")
     } else {
-        TableEntry::new(open.join(", ")).with_emphasis(Emphasis::InTransition)
+        TableEntry::new(open.join(", ")).emphasised(Emphasis::InTransition)
     }
 }

@@ -7,7 +7,7 @@ use super::overload_protection::BreakerState;
 use super::settings::{FRONT_END_NODE, INITIAL_RETRY_BUDGET, OverloadGuardKind, Settings};
 use super::{Actor, OverloadLab};
 use crate::charts::{ChartTimeWindow, CurvePoints, error_style_if};
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::prelude::drawing::*;
 
 type Cluster<'a> = sim::protocol::Cluster<'a, OverloadLab>;
@@ -52,10 +52,10 @@ fn load_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Timed
         true => ("store", store, reads),
         false => ("service", services, attempts),
     };
-    if capacity <= 4.0 * peak(&load).max(settings.offered_millirequests_per_second() as f64 / 1_000.0) {
+    if capacity <= 4.0 * peak(&load).max(settings.offered_milli_rps() as f64 / 1_000.0) {
         chart.limit_lines.push((capacity, DiagramItem::new(&format!("{tier} capacity"), ItemStyle::Plain)));
     }
-    shade_outages_and_breakers(&mut chart, settings, recent, facts);
+    shade_disruptions(&mut chart, settings, recent, facts);
     let collapse =
         recent.trace_so_far.violation().and_then(|_| shade_goodput_collapse(&mut chart, &calls, &answers));
     let note = collapse.map(|(from, to)| {
@@ -75,11 +75,11 @@ fn load_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Timed
     let goodput = DiagramItem::new("goodput", ItemStyle::SeriesColour(0))
         .tooltip("Calls that completed before their deadline.");
     chart.add_curve(goodput, SeriesStyle::Line, answers);
-    Panel::new("Load and goodput", Diagram::Chart(chart)).with_problem(note)
+    Panel::new("Load and goodput", Diagram::Chart(chart)).with_violation_note(note)
 }
 
 /// Shades outages, the times when any circuit breaker was open, and the moments when a cache was emptied.
-fn shade_outages_and_breakers(
+fn shade_disruptions(
     chart: &mut Chart,
     settings: &Settings,
     recent: &ChartTimeWindow<'_>,
@@ -147,9 +147,8 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
         let mut meter =
             MeterBar { value_label: DiagramItem::new("down", ItemStyle::Down), ..MeterBar::default() };
         if let Some(Actor::Node(node)) = actor {
-            let (waiting, held) =
-                (node.request_processor().queue_len(), node.requests_awaiting_downstream_count());
-            let work = node.tier().serving_policy(settings).work;
+            let (waiting, held) = (node.request_processor().queue_len(), node.awaiting_callee_count());
+            let work = node.tier().serving_config(settings).work;
             let wait = (work * u64::from(waiting)).rounded();
             let is_hopeless = wait > settings.deadline && recent.trace_so_far.violation().is_some();
             backlog = backlog.or(is_hopeless.then_some((*id, wait)));
@@ -168,10 +167,7 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
                     settings.deadline.0.checked_div(work.0).map(|fit| fit.min(settings.queue.into()) as f64);
             }
         }
-        meters.push(MeterBar {
-            heading: DiagramItem::new(&name, ItemStyle::Plain).select_on_click(*id),
-            ..meter
-        });
+        meters.push(MeterBar { heading: DiagramItem::new(&name, ItemStyle::Plain).selecting(*id), ..meter });
     }
     let backlog = backlog.map(|(id, wait)| {
         let (name, deadline) = (actor_label(id, settings), settings.deadline);
@@ -183,7 +179,7 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
         .then(|| served_late.to_owned());
     let legend = "Outline: what a service can serve within the deadline. Dashed: waiting for the next tier.";
     Panel::new("Request queues", Diagram::Meters(meters))
-        .with_problem(describe_cache_stampede(settings, facts).or(backlog).or(served_late))
+        .with_violation_note(describe_cache_stampede(settings, facts).or(backlog).or(served_late))
         .with_note(legend, ItemStyle::Faint)
 }
 
@@ -214,7 +210,7 @@ fn find_early_breaker_close(
     let violation = recent
         .trace_so_far
         .violation()
-        .filter(|violation| violation.id == Invariant::BreakerStaysOpenForCooldown.name())?;
+        .filter(|violation| violation.id == Invariant::BreakerHonoursCooldown.name())?;
     let mut changes = facts.iter().rev().filter_map(|&(at, caller, fact)| match *fact {
         Fact::Breaker { target, .. } if at <= violation.at => Some((caller, target, at)),
         _ => None,
@@ -257,11 +253,11 @@ fn callers_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Ti
                     DiagramItem::new("closed early", ItemStyle::Violation)
                 }
                 (None, _) => DiagramItem::new("down", ItemStyle::Down),
-                (_, OverloadGuardKind::Off) => DiagramItem::new("none", ItemStyle::Faint),
+                (_, OverloadGuardKind::Unguarded) => DiagramItem::new("none", ItemStyle::Faint),
                 (_, OverloadGuardKind::AdaptiveThrottle) => {
                     let gate = caller
                         .and_then(|caller| caller.callee_guards().find(|(target, _)| *target == callee));
-                    let percent = gate.map_or(0, |(_, gate)| gate.throttle_rejection_basis_points() / 100);
+                    let percent = gate.map_or(0, |(_, gate)| gate.rejection_basis_points() / 100);
                     let style = if percent > 0 { ItemStyle::InTransition } else { ItemStyle::Plain };
                     DiagramItem::new(&format!("drops {percent} %"), style)
                 }
@@ -270,7 +266,7 @@ fn callers_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Ti
             };
             let head =
                 DiagramItem::new(&format!("{} → {callee}", actor_label(id, settings)), ItemStyle::Plain)
-                    .select_on_click(id);
+                    .selecting(id);
             grid.push_row(head, [Some(breaker), retries.take()]);
         }
     }
@@ -279,8 +275,10 @@ fn callers_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Ti
         format!("A late response closed {caller}'s breaker for {callee} after {open} instead of {expected}.")
     });
     let storm = overspent.map(|(id, made, allowed)| {
-        let (caller, retries) = (actor_label(id, settings), count_with_noun(made, "retry"));
+        let (caller, retries) = (actor_label(id, settings), pluralize(made, "retry"));
         format!("Retry storm: {caller} made {retries}, but its budget allows {allowed}.")
     });
-    Panel::new("Circuit breakers and retries", Diagram::Grid(grid)).with_problem(early).with_problem(storm)
+    Panel::new("Circuit breakers and retries", Diagram::Grid(grid))
+        .with_violation_note(early)
+        .with_violation_note(storm)
 }

@@ -10,7 +10,7 @@ use std::collections::VecDeque;
 
 /// The autoscaler scales down only to the highest desired count of this many samples. Kubernetes uses 5 minutes of samples, taken
 /// every 15 seconds.
-const STABILISATION_WINDOW_SAMPLES: usize = 20;
+const STABILISATION_SAMPLES: usize = 20;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Autoscaler {
@@ -18,14 +18,14 @@ pub struct Autoscaler {
     pub wanted: u32,
     /// The time of the last sample, and the integral of concurrent requests since then, in request-nanoseconds.
     last_sample_at: Time,
-    concurrency_integral_request_nanos: u64,
+    busy_request_nanos: u64,
     /// The current number of concurrent requests, and when it was recorded.
-    last_concurrency_and_time: (u64, Time),
+    last_concurrency_reading: (u64, Time),
     /// The CPU time that functions have used since the last sample.
-    cpu_time: Span,
+    cpu_time_since_sample: Span,
     /// The desired counts of recent samples, and their loads in hundredths.
-    recent_desired_instance_counts: VecDeque<u32>,
-    recent_loads_in_hundredths: VecDeque<u64>,
+    recent_desired_counts: VecDeque<u32>,
+    recent_load_hundredths: VecDeque<u64>,
 }
 
 /// The desired number of instances: `counted_instances` times the ratio of the utilisation of the `ready_instances` instances to `target_percent`. `usage_hundredths`
@@ -51,55 +51,49 @@ impl Autoscaler {
         let load = u64::from(wanted) * settings.target;
         Self {
             wanted,
-            recent_desired_instance_counts: [wanted].into(),
-            recent_loads_in_hundredths: [load].into(),
+            recent_desired_counts: [wanted].into(),
+            recent_load_hundredths: [load].into(),
             ..Self::default()
         }
     }
 
     /// Records that the number of concurrent requests is `count` from `now` on.
     pub fn record_concurrency(&mut self, count: u64, now: Time) {
-        let (before, since) = std::mem::replace(&mut self.last_concurrency_and_time, (count, now));
-        self.concurrency_integral_request_nanos =
-            self.concurrency_integral_request_nanos.saturating_add(before.saturating_mul(now.since(since).0));
+        let (before, since) = std::mem::replace(&mut self.last_concurrency_reading, (count, now));
+        self.busy_request_nanos =
+            self.busy_request_nanos.saturating_add(before.saturating_mul(now.since(since).0));
     }
 
     /// The number of instances that the latest sample asked for, before stabilisation.
-    pub(super) fn latest_desired_instance_count(&self) -> u32 {
-        self.recent_desired_instance_counts.back().copied().unwrap_or(self.wanted)
+    pub(super) fn desired_instances(&self) -> u32 {
+        self.recent_desired_counts.back().copied().unwrap_or(self.wanted)
     }
 
     /// Adds an invocation's CPU time to the current sample.
     pub fn add_cpu_time(&mut self, span: Span) {
-        self.cpu_time = self.cpu_time + span;
+        self.cpu_time_since_sample = self.cpu_time_since_sample + span;
     }
 
     /// Takes a sample, updates the desired number of instances and returns the fact that reports it.
-    pub fn sample_and_update_desired_count(
-        &mut self,
-        ready: u32,
-        starting: u32,
-        now: Time,
-        settings: &Settings,
-    ) -> Fact {
-        self.record_concurrency(self.last_concurrency_and_time.0, now);
+    pub fn take_sample(&mut self, ready: u32, starting: u32, now: Time, settings: &Settings) -> Fact {
+        self.record_concurrency(self.last_concurrency_reading.0, now);
         let elapsed = now.since(self.last_sample_at).0.max(1);
-        let load = self.concurrency_integral_request_nanos.saturating_mul(100) / elapsed;
-        let computed = self.cpu_time.0.saturating_mul(100) / elapsed;
-        (self.last_sample_at, self.concurrency_integral_request_nanos, self.cpu_time) = (now, 0, Span::ZERO);
+        let load = self.busy_request_nanos.saturating_mul(100) / elapsed;
+        let computed = self.cpu_time_since_sample.0.saturating_mul(100) / elapsed;
+        (self.last_sample_at, self.busy_request_nanos, self.cpu_time_since_sample) = (now, 0, Span::ZERO);
         let potholes = settings.potholes;
         let counted = ready + if potholes.count_starting { starting } else { 0 };
         let measured = if potholes.scale_on_cpu { computed } else { load };
         let desired = desired_instance_count(counted.into(), ready.into(), measured, settings.target);
         let max_instances = u64::from(settings.instances);
         let clamped = u32::try_from(desired.clamp(1, max_instances)).unwrap_or(1);
-        push_bounded(&mut self.recent_desired_instance_counts, clamped, STABILISATION_WINDOW_SAMPLES);
-        push_bounded(&mut self.recent_loads_in_hundredths, load, STABILISATION_WINDOW_SAMPLES);
-        self.wanted = self.recent_desired_instance_counts.iter().copied().max().unwrap_or(1);
+        push_bounded(&mut self.recent_desired_counts, clamped, STABILISATION_SAMPLES);
+        push_bounded(&mut self.recent_load_hundredths, load, STABILISATION_SAMPLES);
+        self.wanted = self.recent_desired_counts.iter().copied().max().unwrap_or(1);
         Fact::Scales {
             wanted: self.wanted,
             load,
-            most: self.recent_loads_in_hundredths.iter().copied().max().unwrap_or(0),
+            most: self.recent_load_hundredths.iter().copied().max().unwrap_or(0),
         }
     }
 }

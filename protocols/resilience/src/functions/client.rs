@@ -3,13 +3,13 @@
 
 use super::fact::Fact;
 use super::message::{DatabaseQuery, DatabaseResponse, MALFORMED_PAYLOAD_PREFIX, Message, OrderPayload};
-use super::names::modernize_legacy_wording;
+use super::names::reword_trace_text;
 use super::settings::{DATABASE_NODE, PLATFORM_NODE, Settings};
 use super::store::OrderId;
 use super::{Context, Event, ServerlessLab, Timer};
 use crate::calls;
 use serde::Serialize;
-use sim::client::{truncate_for_error, unique_value};
+use sim::client::{excerpt, unique_value};
 use sim::kit::open_loop::{self, OpenLoopClient, OpenLoopPacing, OpenLoopTimers};
 use sim::rand::RngExt;
 use sim::timeline_data::{OperationOutcome, OperationRecord, ToValue, Value};
@@ -17,9 +17,9 @@ use sim::{ActorId, OperationId, Span};
 use std::sync::Arc;
 
 /// The percentage of generated requests that are orders; the rest are lookups.
-const PLACE_ORDER_REQUEST_PERCENT: u64 = 40;
+const PLACE_ORDER_PERCENT: u64 = 40;
 /// A generated lookup picks one of this many most recent orders.
-const RECENT_ORDERS_ELIGIBLE_FOR_LOOKUP: u32 = 8;
+const LOOKUP_WINDOW_ORDERS: u32 = 8;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 enum ShopRequest {
@@ -49,17 +49,13 @@ impl open_loop::Request for ShopRequest {
         OpenLoopTimers { arrival: Timer::NextRequest, retry: Timer::Again, give_up: Timer::GiveUp };
 
     fn load(
-        &Settings { load, period, timeout: initial_retry_timeout, give_up: request_deadline, .. }: &Settings,
+        &Settings { load, period, timeout: retry_timeout, give_up: deadline, .. }: &Settings,
     ) -> OpenLoopPacing {
-        OpenLoopPacing {
-            mean_arrival_interval: load.then_some(period),
-            initial_retry_timeout,
-            request_deadline,
-        }
+        OpenLoopPacing { mean_interval: load.then_some(period), retry_timeout, deadline }
     }
 
     fn invoke(&self, context: &mut Context<'_>) -> OperationId {
-        let text = modernize_legacy_wording(&self.label());
+        let text = reword_trace_text(&self.label());
         match self {
             ShopRequest::PlaceOrder { order, item_name } => {
                 context.invoke_operation("put", &order.to_string(), [item_name.to_value()], text)
@@ -71,10 +67,7 @@ impl open_loop::Request for ShopRequest {
 
     fn send(&self, request: u64, timeout: Span, context: &mut Context<'_>) {
         context.rule("request", || {
-            format!(
-                "sends the request “{}” and will retry after {timeout}",
-                modernize_legacy_wording(&self.label())
-            )
+            format!("sends the request “{}” and will retry after {timeout}", reword_trace_text(&self.label()))
         });
         let message = match self.clone() {
             ShopRequest::PlaceOrder { order, item_name } => {
@@ -102,13 +95,10 @@ impl Client {
     }
 
     /// Returns the number of requests in progress, and the description and destination of the oldest.
-    pub fn pending_count_and_oldest_request(&self) -> (u32, Option<(String, ActorId)>) {
-        let oldest = self
-            .open_loop_client
-            .pending_requests()
-            .next()
-            .map(|request| (request.label(), request.target_node()));
-        (u32::try_from(self.open_loop_client.pending_requests().len()).unwrap_or(u32::MAX), oldest)
+    pub fn pending_summary(&self) -> (u32, Option<(String, ActorId)>) {
+        let oldest =
+            self.open_loop_client.pending().next().map(|request| (request.label(), request.target_node()));
+        (u32::try_from(self.open_loop_client.pending().len()).unwrap_or(u32::MAX), oldest)
     }
 
     pub fn load_surge_factor(&self) -> u32 {
@@ -168,12 +158,12 @@ impl Client {
     fn random_request(&mut self, context: &mut Context<'_>) -> ShopRequest {
         let client = context.me();
         let &Settings { clients, bad, .. } = context.settings();
-        if client == context.settings().direct_database_client_id() {
+        if client == context.settings().back_office_client() {
             return ShopRequest::CountOrders;
         }
         let mut draw = context.new_rng();
-        if self.placed_order_count > 0 && draw.random_below(100) >= PLACE_ORDER_REQUEST_PERCENT {
-            let back = draw.random_range(0..self.placed_order_count.min(RECENT_ORDERS_ELIGIBLE_FOR_LOOKUP));
+        if self.placed_order_count > 0 && draw.random_below(100) >= PLACE_ORDER_PERCENT {
+            let back = draw.random_range(0..self.placed_order_count.min(LOOKUP_WINDOW_ORDERS));
             return ShopRequest::FindOrder(OrderId { number: self.placed_order_count - back, client });
         }
         let order = self.next_order_id(client);
@@ -227,7 +217,7 @@ impl UserCommand {
                 Ok(number) if number > 0 => Ok(UserCommand::Find(Some(number))),
                 _ => Err(format!(
                     "“{}” is not an order number. Use a positive number, as in “find c1 3”",
-                    truncate_for_error(number)
+                    excerpt(number)
                 )),
             },
             ("find", _) => {

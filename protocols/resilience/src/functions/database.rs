@@ -6,11 +6,11 @@
 
 use super::fact::Fact;
 use super::message::{DatabaseQuery, DatabaseResponse, Message};
-use super::settings::CONNECTIONS_PER_INSTANCE_POOL;
-use super::store::{DurableOrderStore, OrderStoreDiskWrite, OrderStoreWithUnsyncedWrites};
+use super::settings::INSTANCE_POOL_SIZE;
+use super::store::{BufferedOrderStore, DurableOrderStore, OrderStoreDiskWrite};
 use super::{Context, Event, Timer};
 use serde::Serialize;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::ordered::{SortedMap, SortedSet};
 use sim::{ActorId, RecoveryInfo, Span};
 use std::collections::VecDeque;
@@ -22,27 +22,27 @@ const CONNECTION_IDLE_TIMEOUT: Span = Span::secs(10);
 struct PendingQuery {
     from: ActorId,
     request_id: u64,
-    order_index_in_batch: u32,
+    batch_position: u32,
     statement: DatabaseQuery,
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Database {
-    order_store: OrderStoreWithUnsyncedWrites,
+    order_store: BufferedOrderStore,
     /// The size of each instance's own connection pool, if it has one.
     pool_size_by_instance: SortedMap<ActorId, u32>,
     running_queries_by_id: SortedMap<u64, PendingQuery>,
     /// Queries from instances that are waiting for a pooled connection.
     waiting_queries: VecDeque<PendingQuery>,
     last_query_id: u64,
-    reported_instance_and_other_connections: (u32, u32),
+    reported_connections: (u32, u32),
 }
 
 impl Database {
     pub fn start(store: &DurableOrderStore, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         context.report_fact(Fact::Serves { database: true });
         Self {
-            order_store: OrderStoreWithUnsyncedWrites::new(store),
+            order_store: BufferedOrderStore::new(store),
             last_query_id: recovery.first_request_number(),
             ..Self::default()
         }
@@ -75,7 +75,7 @@ impl Database {
     }
 
     /// The number of connections in use, as (by function instances, by other clients).
-    pub fn instance_and_other_connection_counts(&self) -> (u32, u32) {
+    pub fn connection_counts(&self) -> (u32, u32) {
         let others: SortedSet<ActorId> = self
             .running_queries_by_id
             .values()
@@ -97,10 +97,10 @@ impl Database {
         match event {
             Event::Message {
                 from,
-                message: Message::Query { number: request_id, part: order_index_in_batch, ask: statement },
+                message: Message::Query { number: request_id, part: batch_position, ask: statement },
             } => {
                 context.simulate_processing_time(context.settings().query_cpu_time());
-                self.on_query(PendingQuery { from, request_id, order_index_in_batch, statement }, context);
+                self.on_query(PendingQuery { from, request_id, batch_position, statement }, context);
             }
             Event::Timer(Timer::Query(request_id)) => {
                 context.simulate_processing_time(context.settings().query_cpu_time());
@@ -110,7 +110,7 @@ impl Database {
                 let instance = ActorId::node(request_id);
                 if let Some(held) = self.pool_size_by_instance.remove(&instance) {
                     context.rule("connect", || {
-                        let connections = count_with_noun(held.into(), "connection");
+                        let connections = pluralize(held.into(), "connection");
                         format!("closes {instance}'s {connections}, unused for {CONNECTION_IDLE_TIMEOUT}")
                     });
                 }
@@ -118,16 +118,16 @@ impl Database {
             Event::Synced(sync) => self.order_store.on_synced(sync),
             _ => {}
         }
-        let taken = self.instance_and_other_connection_counts();
-        if self.reported_instance_and_other_connections != taken {
-            self.reported_instance_and_other_connections = taken;
+        let taken = self.connection_counts();
+        if self.reported_connections != taken {
+            self.reported_connections = taken;
             context.report_fact(Fact::Slots { functions: taken.0, others: taken.1 });
         }
     }
 
     fn on_query(&mut self, query: PendingQuery, context: &mut Context<'_>) {
         let from = query.from;
-        let (functions, others) = self.instance_and_other_connection_counts();
+        let (functions, others) = self.connection_counts();
         let (slots, pool) = (context.settings().slots, context.settings().pool);
         let free = slots.saturating_sub(functions + others);
         let has_one = self.running_queries_by_id.values().any(|other| other.from == from);
@@ -135,7 +135,7 @@ impl Database {
             self.pool_size_by_instance.remove(&from);
             if self.pooled_connections_in_use() >= pool {
                 context.rule("connect", || {
-                    let size = count_with_noun(pool.into(), "connection");
+                    let size = pluralize(pool.into(), "connection");
                     format!("queues {from}'s query because the pool of {size} is fully in use")
                 });
                 context.report_fact(Fact::Waits { whom: from });
@@ -149,12 +149,12 @@ impl Database {
             });
         } else if from.is_node() {
             if self.instance_pool_size(from) == 0 {
-                self.pool_size_by_instance.insert(from, CONNECTIONS_PER_INSTANCE_POOL.min(free));
+                self.pool_size_by_instance.insert(from, INSTANCE_POOL_SIZE.min(free));
                 if free > 0 {
                     context.rule("connect", || {
                         let (size, left) = (
-                            count_with_noun(CONNECTIONS_PER_INSTANCE_POOL.min(free).into(), "connection"),
-                            free.saturating_sub(CONNECTIONS_PER_INSTANCE_POOL),
+                            pluralize(INSTANCE_POOL_SIZE.min(free).into(), "connection"),
+                            free.saturating_sub(INSTANCE_POOL_SIZE),
                         );
                         format!("gives {from} its own pool of {size}, which leaves {left} of {slots} free")
                     });
@@ -181,16 +181,16 @@ impl Database {
             format!(
                 "refuses {}, because all {slots} connections are in use and function instances hold {}",
                 query.from,
-                self.instance_and_other_connection_counts().0
+                self.connection_counts().0
             )
         });
         context.report_fact(Fact::Refuses { whom: query.from });
-        let PendingQuery { request_id, order_index_in_batch, .. } = *query;
+        let PendingQuery { request_id, batch_position, .. } = *query;
         context.send(
             query.from,
             Message::Answer {
                 number: request_id,
-                part: order_index_in_batch,
+                part: batch_position,
                 answer: DatabaseResponse::ConnectionRefused,
             },
         );
@@ -204,7 +204,7 @@ impl Database {
 
     /// Completes a query, replies, and passes the freed connection to a waiting query.
     fn complete_query(&mut self, query_id: u64, context: &mut Context<'_>) {
-        let Some(PendingQuery { from, request_id: query_id, order_index_in_batch, statement }) =
+        let Some(PendingQuery { from, request_id: query_id, batch_position, statement }) =
             self.running_queries_by_id.remove(&query_id)
         else {
             return;
@@ -231,7 +231,7 @@ impl Database {
         };
         self.order_store.send_when_durable(
             from,
-            Message::Answer { number: query_id, part: order_index_in_batch, answer },
+            Message::Answer { number: query_id, part: batch_position, answer },
             context,
         );
         while self.pooled_connections_in_use() < context.settings().pool

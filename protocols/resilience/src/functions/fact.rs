@@ -1,11 +1,11 @@
 //! The facts that this lab's actors report to monitors, plots, measures and lesson conditions.
 
 use super::message::{MALFORMED_PAYLOAD_PREFIX, Order, OrderPayload};
-use super::names::modernize_legacy_wording;
+use super::names::reword_trace_text;
 use super::store::OrderId;
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::{count_with_noun, ordinal};
+use sim::kit::{ordinal, pluralize};
 use sim::timeline_data::{Role, RoleCategory};
 use std::sync::Arc;
 
@@ -99,16 +99,16 @@ pub enum Fact {
     #[matters]
     SetAside { order: OrderId, word: OrderPayload },
     /// The platform throttled a batch of `orders` orders, or a lookup if `orders` is 0.
-    #[says("{me} throttles {} because no instance is free", if *orders == 0 { "a request".to_owned() } else { count_with_noun(u64::from(*orders), "order") })]
+    #[says("{me} throttles {} because no instance is free", if *orders == 0 { "a request".to_owned() } else { pluralize(u64::from(*orders), "order") })]
     Throttled { orders: u32 },
     #[says("{me} times out waiting for instance {instance}")]
     #[matters]
     Silent { instance: ActorId },
     /// The number of instances that the platform believes are running changed.
-    #[says("{me} has {} running", count_with_noun(u64::from(*instances), "instance"))]
+    #[says("{me} has {} running", pluralize(u64::from(*instances), "instance"))]
     Instances { instances: u32 },
     /// The number of database connections in use changed, split between function instances and other clients.
-    #[says("the database, {me}, has {} in use{}", count_with_noun(u64::from(functions + others), "connection"), match functions {
+    #[says("the database, {me}, has {} in use{}", pluralize(u64::from(functions + others), "connection"), match functions {
         0 => String::new(),
         _ if *others == 0 => ", all held by function instances".to_owned(),
         _ => format!(", of which function instances hold {functions}"),
@@ -123,12 +123,12 @@ pub enum Fact {
     Waits { whom: ActorId },
     /// The autoscaler took a sample. `load` is the mean number of concurrent requests since the last sample and `most` is its
     /// recent peak, both in hundredths.
-    #[says("{me} scales to {} under a load of {:.2} concurrent requests", count_with_noun(u64::from(*wanted), "instance"), *load as f64 / 100.0)]
+    #[says("{me} scales to {} under a load of {:.2} concurrent requests", pluralize(u64::from(*wanted), "instance"), *load as f64 / 100.0)]
     Scales { wanted: u32, load: u64, most: u64 },
     #[says("{me} receives the error {}", if *full { "429 (too many requests)" } else { "500 (function error)" })]
     #[values(if *full { 429u32 } else { 500 })]
     TurnedAway { full: bool },
-    #[says("{me} gives up on the request “{}”", modernize_legacy_wording(text))]
+    #[says("{me} gives up on the request “{}”", reword_trace_text(text))]
     #[matters]
     GaveUp { text: Arc<str> },
     #[says("{me}'s request rate {}", match times {

@@ -2,7 +2,7 @@
 
 use super::autoscaler::desired_instance_count;
 use super::measure::measure;
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::{Span, bars};
 
@@ -26,7 +26,7 @@ sim::figures! {
         x: Axis::categories("case", BATCH_FAILURE_CURVE_LABELS),
         y: Axis::linear("orders", ""),
         published: &[bars!("orders" => 50.0, 14.0, 10.0, 1.0)],
-        ours: FigureComputationMethod::Computed { names: &["orders"], parts: 2, part: poison_order_points },
+        ours: FigureMethod::Computed { names: &["orders"], parts: 2, part: poison_order_points },
         tolerance: "equal",
     }
 
@@ -51,7 +51,7 @@ sim::figures! {
                 points: &[(1.0, 4.0), (2.0, 4.0), (3.0, 4.0), (4.0, 4.0), (5.0, 4.0), (6.0, 4.0)],
             },
         ],
-        ours: FigureComputationMethod::Computed {
+        ours: FigureMethod::Computed {
             names: &["starting ones counted", "ready ones counted"],
             parts: MAX_STARTUP_SAMPLES,
             part: autoscaler_overshoot_points,
@@ -61,7 +61,7 @@ sim::figures! {
 }
 
 /// Runs a batch of ten orders, the last of them malformed, and returns the numbers of deliveries and dead letters.
-fn poison_order_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
+fn poison_order_points(part_index: u32) -> Vec<CurvePoint> {
     let measures = Experiment::new(&super::LAB)
         .set("load=off runs=5")
         .set(if part_index == 0 { "whole_batch=on" } else { "whole_batch=off" })
@@ -72,7 +72,7 @@ fn poison_order_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
 }
 
 /// The desired number of instances by the time new ones become ready, after `part + 1` samples.
-fn autoscaler_overshoot_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
+fn autoscaler_overshoot_points(part_index: u32) -> Vec<CurvePoint> {
     let wanted = |starting_too: bool| {
         let ready = 2;
         (0..=part_index).fold(ready, |all, _| {
@@ -90,10 +90,10 @@ mod tests {
     #[test]
     fn computed_values_equal_the_reference_values() {
         for figure in FIGURES {
-            let FigureComputationMethod::Computed { names, parts, part } = figure.ours else {
+            let FigureMethod::Computed { names, parts, part } = figure.ours else {
                 panic!("{} is not computed", figure.id)
             };
-            let ours: Vec<CurveIndexAndPoint> = (0..parts).flat_map(part).collect();
+            let ours: Vec<CurvePoint> = (0..parts).flat_map(part).collect();
             for curve in figure.published {
                 for (x, y) in curve.points {
                     let found = ours.iter().find(|(of, at, _)| names[*of] == curve.name && at == x).unwrap();

@@ -25,7 +25,7 @@ struct RunningInvocation {
     task: InvocationTask,
     is_cold_start: bool,
     /// The index of the order being processed within the batch.
-    order_index_in_batch: u32,
+    batch_position: u32,
     failed_orders: Vec<OrderId>,
     cpu_time: Span,
 }
@@ -33,7 +33,7 @@ struct RunningInvocation {
 impl RunningInvocation {
     /// The order being processed.
     fn current_order(&self) -> Option<&Order> {
-        self.task.orders().get(usize::try_from(self.order_index_in_batch).ok()?)
+        self.task.orders().get(usize::try_from(self.batch_position).ok()?)
     }
 }
 
@@ -86,7 +86,7 @@ impl FunctionInstance {
             }
             Event::Message { message: Message::Answer { number, part, answer }, .. }
                 if number == self.last_invocation_id
-                    && self.invocation.as_ref().is_some_and(|work| work.order_index_in_batch == part) =>
+                    && self.invocation.as_ref().is_some_and(|work| work.batch_position == part) =>
             {
                 self.on_query_result(answer, context);
             }
@@ -101,7 +101,7 @@ impl FunctionInstance {
         self.invocation = Some(RunningInvocation {
             task,
             is_cold_start,
-            order_index_in_batch: 0,
+            batch_position: 0,
             failed_orders: Vec::new(),
             cpu_time: Span::ZERO,
         });
@@ -131,11 +131,11 @@ impl FunctionInstance {
         self.set_state(InstanceState::Busy, context);
         context.report_fact(Fact::Runs { orders, cold });
         context.set_timer(Timer::FunctionTimeout, limit);
-        self.process_next_order_or_lookup(context);
+        self.process_next_item(context);
     }
 
     /// Computes the lookup or the next order, then queries the database. Returns the result once the batch is finished.
-    fn process_next_order_or_lookup(&mut self, context: &mut Context<'_>) {
+    fn process_next_item(&mut self, context: &mut Context<'_>) {
         let Some(work) = &mut self.invocation else { return };
         let ask = match (&work.task, work.current_order()) {
             (InvocationTask::Find { order, .. }, _) => Some(DatabaseQuery::Find(*order)),
@@ -151,7 +151,7 @@ impl FunctionInstance {
         let (compute, limit) = (context.settings().compute, context.settings().limit);
         let left = Span(limit.0.saturating_sub(work.cpu_time.0));
         work.cpu_time = work.cpu_time + compute.min(left);
-        let part = work.order_index_in_batch;
+        let part = work.batch_position;
         context.simulate_processing_time(compute.min(left));
         match ask {
             // The function timeout expires during the computation.
@@ -175,8 +175,8 @@ impl FunctionInstance {
                 self.finish_invocation(InvocationResult::Found { word }, context);
             }
             _ => {
-                work.order_index_in_batch += 1;
-                self.process_next_order_or_lookup(context);
+                work.batch_position += 1;
+                self.process_next_item(context);
             }
         }
     }
@@ -188,14 +188,14 @@ impl FunctionInstance {
         let Some(order) = work.current_order().map(|order| order.id) else {
             context
                 .rule("fail", || "fails the lookup because the database refused its connection".to_owned());
-            return self.finish_invocation(InvocationResult::Error, context);
+            return self.finish_invocation(InvocationResult::FunctionFailed, context);
         };
         // Without partial batch responses, the only way to report a failure is to fail the whole call.
         if potholes.whole_batch
             || (context.settings().queue == QueueRetryPolicy::SqsWholeBatchRetry && !potholes.swallowed_error)
         {
             context.rule("fail", || format!("fails the whole batch because order {order} failed"));
-            return self.finish_invocation(InvocationResult::Error, context);
+            return self.finish_invocation(InvocationResult::FunctionFailed, context);
         }
         if potholes.swallowed_error {
             context.rule("fail", || {
@@ -207,8 +207,8 @@ impl FunctionInstance {
                 .rule("fail", || format!("marks only order {order} as failed and continues with the batch"));
             work.failed_orders.push(order);
         }
-        work.order_index_in_batch += 1;
-        self.process_next_order_or_lookup(context);
+        work.batch_position += 1;
+        self.process_next_item(context);
     }
 
     /// The platform stops the function, which can no longer report anything, so all its orders return to the queue.
@@ -217,9 +217,9 @@ impl FunctionInstance {
             let limit = context.settings().limit;
             context
                 .rule("timeout", || format!("stops the function because it exceeded its timeout of {limit}"));
-            let counts = context.settings().timeout_counts_as_failed_attempt();
+            let counts = context.settings().timeout_uses_attempt();
             self.finish_invocation(
-                if counts { InvocationResult::Error } else { InvocationResult::TimedOut },
+                if counts { InvocationResult::FunctionFailed } else { InvocationResult::TimedOut },
                 context,
             );
         }

@@ -12,7 +12,7 @@ pub enum Invariant {
     NoValidOrderDeadLettered,
     /// An order is dead-lettered only after a function has attempted it at least once.
     #[always("set aside only after a run")]
-    DeadLetteredOnlyAfterAttempt,
+    TriedBeforeDeadLetter,
     /// The autoscaler asks for at least half as many instances as there are concurrent requests, and at most about 1.5
     /// times as many as the recent peak load needs.
     #[always("instances follow the load")]
@@ -28,13 +28,13 @@ pub enum Invariant {
     OrderRerunObserved,
     /// A malformed order is moved to the dead-letter queue.
     #[sometimes("a bad order is set aside")]
-    MalformedOrderDeadLetterObserved,
+    DeadLetterObserved,
     /// A function waits because every connection in the shared pool is in use.
     #[sometimes("a function waits for a connection", when = Fact::Waits { .. })]
     ConnectionWaitObserved,
     /// The platform times out waiting for an instance that has crashed or is unreachable.
     #[sometimes("nothing is heard of an instance", when = Fact::Silent { .. })]
-    UnresponsiveInstanceObserved,
+    HungInstanceObserved,
     /// A client gives up on a request without knowing its outcome.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
     ClientGiveUpObserved,

@@ -23,24 +23,24 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request(
         "order",
         "order c1 milk",
         "The client places an order. An item whose name starts with “bad” is malformed, so no function can \
          process it.",
     ),
-    LabCommandSpec::client_request(
+    CommandSpec::request(
         "find",
         "find c1 [3]",
         "The client looks up one of its orders by number; by default, its latest order.",
     ),
-    LabCommandSpec::client_request(
+    CommandSpec::request(
         "count",
         "count c4",
         "The client queries the database directly for the number of completed orders.",
     ),
-    LabCommandSpec::client_request(
+    CommandSpec::request(
         "surge",
         "surge c1 3x 5s",
         "Multiplies the client's request rate for the given time.",
@@ -68,34 +68,30 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         always(Invariant::ConnectionsNeverExhausted.name()),
     ];
     if !settings.uses_sqs() {
-        claims.push(always(Invariant::DeadLetteredOnlyAfterAttempt.name()));
+        claims.push(always(Invariant::TriedBeforeDeadLetter.name()));
     }
     claims.push(always(Invariant::InstanceCountTracksLoad.name()));
-    if !settings.timeout_counts_as_failed_attempt() {
+    if !settings.timeout_uses_attempt() {
         claims.push(always(Invariant::NoValidOrderDeadLettered.name()));
     }
-    if settings.can_handle_batches_and_surges() && settings.client_timeouts_allow_progress() {
-        claims.push(GuaranteeClaim::progress_after_healing(
-            settings.max_client_recovery_time(),
-            false,
-            faults,
-        ));
+    if settings.has_enough_capacity() && settings.timeouts_allow_progress() {
+        claims.push(GuaranteeClaim::liveness(settings.max_client_recovery_time(), false, faults));
     }
     claims
 }
 
 /// The platform invokes the instances, which share the database with the back office.
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let instances: Vec<ActorId> = settings.instance_nodes().collect();
-    ActorRoster::default()
-        .with_actor_kind("platform", ActorIcon::Gateway, &[PLATFORM_NODE])
-        .with_actor_kind("database", ActorIcon::Database, &[DATABASE_NODE])
-        .with_actor_kind("instance", ActorIcon::ServerlessFunction, &instances)
-        .with_actor_kind("back office", ActorIcon::Client, &[settings.direct_database_client_id()])
+    Roster::default()
+        .with_kind("platform", ActorIcon::Gateway, &[PLATFORM_NODE])
+        .with_kind("database", ActorIcon::Database, &[DATABASE_NODE])
+        .with_kind("instance", ActorIcon::ServerlessFunction, &instances)
+        .with_kind("back office", ActorIcon::Client, &[settings.back_office_client()])
         .with_group("function instances", &instances)
         .with_connections(&client_ids(settings.clients - 1), &[PLATFORM_NODE])
         .with_connections(&instances, &[PLATFORM_NODE, DATABASE_NODE])
-        .with_connections(&[settings.direct_database_client_id()], &[DATABASE_NODE])
+        .with_connections(&[settings.back_office_client()], &[DATABASE_NODE])
 }
 
 /// One column per tier, in request order: clients, platform, instances, database, and then the back office.
@@ -105,6 +101,6 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
         vec![PLATFORM_NODE],
         settings.instance_nodes().collect(),
         vec![DATABASE_NODE],
-        vec![settings.direct_database_client_id()],
+        vec![settings.back_office_client()],
     ])
 }

@@ -7,7 +7,7 @@ use sim::{count_facts, sample_facts};
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::of_successes(trace, end);
+    let answers = ResponseStats::from_successes(trace, end);
     let batch_sizes = sample_facts!(trace, Fact::Runs { orders, .. } => orders.len() as f64);
     let connections =
         sample_facts!(trace, Fact::Slots { functions, others } => f64::from(functions + others));

@@ -2,7 +2,7 @@
 
 use super::store::OrderId;
 use serde::Serialize;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::{ActorId, Span};
 use std::sync::Arc;
 
@@ -51,7 +51,7 @@ impl InvocationTask {
             InvocationTask::WarmUp => "the autoscaler's warm-up".to_owned(),
             InvocationTask::Find { order, .. } => format!("the lookup of order {order}"),
             InvocationTask::Orders(orders) => {
-                format!("a batch of {}", count_with_noun(orders.len() as u64, "order"))
+                format!("a batch of {}", pluralize(orders.len() as u64, "order"))
             }
         }
     }
@@ -78,7 +78,8 @@ pub enum InvocationResult {
     Done { failed: Arc<[OrderId]> },
     /// The whole invocation failed.
     #[says("error")]
-    Error,
+    #[named("error")]
+    FunctionFailed,
     /// The function exceeded its time limit, and the run does not count as a failure of its orders.
     #[says("timed out")]
     TimedOut,
@@ -108,7 +109,7 @@ pub enum DatabaseResponse {
     OrderStored,
     #[says("{}", lookup_result_label(word))]
     Found { word: Option<OrderPayload> },
-    #[says("{}", count_with_noun(u64::from(*it), "order"))]
+    #[says("{}", pluralize(u64::from(*it), "order"))]
     Counted(u32),
     /// The database is at its connection limit.
     #[says("too many clients")]
@@ -138,7 +139,7 @@ pub enum Message {
     #[detail("{}", if *full { "429: too many requests" } else { "500: function error" })]
     Refused { request: u64, full: bool },
     #[says("{}", sim::Message::label(task))]
-    #[detail("invocation {}: {}", sim::kit::strip_incarnation_bits(*number), sim::Message::label(task))]
+    #[detail("invocation {}: {}", sim::kit::strip_incarnation(*number), sim::Message::label(task))]
     #[asks]
     Call { number: u64, task: InvocationTask },
     /// Stops the instance, unless it has already received an invocation with an ID of `before` or higher.
@@ -147,7 +148,7 @@ pub enum Message {
     Stop { before: u64 },
     /// An invocation's result, with the CPU time that it used.
     #[says("{}", sim::Message::label(outcome))]
-    #[detail("result of invocation {}: {}", sim::kit::strip_incarnation_bits(*number), sim::Message::label(outcome))]
+    #[detail("result of invocation {}: {}", sim::kit::strip_incarnation(*number), sim::Message::label(outcome))]
     Return { number: u64, outcome: InvocationResult, computed: Span },
     #[says("{}", sim::Message::label(ask))]
     #[detail("database query: {}", sim::Message::label(ask))]

@@ -6,7 +6,7 @@ use super::message::is_payload_well_formed;
 use super::settings::Settings;
 use super::store::OrderId;
 use super::{Actor, ServerlessLab};
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::ordered::SortedSet;
 use sim::protocol::MonitorReport;
 use sim::{ActorId, Parameters, Time};
@@ -38,25 +38,25 @@ impl sim::Monitor<ServerlessLab> for Monitor {
                     "functions hold all {functions} database connections at {node}, leaving none for other \
                          clients"
                 );
-                report.report_violation(Invariant::ConnectionsNeverExhausted, sentence);
+                report.violation(Invariant::ConnectionsNeverExhausted, sentence);
             }
             Fact::Refuses { whom } if whom.is_client() => {
                 let sentence = format!("the database, {node}, has no free connection for {whom}");
-                report.report_violation(Invariant::ConnectionsNeverExhausted, sentence);
+                report.violation(Invariant::ConnectionsNeverExhausted, sentence);
             }
             Fact::Runs { orders, .. } => {
                 for order in orders.iter() {
                     let is_first_attempt = self.attempted_orders.insert(order.id);
-                    report.report_goal_reached_if(!is_first_attempt, Invariant::OrderRerunObserved);
+                    report.goal_reached_if(!is_first_attempt, Invariant::OrderRerunObserved);
                 }
             }
             Fact::Handled { order } => _ = self.attempted_orders.remove(order),
             Fact::SetAside { order, word } => self.on_dead_letter(node, *order, word, report),
             Fact::Scales { wanted, load, most } => {
                 if let Some(sentence) =
-                    describe_autoscaler_load_mismatch(&self.settings, node, (*wanted).into(), *load, *most)
+                    describe_scaling_error(&self.settings, node, (*wanted).into(), *load, *most)
                 {
-                    report.report_violation(Invariant::InstanceCountTracksLoad, sentence);
+                    report.violation(Invariant::InstanceCountTracksLoad, sentence);
                 }
             }
             _ => {}
@@ -73,25 +73,25 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         let was_attempted = self.attempted_orders.remove(&order);
-        report.report_violation_if(!was_attempted, Invariant::DeadLetteredOnlyAfterAttempt, || {
+        report.violation_if(!was_attempted, Invariant::TriedBeforeDeadLetter, || {
             format!(
                 "{platform} dead-lettered order {order} ({}), which no function had ever attempted",
                 super::fact::describe_payload(payload)
             )
         });
         if !is_payload_well_formed(payload) {
-            report.report_goal_reached(Invariant::MalformedOrderDeadLetterObserved);
+            report.goal_reached(Invariant::DeadLetterObserved);
         } else {
             let sentence =
                 format!("{platform} dead-lettered order {order} ({payload}), although the order is valid");
-            report.report_violation(Invariant::NoValidOrderDeadLettered, sentence);
+            report.violation(Invariant::NoValidOrderDeadLettered, sentence);
         }
     }
 }
 
 /// Describes how far the autoscaler is from the load, if it is too far. `load` is the mean number of concurrent requests since
 /// the last sample and `peak` is its recent maximum, both in hundredths.
-pub(super) fn describe_autoscaler_load_mismatch(
+pub(super) fn describe_scaling_error(
     settings: &Settings,
     platform: ActorId,
     desired_instances: u64,
@@ -100,7 +100,7 @@ pub(super) fn describe_autoscaler_load_mismatch(
 ) -> Option<String> {
     let Settings { instances, target, .. } = *settings;
     let format_load = |load: u64| format!("{}.{} concurrent requests", load / 100, load % 100 / 10);
-    let scaled_to = || count_with_noun(desired_instances, "instance");
+    let scaled_to = || pluralize(desired_instances, "instance");
     if desired_instances * 200 < load && desired_instances < u64::from(instances) {
         return Some(format!(
             "{platform} scaled to only {} despite a load of {}",
@@ -139,7 +139,7 @@ mod tests {
         };
         let aside = |word: &str| Fact::SetAside { order: id, word: word.into() };
         assert!(violations_after(&[runs("bad"), aside("bad")]).is_empty());
-        assert_eq!(violations_after(&[aside("bad")]), [Invariant::DeadLetteredOnlyAfterAttempt.name()]);
+        assert_eq!(violations_after(&[aside("bad")]), [Invariant::TriedBeforeDeadLetter.name()]);
         assert_eq!(
             violations_after(&[runs("milk"), aside("milk")]),
             [Invariant::NoValidOrderDeadLettered.name()]

@@ -3,60 +3,58 @@
 use sim::names::{DisplayNames, Name};
 
 /// The display wording of a request whose text is hashed.
-pub(super) fn modernize_legacy_wording(text: &str) -> String {
-    DisplayNames::new(NAMES).modernize_legacy_wording(text).into_owned()
+pub(super) fn reword_trace_text(text: &str) -> String {
+    DisplayNames::new(NAMES).current_wording(text).into_owned()
 }
 
 pub(super) const NAMES: &[Name] = &[
     // Settings
-    Name::setting("instances", "Concurrency limit").with_real_system_setting("Lambda: reserved concurrency"),
+    Name::setting("instances", "Concurrency limit").with_equivalent("Lambda: reserved concurrency"),
     Name::setting("period", "Request interval").with_alias("request_interval"),
     Name::setting("bad", "Share of malformed orders").with_alias("malformed_share"),
     Name::setting("scaling", "Scaling mode"),
     Name::setting("sample", "Autoscaler interval")
         .with_alias("sample_interval")
-        .with_real_system_setting("Kubernetes: --horizontal-pod-autoscaler-sync-period"),
+        .with_equivalent("Kubernetes: --horizontal-pod-autoscaler-sync-period"),
     Name::setting("target", "Target utilisation")
         .with_alias("target_utilisation")
-        .with_real_system_setting("Kubernetes: averageUtilization"),
+        .with_equivalent("Kubernetes: averageUtilization"),
     Name::setting("cold", "Cold start time").with_alias("cold_start_time"),
     Name::setting("idle", "Idle timeout").with_alias("idle_timeout"),
     Name::setting("compute", "Compute time").with_alias("compute_time"),
     Name::setting("limit", "Function timeout")
         .with_alias("function_timeout")
-        .with_real_system_setting("Lambda: Timeout"),
-    Name::setting("batch", "Batch size")
-        .with_alias("batch_size")
-        .with_real_system_setting("Lambda: BatchSize"),
+        .with_equivalent("Lambda: Timeout"),
+    Name::setting("batch", "Batch size").with_alias("batch_size").with_equivalent("Lambda: BatchSize"),
     Name::setting("gather", "Batching window")
         .with_alias("batch_window")
-        .with_real_system_setting("Lambda: MaximumBatchingWindowInSeconds"),
+        .with_equivalent("Lambda: MaximumBatchingWindowInSeconds"),
     Name::setting("runs", "Maximum attempts")
         .with_alias("max_attempts")
-        .with_real_system_setting("SQS: maxReceiveCount"),
+        .with_equivalent("SQS: maxReceiveCount"),
     Name::setting("again", "Initial backoff").with_alias("backoff"),
     Name::setting("queue", "Queue retry mode"),
     Name::setting("visibility", "Visibility timeout")
         .with_alias("visibility_timeout")
-        .with_real_system_setting("SQS: VisibilityTimeout"),
+        .with_equivalent("SQS: VisibilityTimeout"),
     Name::setting("slots", "Database connection limit")
         .with_alias("max_connections")
-        .with_real_system_setting("PostgreSQL: max_connections"),
+        .with_equivalent("PostgreSQL: max_connections"),
     Name::setting("pool", "Connection pool size")
         .with_alias("pool_size")
-        .with_real_system_setting("PgBouncer: default_pool_size"),
+        .with_equivalent("PgBouncer: default_pool_size"),
     Name::setting("query", "Query time").with_alias("query_time"),
-    Name::switch_setting(
+    Name::switch(
         "count_timeouts",
         "Count timeouts as failures",
         "Timeouts are not failures",
         "Timeouts count as failures",
     ),
-    Name::setting_choice("scaling=requests", "On demand"),
-    Name::setting_choice("scaling=autoscaler", "Autoscaler"),
-    Name::setting_choice("queue=backoff", "Retry failed orders with backoff"),
-    Name::setting_choice("queue=sqs", "SQS, whole batch"),
-    Name::setting_choice("queue=sqs-partial", "SQS, partial batch responses"),
+    Name::choice("scaling=requests", "On demand"),
+    Name::choice("scaling=autoscaler", "Autoscaler"),
+    Name::choice("queue=backoff", "Retry failed orders with backoff"),
+    Name::choice("queue=sqs", "SQS, whole batch"),
+    Name::choice("queue=sqs-partial", "SQS, partial batch responses"),
     // Potholes
     Name::pothole("pool_per_instance", "Shared connection pool", "One pool per instance"),
     Name::pothole("swallowed_error", "Errors reported", "Errors swallowed"),
@@ -83,15 +81,15 @@ pub(super) const NAMES: &[Name] = &[
     Name::guarantee("instances follow the load", "Scaling tracks load", "Wrong number of instances")
         .with_alias("scaling-tracks-load"),
     // Coverage goals
-    Name::coverage_goal("a cold start", "A cold start occurs").with_alias("cold-start-occurs"),
-    Name::coverage_goal("a request is turned away", "A request is throttled").with_alias("request-throttled"),
-    Name::coverage_goal("an order runs twice", "An order runs twice"),
-    Name::coverage_goal("a bad order is set aside", "A malformed order is dead-lettered")
+    Name::goal("a cold start", "A cold start occurs").with_alias("cold-start-occurs"),
+    Name::goal("a request is turned away", "A request is throttled").with_alias("request-throttled"),
+    Name::goal("an order runs twice", "An order runs twice"),
+    Name::goal("a bad order is set aside", "A malformed order is dead-lettered")
         .with_alias("malformed-order-dead-lettered"),
-    Name::coverage_goal("a function waits for a connection", "A function waits for a connection"),
-    Name::coverage_goal("nothing is heard of an instance", "An instance stops responding")
+    Name::goal("a function waits for a connection", "A function waits for a connection"),
+    Name::goal("nothing is heard of an instance", "An instance stops responding")
         .with_alias("instance-stops-responding"),
-    Name::coverage_goal("a client gives up", "A client gives up"),
+    Name::goal("a client gives up", "A client gives up"),
     // Measures
     Name::measure("cold", "Cold start rate").with_alias("cold_starts"),
     Name::measure("turned_away", "Error responses").with_alias("errors"),
@@ -163,33 +161,29 @@ pub(super) const NAMES: &[Name] = &[
     Name::timer("limit", "function-timeout").with_alias("function-timeout"),
     Name::timer("query", "query"),
     Name::timer("unheard", "idle-connection").with_alias("idle-connection"),
-    Name::lab_command("order", "Order", "{who} submits an order with the payload “{1}”"),
-    Name::lab_command(
-        "find",
-        "Find an order",
-        "{who} looks up its order #{1} | {who} looks up its latest order",
-    ),
-    Name::lab_command("count", "Count orders", "{who} asks the database to count the completed orders"),
-    Name::lab_command("surge", "Surge", "{who} sends requests at {1} its normal rate for {2}"),
+    Name::command("order", "Order", "{who} submits an order with the payload “{1}”"),
+    Name::command("find", "Find an order", "{who} looks up its order #{1} | {who} looks up its latest order"),
+    Name::command("count", "Count orders", "{who} asks the database to count the completed orders"),
+    Name::command("surge", "Surge", "{who} sends requests at {1} its normal rate for {2}"),
     // Released wording that is hashed, is an ID or can be matched by goals
-    Name::reworded_text("order bad", "send a malformed order"),
-    Name::reworded_text("find {}", "look up order {}"),
-    Name::reworded_text("gone", "not running"),
-    Name::reworded_text("stopped", "not running"),
-    Name::reworded_text("free", "idle"),
-    Name::reworded_text("lost", "unresponsive"),
-    Name::reworded_text("called", "invoked"),
-    Name::reworded_text("the platform believes", "platform's view"),
-    Name::reworded_text("it is", "actual state"),
-    Name::reworded_text("set aside", "dead-lettered"),
-    Name::reworded_text("with {}", "running on {}"),
-    Name::reworded_text("waits", "queued"),
-    Name::reworded_text("is", "status"),
-    Name::reworded_text("failed runs", "failed attempts"),
-    Name::reworded_text("done", "stored"),
-    Name::reworded_text("asked", "sent"),
-    Name::reworded_text("starting ones counted", "starting instances counted"),
-    Name::reworded_text("ready ones counted", "only ready instances counted"),
+    Name::reworded("order bad", "send a malformed order"),
+    Name::reworded("find {}", "look up order {}"),
+    Name::reworded("gone", "not running"),
+    Name::reworded("stopped", "not running"),
+    Name::reworded("free", "idle"),
+    Name::reworded("lost", "unresponsive"),
+    Name::reworded("called", "invoked"),
+    Name::reworded("the platform believes", "platform's view"),
+    Name::reworded("it is", "actual state"),
+    Name::reworded("set aside", "dead-lettered"),
+    Name::reworded("with {}", "running on {}"),
+    Name::reworded("waits", "queued"),
+    Name::reworded("is", "status"),
+    Name::reworded("failed runs", "failed attempts"),
+    Name::reworded("done", "stored"),
+    Name::reworded("asked", "sent"),
+    Name::reworded("starting ones counted", "starting instances counted"),
+    Name::reworded("ready ones counted", "only ready instances counted"),
     // Legends of figures and charts.
-    Name::reworded_text("given up", "failed or timed out"),
+    Name::reworded("given up", "failed or timed out"),
 ];

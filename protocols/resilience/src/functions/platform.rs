@@ -7,10 +7,10 @@ use super::database::saturating_u32;
 use super::fact::Fact;
 use super::message::{InvocationResult, InvocationTask, Message, Order};
 use super::settings::instance_node;
-use super::store::{DurableOrderStore, OrderId, OrderStoreDiskWrite, OrderStoreWithUnsyncedWrites};
+use super::store::{BufferedOrderStore, DurableOrderStore, OrderId, OrderStoreDiskWrite};
 use super::{Context, Event, Timer};
 use serde::Serialize;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::ordered::SortedMap;
 use sim::{ActorId, RecoveryInfo, Span, Time};
 use std::collections::VecDeque;
@@ -35,7 +35,7 @@ pub enum InstanceSlotState {
 
 #[derive(Clone, Debug, Serialize)]
 struct DispatchedInvocation {
-    instance_slot_index: u16,
+    slot_index: u16,
     task: InvocationTask,
     /// When the instance was invoked.
     invoked_at: Time,
@@ -43,11 +43,11 @@ struct DispatchedInvocation {
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct FaasPlatform {
-    order_store: OrderStoreWithUnsyncedWrites,
+    order_store: BufferedOrderStore,
     instance_slots: Vec<InstanceSlotState>,
-    running_invocations_by_id: SortedMap<u64, DispatchedInvocation>,
+    running_invocations: SortedMap<u64, DispatchedInvocation>,
     /// Orders by due time, each with the number of times that it has been postponed since it last ran.
-    postponement_counts_by_due_order: SortedMap<(Time, OrderId), u32>,
+    postponements_by_due: SortedMap<(Time, OrderId), u32>,
     /// When the current batching window closes.
     batch_window_closes_at: Time,
     /// After being throttled, the platform delivers no orders until this time.
@@ -66,9 +66,9 @@ impl FaasPlatform {
         let waits = store.queue.iter().filter(|(_, queued)| !queued.aside);
         let next_invocation_id = recovery.first_request_number() + 1;
         let mut platform = Self {
-            order_store: OrderStoreWithUnsyncedWrites::new(store),
+            order_store: BufferedOrderStore::new(store),
             instance_slots: vec![InstanceSlotState::NotRunning; context.settings().instances.into()],
-            postponement_counts_by_due_order: waits.map(|(order, _)| ((now, *order), 0)).collect(),
+            postponements_by_due: waits.map(|(order, _)| ((now, *order), 0)).collect(),
             next_invocation_id,
             autoscaler: Autoscaler::new(context.settings()),
             ..Self::default()
@@ -81,8 +81,8 @@ impl FaasPlatform {
             );
         }
         context.set_timer(Timer::TakeAutoscalerSample, context.settings().sample);
-        platform.scale_to_desired_instance_count(context);
-        platform.dispatch_waiting_tasks_and_orders(context);
+        platform.scale_to_desired(context);
+        platform.dispatch_pending_work(context);
         platform
     }
 
@@ -98,16 +98,13 @@ impl FaasPlatform {
     /// The task of the invocation that is outstanding in this slot, if any.
     pub fn task_in_slot(&self, slot: InstanceSlotState) -> Option<&InvocationTask> {
         let InstanceSlotState::Called(number) = slot else { return None };
-        self.running_invocations_by_id.get(&number).map(|running| &running.task)
+        self.running_invocations.get(&number).map(|running| &running.task)
     }
 
     /// The instance that is processing `order`, if any.
-    pub fn instance_processing_order(&self, order: OrderId) -> Option<ActorId> {
+    pub fn instance_handling(&self, order: OrderId) -> Option<ActorId> {
         let has = |running: &&DispatchedInvocation| running.task.orders().iter().any(|one| one.id == order);
-        self.running_invocations_by_id
-            .values()
-            .find(has)
-            .map(|running| instance_node(running.instance_slot_index))
+        self.running_invocations.values().find(has).map(|running| instance_node(running.slot_index))
     }
 
     /// The number of instances that the platform believes are running.
@@ -121,7 +118,7 @@ impl FaasPlatform {
     }
 
     /// The number of tasks that are waiting for an instance.
-    pub fn tasks_awaiting_instance_count(&self) -> u32 {
+    pub fn waiting_task_count(&self) -> u32 {
         saturating_u32(self.tasks_awaiting_instance.len())
     }
 
@@ -150,7 +147,7 @@ impl FaasPlatform {
             Event::Synced(sync) => return self.order_store.on_synced(sync),
             _ => {}
         }
-        self.dispatch_waiting_tasks_and_orders(context);
+        self.dispatch_pending_work(context);
     }
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
@@ -163,7 +160,7 @@ impl FaasPlatform {
                     if self.batch_window_closes_at <= now {
                         self.batch_window_closes_at = now + context.settings().gather;
                     }
-                    self.postponement_counts_by_due_order.insert((self.batch_window_closes_at, order), 0);
+                    self.postponements_by_due.insert((self.batch_window_closes_at, order), 0);
                     context.rule("accept", || {
                         let wait = self.batch_window_closes_at.since(now).rounded();
                         format!("queues order {order}, whose batching window closes in {wait}")
@@ -192,7 +189,7 @@ impl FaasPlatform {
     /// Invokes an instance for `task`, or queues it if there is an autoscaler. Returns false if the task is throttled.
     fn try_invoke_or_enqueue(&mut self, task: InvocationTask, context: &mut Context<'_>) -> bool {
         let scaled = context.settings().uses_autoscaler();
-        if self.tasks_awaiting_instance.is_empty() && self.try_invoke_available_instance(&task, context) {
+        if self.tasks_awaiting_instance.is_empty() && self.try_dispatch(&task, context) {
             return true;
         }
         context.rule("invoke", || {
@@ -210,10 +207,10 @@ impl FaasPlatform {
     }
 
     /// Invokes an idle instance or, without an autoscaler, starts a new one. Returns false if no instance is available.
-    fn try_invoke_available_instance(&mut self, task: &InvocationTask, context: &mut Context<'_>) -> bool {
-        let slot = match self.find_instance_slot_in_state(InstanceSlotState::Idle) {
+    fn try_dispatch(&mut self, task: &InvocationTask, context: &mut Context<'_>) -> bool {
+        let slot = match self.find_slot_in_state(InstanceSlotState::Idle) {
             None if !context.settings().uses_autoscaler() => {
-                self.find_instance_slot_in_state(InstanceSlotState::NotRunning)
+                self.find_slot_in_state(InstanceSlotState::NotRunning)
             }
             free => free,
         };
@@ -223,7 +220,7 @@ impl FaasPlatform {
         slot.is_some()
     }
 
-    fn find_instance_slot_in_state(&self, state: InstanceSlotState) -> Option<u16> {
+    fn find_slot_in_state(&self, state: InstanceSlotState) -> Option<u16> {
         (0..).zip(&self.instance_slots).find(|(_, slot)| **slot == state).map(|(at, _)| at)
     }
 
@@ -246,10 +243,10 @@ impl FaasPlatform {
         self.set_slot(slot, InstanceSlotState::Called(number));
         context.cancel_timer(Timer::Idle(slot));
         context.set_timer(Timer::Silence(number), context.settings().invocation_result_timeout());
-        self.running_invocations_by_id.insert(
+        self.running_invocations.insert(
             number,
             DispatchedInvocation {
-                instance_slot_index: slot,
+                slot_index: slot,
                 task: task.clone(),
                 invoked_at: context.monotonic_time(),
             },
@@ -265,17 +262,17 @@ impl FaasPlatform {
     }
 
     /// Starts instances, or stops idle ones, to match the autoscaler's desired count.
-    fn scale_to_desired_instance_count(&mut self, context: &mut Context<'_>) {
+    fn scale_to_desired(&mut self, context: &mut Context<'_>) {
         if !context.settings().uses_autoscaler() {
             return;
         }
         while self.running_instance_count() < self.autoscaler.wanted
-            && let Some(slot) = self.find_instance_slot_in_state(InstanceSlotState::NotRunning)
+            && let Some(slot) = self.find_slot_in_state(InstanceSlotState::NotRunning)
         {
             self.invoke_instance_in_slot(slot, InvocationTask::WarmUp, context);
         }
         while self.running_instance_count() > self.autoscaler.wanted
-            && let Some(slot) = self.find_instance_slot_in_state(InstanceSlotState::Idle)
+            && let Some(slot) = self.find_slot_in_state(InstanceSlotState::Idle)
         {
             self.stop_instance(slot, context);
         }
@@ -284,27 +281,23 @@ impl FaasPlatform {
     fn run_autoscaler(&mut self, context: &mut Context<'_>) {
         context.set_timer(Timer::TakeAutoscalerSample, context.settings().sample);
         let starting = saturating_u32(
-            self.running_invocations_by_id
+            self.running_invocations
                 .values()
                 .filter(|running| running.task == InvocationTask::WarmUp)
                 .count(),
         );
         let ready = self.running_instance_count() - starting;
-        let scales = self.autoscaler.sample_and_update_desired_count(
-            ready,
-            starting,
-            context.monotonic_time(),
-            context.settings(),
-        );
+        let scales =
+            self.autoscaler.take_sample(ready, starting, context.monotonic_time(), context.settings());
         if context.settings().uses_autoscaler() {
             let (potholes, target) = (context.settings().potholes, context.settings().target);
             context.rule("autoscale", || {
 let metric = if potholes.scale_on_cpu { "CPU time alone" } else { "concurrent requests" };
 let counts = if potholes.count_starting { "counting" } else { "ignoring" };
-format!("computes a need for {} from {metric} at {target} % utilisation ({ready} ready, {counts} {starting} starting), and scales to {}, the recent maximum", count_with_noun(self.autoscaler.latest_desired_instance_count().into(), "instance"), self.autoscaler.wanted)
+format!("computes a need for {} from {metric} at {target} % utilisation ({ready} ready, {counts} {starting} starting), and scales to {}, the recent maximum", pluralize(self.autoscaler.desired_instances().into(), "instance"), self.autoscaler.wanted)
 });
             context.report_fact(scales);
-            self.scale_to_desired_instance_count(context);
+            self.scale_to_desired(context);
         }
     }
 
@@ -315,13 +308,13 @@ format!("computes a need for {} from {metric} at {target} % utilisation ({ready}
         cpu_time: Span,
         context: &mut Context<'_>,
     ) {
-        let Some(DispatchedInvocation { instance_slot_index: slot, task, invoked_at }) =
-            self.running_invocations_by_id.remove(&invocation_id)
+        let Some(DispatchedInvocation { slot_index: slot, task, invoked_at }) =
+            self.running_invocations.remove(&invocation_id)
         else {
             context.rule("result", || {
                 format!(
                     "ignores a late result from invocation {}",
-                    sim::kit::strip_incarnation_bits(invocation_id)
+                    sim::kit::strip_incarnation(invocation_id)
                 )
             });
             return;
@@ -348,7 +341,7 @@ format!("computes a need for {} from {metric} at {target} % utilisation ({ready}
                             context.rule("result", || {
                                 format!("will retry order {id} without counting the timeout as a failure")
                             });
-                            self.postponement_counts_by_due_order
+                            self.postponements_by_due
                                 .insert((context.monotonic_time() + context.settings().again, *id), 0);
                         }
                         _ => self.on_failed_order_attempt(*id, invoked_at, context),
@@ -356,13 +349,13 @@ format!("computes a need for {} from {metric} at {target} % utilisation ({ready}
                 }
             }
         }
-        self.scale_to_desired_instance_count(context);
+        self.scale_to_desired(context);
     }
 
     /// Handles an invocation that has had no result for longer than a function may run: marks its instance as unresponsive.
     fn on_instance_unresponsive(&mut self, invocation_id: u64, context: &mut Context<'_>) {
-        let Some(DispatchedInvocation { instance_slot_index: slot, task, invoked_at }) =
-            self.running_invocations_by_id.remove(&invocation_id)
+        let Some(DispatchedInvocation { slot_index: slot, task, invoked_at }) =
+            self.running_invocations.remove(&invocation_id)
         else {
             return;
         };
@@ -382,11 +375,11 @@ format!("computes a need for {} from {metric} at {target} % utilisation ({ready}
             InvocationTask::Orders(orders) if context.settings().uses_sqs() => {
                 orders.iter().for_each(|order| self.on_failed_order_attempt(order.id, invoked_at, context));
             }
-            InvocationTask::Orders(orders) => orders
-                .iter()
-                .for_each(|order| self.requeue_order_without_counting_attempt(order.id, 0, context)),
+            InvocationTask::Orders(orders) => {
+                orders.iter().for_each(|order| self.postpone_order(order.id, 0, context))
+            }
         }
-        self.scale_to_desired_instance_count(context);
+        self.scale_to_desired(context);
     }
 
     // --- orders ---
@@ -424,34 +417,28 @@ format!("computes a need for {} from {metric} at {target} % utilisation ({ready}
             let wait = due.since(now).rounded();
             format!("will retry order {order} in {wait}, because attempt {runs} of {limit} failed")
         });
-        self.postponement_counts_by_due_order.insert((due, order), 0);
+        self.postponements_by_due.insert((due, order), 0);
     }
 
     /// Retries an order after a backoff, without counting an attempt. `postponement_count` is the number of earlier postponements.
-    fn requeue_order_without_counting_attempt(
-        &mut self,
-        order: OrderId,
-        postponement_count: u32,
-        context: &mut Context<'_>,
-    ) {
+    fn postpone_order(&mut self, order: OrderId, postponement_count: u32, context: &mut Context<'_>) {
         let wait =
             (INITIAL_ORDER_RETRY_BACKOFF * (1 << postponement_count.min(20))).min(MAX_ORDER_RETRY_BACKOFF);
-        self.postponement_counts_by_due_order
-            .insert((context.monotonic_time() + wait, order), postponement_count + 1);
+        self.postponements_by_due.insert((context.monotonic_time() + wait, order), postponement_count + 1);
     }
 
     /// Delivers due orders in batches until no instance is available.
     fn deliver_due_orders(&mut self, context: &mut Context<'_>) {
         let now = context.monotonic_time();
         while self.order_delivery_paused_until <= now
-            && self.postponement_counts_by_due_order.first_key_value().is_some_and(|((at, _), _)| *at <= now)
+            && self.postponements_by_due.first_key_value().is_some_and(|((at, _), _)| *at <= now)
         {
             let mut taken: Vec<(OrderId, u32)> = Vec::new();
             while saturating_u32(taken.len()) < context.settings().batch
-                && let Some(((at, order), before)) = self.postponement_counts_by_due_order.pop_first()
+                && let Some(((at, order), before)) = self.postponements_by_due.pop_first()
             {
                 if at > now {
-                    self.postponement_counts_by_due_order.insert((at, order), before);
+                    self.postponements_by_due.insert((at, order), before);
                     break;
                 }
                 taken.push((order, before));
@@ -474,17 +461,17 @@ format!("computes a need for {} from {metric} at {target} % utilisation ({ready}
                     context.rule("poll", || {
                         format!("postpones the throttled order {order} without counting an attempt")
                     });
-                    self.requeue_order_without_counting_attempt(order, before, context);
+                    self.postpone_order(order, before, context);
                 }
             }
         }
-        if let Some(((at, _), _)) = self.postponement_counts_by_due_order.first_key_value() {
+        if let Some(((at, _), _)) = self.postponements_by_due.first_key_value() {
             context.set_timer(Timer::PollQueue, (*at).max(self.order_delivery_paused_until).since(now));
         }
     }
 
     /// Dispatches waiting tasks first and then due orders. A lookup that has waited longer than the function timeout gets a 429.
-    fn dispatch_waiting_tasks_and_orders(&mut self, context: &mut Context<'_>) {
+    fn dispatch_pending_work(&mut self, context: &mut Context<'_>) {
         let max_wait = context.settings().limit;
         while let Some((since, task)) = self.tasks_awaiting_instance.front().cloned() {
             match task {
@@ -493,14 +480,14 @@ format!("computes a need for {} from {metric} at {target} % utilisation ({ready}
                 {
                     context.send(client, Message::Refused { request, full: true });
                 }
-                task if !self.try_invoke_available_instance(&task, context) => break,
+                task if !self.try_dispatch(&task, context) => break,
                 _ => {}
             }
             self.tasks_awaiting_instance.pop_front();
         }
         self.deliver_due_orders(context);
         let at_work = self
-            .running_invocations_by_id
+            .running_invocations
             .values()
             .filter(|running| running.task != InvocationTask::WarmUp)
             .count();

@@ -136,7 +136,7 @@ pub struct Potholes {
     /// An order that is throttled because no instance is free uses up one of its attempts.
     #[breaks(
         "Count throttling as a failure",
-        Invariant::DeadLetteredOnlyAfterAttempt,
+        Invariant::TriedBeforeDeadLetter,
         Invariant::NoValidOrderDeadLettered
     )]
     pub throttled_is_tried: bool,
@@ -155,7 +155,7 @@ pub const DATABASE_NODE: ActorId = ActorId::node(2);
 /// The node number of the first instance.
 const FIRST_INSTANCE_NODE_NUMBER: u16 = 3;
 /// The size of an instance's own connection pool, which is a common library default.
-pub const CONNECTIONS_PER_INSTANCE_POOL: u32 = 10;
+pub const INSTANCE_POOL_SIZE: u32 = 10;
 /// The request rate multiplier of the surges that chaos mode injects.
 const CHAOS_SURGE_FACTOR: u64 = 10;
 
@@ -171,7 +171,7 @@ impl Settings {
     }
 
     /// The back office, which is the client that queries the database directly.
-    pub fn direct_database_client_id(&self) -> ActorId {
+    pub fn back_office_client(&self) -> ActorId {
         ActorId::client(self.clients)
     }
 
@@ -186,7 +186,7 @@ impl Settings {
     }
 
     /// Whether an invocation that times out counts as a failed attempt for its orders.
-    pub fn timeout_counts_as_failed_attempt(&self) -> bool {
+    pub fn timeout_uses_attempt(&self) -> bool {
         self.count_timeouts || self.uses_sqs()
     }
 
@@ -209,14 +209,14 @@ impl Settings {
     }
 
     /// Returns true if the function timeout allows for a full batch, and the connection pool can handle a surge.
-    pub fn can_handle_batches_and_surges(&self) -> bool {
+    pub fn has_enough_capacity(&self) -> bool {
         let asked = CHAOS_SURGE_FACTOR * u64::from(self.clients) * self.query.0;
         self.limit >= self.max_time_per_order() * (2 * u64::from(self.batch))
             && asked * 5 <= self.period.0 * 4 * u64::from(self.pool)
     }
 
     /// Returns true if clients send often enough, and wait long enough, for progress to be guaranteed.
-    pub fn client_timeouts_allow_progress(&self) -> bool {
+    pub fn timeouts_allow_progress(&self) -> bool {
         let answer = self.latency_max * 2 + self.sync_max + self.query * 2;
         self.timeout >= answer && self.give_up >= self.timeout * 3 && self.period <= Span::secs(1)
     }

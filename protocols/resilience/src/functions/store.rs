@@ -78,12 +78,12 @@ impl DurableOrderStore {
 
 /// An in-memory copy of the durable state, including writes that have not been synced yet.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct OrderStoreWithUnsyncedWrites {
+pub struct BufferedOrderStore {
     pub store: DurableOrderStore,
     unsynced_writes: UnsyncedWrites,
 }
 
-impl OrderStoreWithUnsyncedWrites {
+impl BufferedOrderStore {
     /// Starts from the state recovered from disk.
     pub fn new(store: &DurableOrderStore) -> Self {
         Self { store: store.clone(), unsynced_writes: UnsyncedWrites::default() }
@@ -100,7 +100,7 @@ impl OrderStoreWithUnsyncedWrites {
 
     /// Sends `message` once all earlier writes are durable, so that it never reveals state that a crash could lose.
     pub fn send_when_durable(&self, to: ActorId, message: Message, context: &mut Context<'_>) {
-        self.unsynced_writes.send_when_durable(to, message, context);
+        self.unsynced_writes.send_after_sync(to, message, context);
     }
 }
 

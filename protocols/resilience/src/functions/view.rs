@@ -2,7 +2,7 @@
 //! state, and the order queue.
 //!
 //! Conditions refer to fields by ID. The platform has `queue`, `aside`, `instances` and `waiting`. An instance has `life`. The
-//! database has `instance_and_other_connection_counts`, `functions`, `done` and `waiting`. A client has `pending_count_and_oldest_request` and `load_surge_factor`.
+//! database has `connection_counts`, `functions`, `done` and `waiting`. A client has `pending_summary` and `load_surge_factor`.
 
 use super::client::Client;
 use super::database::Database;
@@ -14,8 +14,8 @@ use super::settings::{DATABASE_NODE, PLATFORM_NODE};
 use super::store::{DurableOrderStore, OrderId, QueuedOrder};
 use super::{Actor, ServerlessLab};
 use sim::Message as _;
-use sim::kit::count_with_noun;
 use sim::kit::inspector::*;
+use sim::kit::pluralize;
 use sim::view::Bar;
 
 /// The maximum number of orders that the queue strip lists.
@@ -47,7 +47,7 @@ fn describe_instance(instance: &FunctionInstance, view: &mut ActorView) {
 
 fn describe_client(client: &Client, view: &mut ActorView) {
     view.introduce(Role::CLIENT, "Client");
-    let (count, oldest) = client.pending_count_and_oldest_request();
+    let (count, oldest) = client.pending_summary();
     view.add_field("open", "requests in progress", count, "");
     view.add_field("surge", "request rate multiplier", client.load_surge_factor(), "surge");
     view.waiting = oldest.map(|(text, target)| {
@@ -57,25 +57,20 @@ fn describe_client(client: &Client, view: &mut ActorView) {
 }
 
 fn fill_platform_view(platform: &FaasPlatform, view: &mut ActorView) {
-    let (queue, aside) = queued_and_dead_letter_counts(platform);
+    let (queue, aside) = queue_and_dlq_lens(platform);
     view.introduce(IS_PLATFORM, "Platform: starts and invokes function instances");
-    view.subline = format!("{} queued, {aside} dead-lettered", count_with_noun(queue as u64, "order"));
+    view.subline = format!("{} queued, {aside} dead-lettered", pluralize(queue as u64, "order"));
     view.badge = format!("{queue} queued");
     view.add_field("queue", "queued orders", queue, "accepts");
     view.add_field("aside", "dead-lettered orders", aside, "set-aside");
     view.add_field("instances", "known instances", platform.running_instance_count(), "instances");
-    view.add_field(
-        "waiting",
-        "requests waiting for an instance",
-        platform.tasks_awaiting_instance_count(),
-        "",
-    );
+    view.add_field("waiting", "requests waiting for an instance", platform.waiting_task_count(), "");
 }
 
 fn fill_database_view(database: &Database, view: &mut ActorView) {
-    let (functions, others) = database.instance_and_other_connection_counts();
+    let (functions, others) = database.connection_counts();
     view.introduce(IS_DATABASE, "Database: stores completed orders");
-    view.subline = format!("{} in use", count_with_noun(u64::from(functions + others), "connection"));
+    view.subline = format!("{} in use", pluralize(u64::from(functions + others), "connection"));
     view.badge = format!("{} in use", functions + others);
     view.add_field("taken", "connections in use", functions + others, "slots");
     view.add_field("functions", "connections used by functions", functions, "slots");
@@ -84,7 +79,7 @@ fn fill_database_view(database: &Database, view: &mut ActorView) {
 }
 
 /// Returns the numbers of queued and of dead-lettered orders.
-fn queued_and_dead_letter_counts(platform: &FaasPlatform) -> (usize, usize) {
+fn queue_and_dlq_lens(platform: &FaasPlatform) -> (usize, usize) {
     let all = &platform.order_store().queue;
     let aside = all.values().filter(|queued| queued.aside).count();
     (all.len() - aside, aside)
@@ -92,7 +87,7 @@ fn queued_and_dead_letter_counts(platform: &FaasPlatform) -> (usize, usize) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, ServerlessLab>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, ServerlessLab>) -> Vec<StatePanel> {
     vec![connections_strip(cluster), instances_strip(cluster), order_queue_strip(cluster)]
 }
 
@@ -109,7 +104,7 @@ fn instance_state(cluster: &Cluster<'_, ServerlessLab>, node: ActorId) -> Option
 }
 
 /// Bars of the database connections that each instance and the other clients hold, and of those still free.
-fn connections_strip(cluster: &Cluster<'_, ServerlessLab>) -> Strip {
+fn connections_strip(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let (database, slots) = (running_database(cluster), cluster.settings.slots);
     let instances = cluster.settings.instance_nodes().map(|node| {
         let (state, held) = (
@@ -118,36 +113,36 @@ fn connections_strip(cluster: &Cluster<'_, ServerlessLab>) -> Strip {
         );
         let tone = if state == Some(InstanceState::Busy) { Emphasis::Plain } else { Emphasis::Faint };
         let (status, connections) =
-            (state.map_or("down", InstanceState::label), count_with_noun(held.into(), "connection"));
+            (state.map_or("down", InstanceState::label), pluralize(held.into(), "connection"));
         let detail = format!("{node} ({status}) holds {connections}");
         Bar::stacked(Some(node), &node.to_string(), [(held.into(), tone)], &detail)
     });
-    let (functions, others) = database.map_or((0, 0), Database::instance_and_other_connection_counts);
-    let detail = format!("other clients hold {}", count_with_noun(others.into(), "connection"));
+    let (functions, others) = database.map_or((0, 0), Database::connection_counts);
+    let detail = format!("other clients hold {}", pluralize(others.into(), "connection"));
     let office = Bar::stacked(None, "others", [(others.into(), Emphasis::InTransition)], &detail);
     let free = slots.saturating_sub(functions + others);
     let detail = format!("{free} of {slots} connections free");
     let free = Bar::stacked(None, "free", [(free.into(), Emphasis::Leader)], &detail);
     let legend = "The database connections held by each instance and by other clients, and those still free. \
                   Instances that are not busy are pale.";
-    Strip::bars("Connections", legend, "", instances.chain([office, free]))
+    StatePanel::bars("Connections", legend, "", instances.chain([office, free]))
 }
 
 /// A table of the platform's view of each instance beside its real state.
-fn instances_strip(cluster: &Cluster<'_, ServerlessLab>) -> Strip {
+fn instances_strip(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let platform = running_platform(cluster);
     let believed = |seat: Option<InstanceSlotState>| match (platform, seat) {
         (Some(_), Some(InstanceSlotState::NotRunning)) => {
-            TableEntry::new(InstanceState::NotRunning.label()).with_emphasis(Emphasis::Faint)
+            TableEntry::new(InstanceState::NotRunning.label()).emphasised(Emphasis::Faint)
         }
         (Some(_), Some(InstanceSlotState::Idle)) => TableEntry::new("idle"),
         (Some(_), Some(InstanceSlotState::Unresponsive)) => {
-            TableEntry::new("unresponsive").with_emphasis(Emphasis::Divergent)
+            TableEntry::new("unresponsive").emphasised(Emphasis::Divergent)
         }
         (Some(platform), Some(seat)) => TableEntry::new(
             platform.task_in_slot(seat).map_or_else(|| "invoked".to_owned(), InvocationTask::label),
         )
-        .with_emphasis(Emphasis::Leader),
+        .emphasised(Emphasis::Leader),
         _ => TableEntry::default(),
     };
     let row = |(at, node): (usize, ActorId)| {
@@ -159,34 +154,33 @@ fn instances_strip(cluster: &Cluster<'_, ServerlessLab>) -> Strip {
         };
         let held = running_database(cluster).map_or(0, |database| database.connections_held_by(node));
         let believed = believed(platform.and_then(|platform| platform.instance_slots().get(at).copied()));
-        let actual = TableEntry::new(is.map_or("down", InstanceState::label)).with_emphasis(tone);
+        let actual = TableEntry::new(is.map_or("down", InstanceState::label)).emphasised(tone);
         let held = if held == 0 {
             TableEntry::default()
         } else {
-            TableEntry::new(held.to_string()).with_emphasis(Emphasis::InTransition)
+            TableEntry::new(held.to_string()).emphasised(Emphasis::InTransition)
         };
         TableRow::for_actor(node, [believed, actual, held])
     };
     let rows = cluster.settings.instance_nodes().enumerate().map(row);
     let legend = "The platform's view of each instance, beside the instance's actual state and its database connections.";
-    Strip::table("Instances", legend, ["platform's view", "actual state", "connections"], rows)
+    StatePanel::table("Instances", legend, ["platform's view", "actual state", "connections"], rows)
 }
 
 /// A table of the latest queued and dead-lettered orders, and whether the database has stored each of them anyway.
-fn order_queue_strip(cluster: &Cluster<'_, ServerlessLab>) -> Strip {
+fn order_queue_strip(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let row = |(order, queued): (&OrderId, &QueuedOrder)| {
-        let holder =
-            running_platform(cluster).and_then(|platform| platform.instance_processing_order(*order));
+        let holder = running_platform(cluster).and_then(|platform| platform.instance_handling(*order));
         let place = match holder {
-            _ if queued.aside => TableEntry::new("dead-lettered").with_emphasis(Emphasis::InTransition),
-            Some(node) => TableEntry::new(format!("running on {node}")).with_emphasis(Emphasis::Leader),
+            _ if queued.aside => TableEntry::new("dead-lettered").emphasised(Emphasis::InTransition),
+            Some(node) => TableEntry::new(format!("running on {node}")).emphasised(Emphasis::Leader),
             None => TableEntry::new("queued"),
         };
         let done =
             running_database(cluster).is_some_and(|database| database.order_store().done.contains_key(order));
         let attempts = TableEntry::new(format!("{} of {}", queued.runs, cluster.settings.runs));
         let stored = TableEntry::new(if done { "yes" } else { "no" });
-        TableRow::named(
+        TableRow::with_label(
             Some(order.client),
             order,
             [TableEntry::new(queued.word.clone()), place, attempts, stored],
@@ -196,5 +190,5 @@ fn order_queue_strip(cluster: &Cluster<'_, ServerlessLab>) -> Strip {
     let hidden = orders.as_ref().map_or(0, |orders| orders.len().saturating_sub(MAX_LISTED_ORDERS));
     let rows = orders.into_iter().flatten().skip(hidden).map(row);
     let legend = "Queued and dead-lettered orders, with their failed attempts and whether the database has stored them.";
-    Strip::table("Queue", legend, ["order", "status", "failed attempts", "stored"], rows)
+    StatePanel::table("Queue", legend, ["order", "status", "failed attempts", "stored"], rows)
 }

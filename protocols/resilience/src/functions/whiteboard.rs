@@ -4,13 +4,13 @@
 use super::fact::{Fact, InstanceState, describe_payload};
 use super::instance::FunctionInstance;
 use super::message::{InvocationTask, is_payload_well_formed};
-use super::monitor::describe_autoscaler_load_mismatch;
-use super::settings::{CONNECTIONS_PER_INSTANCE_POOL, DATABASE_NODE, PLATFORM_NODE};
+use super::monitor::describe_scaling_error;
+use super::settings::{DATABASE_NODE, INSTANCE_POOL_SIZE, PLATFORM_NODE};
 use super::store::{DurableOrderStore, OrderId};
 use super::view::{running_database, running_platform};
 use super::{Actor, ServerlessLab};
 use crate::charts::{ChartTimeWindow, error_style_if};
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::prelude::drawing::*;
 
 type Cluster<'a> = sim::protocol::Cluster<'a, ServerlessLab>;
@@ -38,7 +38,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
 fn connections_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
     let limit = cluster.settings.slots;
     let (functions, others) =
-        running_database(cluster).map_or((0, 0), |database| database.instance_and_other_connection_counts());
+        running_database(cluster).map_or((0, 0), |database| database.connection_counts());
     let (mut used, mut instances, mut refusals) = (Vec::new(), Vec::new(), Vec::new());
     let mut is_exhausted = functions >= limit;
     for &(at, _, fact) in facts {
@@ -74,11 +74,12 @@ fn connections_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts:
     recent.shade_outages(&mut chart, DATABASE_NODE);
     let mut note = format!("Function instances took all {limit} connections.");
     if !refusals.is_empty() {
-        let times = count_with_noun(refusals.len() as u64, "time");
+        let times = pluralize(refusals.len() as u64, "time");
         note += &format!(" The back office was refused {times}: “too many clients”.");
         chart.add_curve(DiagramItem::new("refused", ItemStyle::Violation), SeriesStyle::Dots, refusals);
     }
-    Panel::new("Database connections", Diagram::Chart(chart)).with_problem(is_exhausted.then_some(note))
+    Panel::new("Database connections", Diagram::Chart(chart))
+        .with_violation_note(is_exhausted.then_some(note))
 }
 
 fn autoscaler_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
@@ -89,7 +90,7 @@ fn autoscaler_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: 
         instances.push((at.seconds(), f64::from(wanted)));
         loads.push((at.seconds(), load as f64 / 100.0));
         if let Some(error) =
-            describe_autoscaler_load_mismatch(cluster.settings, PLATFORM_NODE, wanted.into(), load, most)
+            describe_scaling_error(cluster.settings, PLATFORM_NODE, wanted.into(), load, most)
         {
             errors.push((at.seconds(), f64::from(wanted)));
             let size = load.abs_diff(u64::from(wanted) * 100);
@@ -127,14 +128,13 @@ fn autoscaler_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: 
     let is_cpu_only = cluster.settings.potholes.scale_on_cpu;
     let title = if is_cpu_only { "Autoscaler (measures only CPU)" } else { "Autoscaler" };
     Panel::new(title, Diagram::Chart(chart))
-        .with_problem(worst.map(|(_, error)| format!("Platform {error}.")))
+        .with_violation_note(worst.map(|(_, error)| format!("Platform {error}.")))
 }
 
 /// The database's connections as one bar, and below it the share of each instance and of the back office.
 fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Panel {
     let (settings, database) = (cluster.settings, running_database(cluster));
-    let (functions, others) =
-        database.map_or((0, 0), |database| database.instance_and_other_connection_counts());
+    let (functions, others) = database.map_or((0, 0), |database| database.connection_counts());
     let (has_own_pool, is_full) = (settings.potholes.pool_per_instance, functions >= settings.slots);
     let limit = if has_own_pool { settings.slots } else { settings.pool };
     let value_label = match database {
@@ -145,7 +145,7 @@ fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pa
     };
     let heading =
         DiagramItem::new(if has_own_pool { "database n2" } else { "shared pool" }, ItemStyle::Plain)
-            .select_on_click(DATABASE_NODE);
+            .selecting(DATABASE_NODE);
     let mut meters =
         vec![MeterBar { heading, segments: Vec::new(), capacity: Some(limit.into()), value_label }];
     let mut unlisted = 0;
@@ -174,10 +174,10 @@ fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pa
             Some(InstanceState::ColdStarting) => DiagramItem::new(status, ItemStyle::InTransition),
             _ => DiagramItem::new(status, ItemStyle::Down),
         };
-        let heading = DiagramItem::new(&format!("instance {id}"), ItemStyle::Plain).select_on_click(id);
+        let heading = DiagramItem::new(&format!("instance {id}"), ItemStyle::Plain).selecting(id);
         meters.push(MeterBar { heading, segments: vec![share], capacity: None, value_label });
     }
-    let office = settings.direct_database_client_id();
+    let office = settings.back_office_client();
     let value_label = match is_full {
         true => DiagramItem::new(
             if was_connection_refused(office, facts) { "refused" } else { "none left" },
@@ -185,8 +185,7 @@ fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pa
         ),
         false => DiagramItem::new(if others > 0 { "connected" } else { "idle" }, ItemStyle::Faint),
     };
-    let heading =
-        DiagramItem::new(&format!("back office {office}"), ItemStyle::Plain).select_on_click(office);
+    let heading = DiagramItem::new(&format!("back office {office}"), ItemStyle::Plain).selecting(office);
     meters.push(MeterBar {
         heading,
         segments: vec![(others.into(), DiagramItem::default())],
@@ -196,12 +195,12 @@ fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pa
     let mut panel = Panel::new("Connections held by serverless functions", Diagram::Meters(meters));
     let mut key = match has_own_pool {
         true => {
-            format!("Each instance keeps its own pool of {CONNECTIONS_PER_INSTANCE_POOL}, even while frozen.")
+            format!("Each instance keeps its own pool of {INSTANCE_POOL_SIZE}, even while frozen.")
         }
         false => "Instances borrow a connection for each query.".to_owned(),
     };
     if unlisted > 0 {
-        key += &format!(" Not shown: {}.", count_with_noun(unlisted, "more instance"));
+        key += &format!(" Not shown: {}.", pluralize(unlisted, "more instance"));
     }
     panel.add_note(&key, error_style_if(is_full, ItemStyle::Faint));
     panel
@@ -212,16 +211,16 @@ fn was_connection_refused(actor: ActorId, facts: &TimedFacts<'_>) -> bool {
 }
 
 /// An order in the picture: its ID, its payload and its style.
-type OrderIdPayloadAndStyle<'a> = (OrderId, &'a str, ItemStyle);
+type ShownOrderCell<'a> = (OrderId, &'a str, ItemStyle);
 
 /// A grid row that shows the total `count` and the last few of `orders`.
-fn order_row(heading: &str, count: usize, orders: &[OrderIdPayloadAndStyle<'_>]) -> GridRow {
-    let cell = |(id, word, style): &OrderIdPayloadAndStyle<'_>| {
+fn order_row(heading: &str, count: usize, orders: &[ShownOrderCell<'_>]) -> GridRow {
+    let cell = |(id, word, style): &ShownOrderCell<'_>| {
         Some(DiagramItem::new(&format!("{}\n{id}", describe_payload(word)), *style))
     };
     let cells = orders[orders.len().saturating_sub(MAX_ORDERS_PER_ROW)..].iter().map(cell).collect();
     let head =
-        DiagramItem::new(&format!("{heading}\n{}", count_with_noun(count as u64, "order")), ItemStyle::Plain);
+        DiagramItem::new(&format!("{heading}\n{}", pluralize(count as u64, "order")), ItemStyle::Plain);
     GridRow { cells, ..GridRow::new(head) }
 }
 
@@ -277,5 +276,5 @@ fn orders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Panel {
     let dead_lettered = valid_dead
         .last()
         .map(|(id, payload, _)| format!("The valid order {id} ({payload}) was dead-lettered{reason}."));
-    Panel::new("Orders", Diagram::Grid(grid)).with_problem(swallowed.or(dead_lettered))
+    Panel::new("Orders", Diagram::Grid(grid)).with_violation_note(swallowed.or(dead_lettered))
 }

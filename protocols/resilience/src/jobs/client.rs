@@ -2,18 +2,18 @@
 
 use super::job::{JobId, LedgerPage, WorkflowOutcome};
 use super::message::{Message, describe_outcome, describe_payments};
-use super::names::modernize_legacy_wording;
+use super::names::reword_trace_text;
 use super::settings::{Settings, WORKFLOW_SERVICE_NODE};
 use super::{Context, Fact, JobsLab, Timer};
 use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, UniqueValueGenerator};
+use sim::client::{Client, OpenRequest, Requests, UniqueValues};
 use sim::rand::RngExt;
 use sim::timeline_data::{OperationOutcome, OperationRecord, ToValue, Value};
 use sim::{ActorId, OperationId, Span};
 use std::sync::Arc;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub enum Request {
+pub enum JobsClientRequest {
     PlaceOrder,
     /// Reads a page of the ledger, by default the page with the client's latest order.
     Books(Option<LedgerPage>),
@@ -22,48 +22,52 @@ pub enum Request {
 /// A client's state between requests.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ClientState {
-    job_id_source: UniqueValueGenerator,
+    job_id_source: UniqueValues,
     last_job_id: JobId,
 }
 
 impl ClientState {
     /// The label of a request, such as `order milk`.
-    pub fn request_label(&self, request: Request) -> String {
+    pub fn request_label(&self, request: JobsClientRequest) -> String {
         match request {
-            Request::PlaceOrder => format!("order {}", self.last_job_id),
-            Request::Books(page) => format!("books {}", page.unwrap_or(self.last_job_id.ledger_page())),
+            JobsClientRequest::PlaceOrder => format!("order {}", self.last_job_id),
+            JobsClientRequest::Books(page) => {
+                format!("books {}", page.unwrap_or(self.last_job_id.ledger_page()))
+            }
         }
     }
 }
 
 impl Requests for ClientState {
     type Protocol = JobsLab;
-    type Request = Request;
+    type Request = JobsClientRequest;
 
     sim::default_pacing!(Timer, Settings);
 
-    fn read(verb: &str, args: &[Arc<str>]) -> Result<Request, String> {
+    fn read(verb: &str, args: &[Arc<str>]) -> Result<JobsClientRequest, String> {
         match (verb, args) {
-            ("order", []) => Ok(Request::PlaceOrder),
+            ("order", []) => Ok(JobsClientRequest::PlaceOrder),
             ("order", _) => Err("order takes only a client, as in “order c1”".to_owned()),
-            ("books", []) => Ok(Request::Books(None)),
-            ("books", [page]) => Ok(Request::Books(Some(LedgerPage::parse(page)?))),
+            ("books", []) => Ok(JobsClientRequest::Books(None)),
+            ("books", [page]) => Ok(JobsClientRequest::Books(Some(LedgerPage::parse(page)?))),
             _ => Err("ledger takes a client and an optional page, as in “ledger c1 page1”".to_owned()),
         }
     }
 
-    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<Request> {
+    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<JobsClientRequest> {
         let (mut draw, last) = (context.new_rng(), client.memory.last_job_id.ledger_page());
         if draw.random_range(0..100) >= context.settings().reads_share {
-            return Some(Request::PlaceOrder);
+            return Some(JobsClientRequest::PlaceOrder);
         }
         // Sometimes read the previous page, where a late payment may have landed.
-        Some(Request::Books(Some(LedgerPage(last.0.saturating_sub(draw.random_range(0..2)).max(1)))))
+        Some(JobsClientRequest::Books(Some(LedgerPage(
+            last.0.saturating_sub(draw.random_range(0..2)).max(1),
+        ))))
     }
 
-    fn begin(&mut self, request: &Request, context: &mut Context<'_>) -> (OperationId, ActorId) {
+    fn begin(&mut self, request: &JobsClientRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         match request {
-            Request::PlaceOrder => {
+            JobsClientRequest::PlaceOrder => {
                 self.last_job_id =
                     JobId(self.job_id_source.next_number(context.me(), context.settings().clients));
                 let (page, input) =
@@ -73,13 +77,13 @@ impl Requests for ClientState {
                     WORKFLOW_SERVICE_NODE,
                 )
             }
-            Request::Books(page) => {
+            JobsClientRequest::Books(page) => {
                 let page = page.unwrap_or(self.last_job_id.ledger_page()).to_string();
                 let id = context.invoke_operation(
                     "read",
                     &page,
                     None,
-                    modernize_legacy_wording(&self.request_label(*request)).into_owned(),
+                    reword_trace_text(&self.request_label(*request)).into_owned(),
                 );
                 (id, context.settings().external_service_node(true))
             }
@@ -88,7 +92,7 @@ impl Requests for ClientState {
 
     fn send(
         &mut self,
-        open: &mut OpenRequest<Request>,
+        open: &mut OpenRequest<JobsClientRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -97,8 +101,8 @@ impl Requests for ClientState {
         }
         let number = open.number;
         let message = match open.request {
-            Request::PlaceOrder => Message::Order { number, job: self.last_job_id },
-            Request::Books(page) => {
+            JobsClientRequest::PlaceOrder => Message::Order { number, job: self.last_job_id },
+            JobsClientRequest::Books(page) => {
                 Message::Books { number, page: page.unwrap_or(self.last_job_id.ledger_page()) }
             }
         };
@@ -106,7 +110,7 @@ impl Requests for ClientState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<Request>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OpenRequest<JobsClientRequest>, context: &mut Context<'_>) {
         context.report_fact(Fact::GivesUp { what: self.request_label(open.request).into() });
     }
 
@@ -130,7 +134,7 @@ impl Requests for ClientState {
             _ => return,
         };
         if let Some(open) = client.take_request_if_current(number, context) {
-            client.record_response_and_finish_request(open.id, outcome, output, from, context);
+            client.complete_request(open.id, outcome, output, from, context);
         }
     }
 }
@@ -178,6 +182,6 @@ mod tests {
     #[test]
     fn a_ledger_read_defaults_to_the_page_of_the_latest_order() {
         let customer = ClientState { last_job_id: JobId(9), ..ClientState::default() };
-        assert_eq!(customer.request_label(Request::Books(None)), "books page2");
+        assert_eq!(customer.request_label(JobsClientRequest::Books(None)), "books page2");
     }
 }

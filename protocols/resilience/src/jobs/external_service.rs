@@ -42,7 +42,7 @@ impl ExternalService {
         };
         let answer = match message {
             Message::Use { key, call } => {
-                Message::Used { key, call, known: !self.execute_unless_duplicate_payment(key, call, context) }
+                Message::Used { key, call, known: !self.execute_deduplicated(key, call, context) }
             }
             Message::Books { number, page } => {
                 let jobs: Vec<JobId> = self.store.ledger_page(page).iter().map(|line| line.key.job).collect();
@@ -50,11 +50,11 @@ impl ExternalService {
             }
             _ => return,
         };
-        self.unsynced_writes.send_when_durable(from, answer, context);
+        self.unsynced_writes.send_after_sync(from, answer, context);
     }
 
     /// Performs the call unless it is a duplicate payment. Returns true if it was performed.
-    fn execute_unless_duplicate_payment(
+    fn execute_deduplicated(
         &mut self,
         key: IdempotencyKey,
         call: Activity,

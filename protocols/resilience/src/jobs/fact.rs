@@ -1,10 +1,10 @@
 //! The facts that this lab's actors report to monitors, timeline bands, measures and lesson conditions.
 
 use super::job::{Activity, ActivityResult, JobId, PendingTask, WorkflowOutcome};
-use super::names::modernize_legacy_wording;
+use super::names::reword_trace_text;
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::{count_with_noun, ordinal};
+use sim::kit::{ordinal, pluralize};
 use sim::timeline_data::{Role, RoleCategory};
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ pub(super) const EMAIL_SERVICE_ROLE: Role = Role { rank: RoleCategory::Learner, 
 /// An event in the durable execution lab. A workflow is named after the item ordered, such as “milk”.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
-    #[says("{me} starts as the workflow service{}", if *open > 0 { format!(" and recovers {}", count_with_noun(*open, "open workflow")) } else { String::new() })]
+    #[says("{me} starts as the workflow service{}", if *open > 0 { format!(" and recovers {}", pluralize(*open, "open workflow")) } else { String::new() })]
     #[role(WORKFLOW_SERVICE_ROLE)]
     Keeps { open: u64 },
     #[says("{me} {}", if *life > 1 { "restarts as a worker, with no memory of its earlier tasks" } else { "starts as a worker" })]
@@ -47,7 +47,7 @@ pub enum Fact {
     /// A result was ignored because another worker finished first or the workflow was dead-lettered.
     #[says("{me} ignores {from}'s late result for {}", job.describe())]
     Late { job: JobId, from: ActorId },
-    #[says("{me} records the activity “{call}” in the history of workflow “{job}”{}", if *answer == ActivityResult::Done { String::new() } else { format!(", with the result “{answer}”") })]
+    #[says("{me} records the activity “{call}” in the history of workflow “{job}”{}", if *answer == ActivityResult::Succeeded { String::new() } else { format!(", with the result “{answer}”") })]
     #[values(job, call)]
     Records { job: JobId, call: Activity, answer: ActivityResult },
     /// A workflow's timer expired while the service was down.
@@ -85,9 +85,9 @@ pub enum Fact {
     #[matters(*times > 1)]
     Mails { job: JobId, whom: Activity, times: u32 },
 
-    #[says("{me} retries the request “{}”", modernize_legacy_wording(what))]
+    #[says("{me} retries the request “{}”", reword_trace_text(what))]
     AsksAgain { what: Arc<str> },
-    #[says("{me} gives up on the request “{}”", modernize_legacy_wording(what))]
+    #[says("{me} gives up on the request “{}”", reword_trace_text(what))]
     #[matters]
     GivesUp { what: Arc<str> },
 

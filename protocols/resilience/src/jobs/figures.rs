@@ -3,7 +3,7 @@
 use super::fact::Fact;
 use super::measure::measure;
 use sim::Span;
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 
 const HISTORY_EVENTS_CURVE_NAME: &str = "events";
@@ -20,7 +20,7 @@ sim::figures! {
         x: Axis::linear("activities", ""),
         y: Axis::linear("events", ""),
         published: &[ReferenceCurve { name: HISTORY_EVENTS_CURVE_NAME, points: &[(3.0, 23.0), (10.0, 65.0)] }],
-        ours: FigureComputationMethod::Computed { names: &[HISTORY_EVENTS_CURVE_NAME], parts: 8, part: history_length_points },
+        ours: FigureMethod::Computed { names: &[HISTORY_EVENTS_CURVE_NAME], parts: 8, part: history_length_points },
         tolerance: "equal",
     }
 
@@ -41,13 +41,13 @@ sim::figures! {
                 ],
             },
         ],
-        ours: FigureComputationMethod::Computed { names: &[DELIVERIES_CURVE_NAME], parts: 8, part: deliveries_per_task_points },
+        ours: FigureMethod::Computed { names: &[DELIVERIES_CURVE_NAME], parts: 8, part: deliveries_per_task_points },
         tolerance: "within 10 %",
     }
 }
 
 /// The final history length of one workflow that asks the model, pays and sends `part + 1` emails.
-fn history_length_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
+fn history_length_points(part_index: u32) -> Vec<CurvePoint> {
     let mails = part_index + 1;
     let trace = Experiment::new(&super::LAB)
         .set(&format!("load=off later=0 mails={mails}"))
@@ -61,7 +61,7 @@ fn history_length_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
 }
 
 /// The mean number of deliveries per task when `10 * part` percent of the only worker's messages to the service are lost.
-fn deliveries_per_task_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
+fn deliveries_per_task_points(part_index: u32) -> Vec<CurvePoint> {
     let lost = part_index * 10;
     let measures = Experiment::new(&super::LAB)
         .set("workers=1 clients=8 later=0 thinking=0s think=1ms reads_share=0 rest=1ms rest_most=1ms")

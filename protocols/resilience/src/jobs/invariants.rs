@@ -20,7 +20,7 @@ pub enum Invariant {
     ReplayMatchesHistory,
     /// In the absence of faults, no email is sent twice.
     #[always("no repeat without a fault", only_claimed)]
-    NoDuplicateEmailWithoutFaults,
+    NoDuplicateEmailIfNoFault,
     /// Every workflow that completes or takes a payment sends each of its emails at least once, even if it is later
     /// dead-lettered or gets stuck.
     #[always("mailed at least once")]
@@ -28,7 +28,7 @@ pub enum Invariant {
     /// A payment is retried after it has already succeeded, and the payment service deduplicates it by its idempotency
     /// key.
     #[sometimes("a payment is tried again", when = Fact::Knows { .. })]
-    PaymentDeduplicationObserved,
+    PaymentDedupObserved,
     /// A task is redelivered to a second worker while the first worker is still alive.
     #[sometimes("two workers do the same step")]
     TaskOnTwoWorkersObserved,
@@ -40,13 +40,13 @@ pub enum Invariant {
     DuplicateEmailObserved,
     /// A workflow's timer expires while the workflow service is down.
     #[sometimes("a timer is overdue", when = Fact::Overdue { .. })]
-    TimerExpiryWhileDownObserved,
+    OverdueTimerObserved,
     /// An order with a blank address crashes the worker that runs it.
     #[sometimes("a job kills a worker", when = Fact::Dies { .. })]
     PoisonJobCrashObserved,
     /// A workflow is moved to the dead-letter queue.
     #[sometimes("a job is set aside", when = Fact::Ends { end: WorkflowOutcome::TaskTimedOut | WorkflowOutcome::ReplayMismatch, .. })]
-    DeadLetteredWorkflowObserved,
+    DeadLetterObserved,
     /// A client gives up on a request without knowing its outcome.
     #[sometimes("a client gives up", when = Fact::GivesUp { .. })]
     ClientGiveUpObserved,

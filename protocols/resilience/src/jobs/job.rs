@@ -1,7 +1,7 @@
 //! A workflow's ID, its activities and its event history, which is its entire state.
 
 use serde::Serialize;
-use sim::client::{truncate_for_error, unique_value};
+use sim::client::{excerpt, unique_value};
 use sim::kit::join_or;
 use sim::{ActorId, Time};
 use std::fmt;
@@ -68,10 +68,7 @@ impl LedgerPage {
         let number = text.strip_prefix("page").and_then(|digits| digits.parse().ok());
         let known = number.filter(|number| (1..=MAX_LEDGER_PAGE).contains(number)).map(LedgerPage);
         known.ok_or_else(|| {
-            format!(
-                "“{}” is not a page of the payment ledger. Use a page such as page1",
-                truncate_for_error(text)
-            )
+            format!("“{}” is not a page of the payment ledger. Use a page such as page1", excerpt(text))
         })
     }
 }
@@ -96,7 +93,7 @@ pub enum Activity {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Display)]
 pub enum ActivityResult {
     #[display("done")]
-    Done,
+    Succeeded,
     /// The model decided to buy now.
     #[display("buy now")]
     BuyNow,
@@ -191,7 +188,7 @@ impl Job {
                 None
             }
             HistoryEvent::StepDone(answer) => Some((asked, *answer)),
-            HistoryEvent::TimerFired => Some((Activity::Sleep, ActivityResult::Done)),
+            HistoryEvent::TimerFired => Some((Activity::Sleep, ActivityResult::Succeeded)),
             _ => None,
         })
     }
@@ -234,7 +231,7 @@ impl fmt::Display for IdempotencyKey {
 /// Formats completed activities for display, such as `ask the model (buy now), pay`.
 pub fn format_activities(steps: &Arc<[RecordedActivity]>) -> String {
     let labels = steps.iter().map(|(call, answer)| match answer {
-        ActivityResult::Done => call.to_string(),
+        ActivityResult::Succeeded => call.to_string(),
         labels => format!("{call} ({labels})"),
     });
     join_or(labels, ", ", "no activities yet")

@@ -22,24 +22,20 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
-        "order",
-        "order c1",
-        "The client places an order, which starts a new workflow.",
-    ),
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request("order", "order c1", "The client places an order, which starts a new workflow."),
+    CommandSpec::request(
         "books",
         "ledger c1 [page1]",
         "The client reads a page of the payment ledger; by default, the page with its latest order.",
     ),
-    LabCommandSpec::operator_command(
+    CommandSpec::operator(
         "blank",
         "blank n1",
         "Submits a poison order with a blank address, which crashes any worker that runs it. At most 16 can \
          be open at once.",
     ),
-    LabCommandSpec::operator_command(
+    CommandSpec::operator(
         "deploy",
         "deploy n1",
         "Deploys another version of the workflow code, which new workflows then use. Two versions alternate, \
@@ -70,13 +66,13 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
             [
                 Invariant::EveryWorkflowEnds,
                 Invariant::PoisonJobIsolated,
-                Invariant::NoDuplicateEmailWithoutFaults,
+                Invariant::NoDuplicateEmailIfNoFault,
             ]
             .map(of),
         );
         // A client that has just given up waits for its think time before it sends a new request.
-        claims.push(GuaranteeClaim::progress_after_healing(
-            settings.recovery_time() + settings.think * 2,
+        claims.push(GuaranteeClaim::liveness(
+            settings.recovery_time_bound() + settings.think * 2,
             false,
             faults,
         ));
@@ -85,17 +81,17 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 }
 
 /// The workflow service hands tasks to the workers, which call the two external services.
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (workers, pay, mail) = (
         node_ids(2, settings.workers),
         settings.external_service_node(true),
         settings.external_service_node(false),
     );
-    ActorRoster::default()
-        .with_actor_kind("workflow service", ActorIcon::Controller, &[WORKFLOW_SERVICE_NODE])
-        .with_actor_kind("worker", ActorIcon::Worker, &workers)
-        .with_actor_kind("payment service", ActorIcon::Bank, &[pay])
-        .with_actor_kind("email service", ActorIcon::Server, &[mail])
+    Roster::default()
+        .with_kind("workflow service", ActorIcon::Controller, &[WORKFLOW_SERVICE_NODE])
+        .with_kind("worker", ActorIcon::Worker, &workers)
+        .with_kind("payment service", ActorIcon::Bank, &[pay])
+        .with_kind("email service", ActorIcon::Server, &[mail])
         .with_connections(&client_ids(settings.clients), &[WORKFLOW_SERVICE_NODE])
         .with_connections(&workers, &[WORKFLOW_SERVICE_NODE, pay, mail])
 }

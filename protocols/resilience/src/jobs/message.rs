@@ -6,7 +6,7 @@ use super::job::{
 };
 use super::workflow::ReplayOutcome;
 use serde::Serialize;
-use sim::kit::{count_with_noun, join_or, join_with};
+use sim::kit::{join_or, join_with, pluralize};
 use std::sync::Arc;
 
 /// A message in the durable execution lab. `at` identifies a task by the number of activities completed before it, and is echoed
@@ -49,7 +49,7 @@ pub enum Message {
     GiveBack { job: JobId, at: u32, free: u32 },
     /// A worker's heartbeat, which lists the activities that it is running.
     #[says("heartbeat")]
-    #[detail("the worker is running {} and has room for {}", join_or(tasks.iter().map(|(job, _)| job), ", ", "no tasks"), count_with_noun(u64::from(*free), "more task"))]
+    #[detail("the worker is running {} and has room for {}", join_or(tasks.iter().map(|(job, _)| job), ", ", "no tasks"), pluralize(u64::from(*free), "more task"))]
     #[routine]
     Here { tasks: Arc<[(JobId, u32)]>, free: u32 },
 

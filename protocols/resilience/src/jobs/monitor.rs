@@ -14,7 +14,7 @@ use sim::protocol::MonitorReport;
 use sim::{ActorId, Parameters, Span, Time};
 
 /// A workflow's side effects are remembered until this many others have ended after it, by which time its own end is durable.
-const ENDED_JOBS_BEFORE_FORGETTING_EFFECTS: u64 = 512;
+const EFFECT_RETENTION_JOBS: u64 = 512;
 /// The interval for checking for stuck workflows when no facts arrive.
 const STUCK_CHECK_INTERVAL: Span = Span::millis(250);
 
@@ -23,9 +23,9 @@ const STUCK_CHECK_INTERVAL: Span = Span::millis(250);
 struct OpenJob {
     started_at: Time,
     /// How many times its latest task has been delivered.
-    latest_task_delivery_count: u32,
+    latest_delivery_count: u32,
     /// The index of the latest activity that a worker started, and that worker.
-    latest_activity_and_worker: Option<(u32, ActorId)>,
+    latest_assignment: Option<(u32, ActorId)>,
 }
 
 /// A workflow's side effects at the external services.
@@ -36,7 +36,7 @@ struct JobSideEffects {
     emailed_recipient_bitmap: u8,
     is_dead_lettered: bool,
     /// How many jobs had ended when this job was last mentioned.
-    ended_job_count_when_mentioned: u64,
+    jobs_ended_at_mention: u64,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -65,7 +65,7 @@ impl sim::Monitor<JobsLab> for Monitor {
     fn new(settings: &Settings, _: &Parameters) -> Self {
         Self {
             can_jobs_end_in_time: settings.can_jobs_end_in_time(),
-            max_job_recovery_time: settings.recovery_time(),
+            max_job_recovery_time: settings.recovery_time_bound(),
             max_deliveries: settings.deliveries,
             emails_per_job: settings.mails,
             ..Self::default()
@@ -88,23 +88,19 @@ impl sim::Monitor<JobsLab> for Monitor {
                 }
                 self.open_jobs.insert(
                     *job,
-                    OpenJob {
-                        started_at: at,
-                        latest_task_delivery_count: 0,
-                        latest_activity_and_worker: None,
-                    },
+                    OpenJob { started_at: at, latest_delivery_count: 0, latest_assignment: None },
                 );
                 self.clear_dead_letter_mark(*job);
             }
             Fact::Gives { job, times, .. } => {
                 if let Some(open) = self.open_jobs.get_mut(job) {
-                    open.latest_task_delivery_count = *times;
+                    open.latest_delivery_count = *times;
                 }
             }
             Fact::Takes { job, at, .. } => {
                 if let Some(open) = self.open_jobs.get_mut(job) {
-                    let before = open.latest_activity_and_worker.replace((*at, node));
-                    report.report_goal_reached_if(
+                    let before = open.latest_assignment.replace((*at, node));
+                    report.goal_reached_if(
                         before.is_some_and(|(step, other)| step == *at && other != node),
                         Invariant::TaskOnTwoWorkersObserved,
                     );
@@ -112,16 +108,13 @@ impl sim::Monitor<JobsLab> for Monitor {
             }
             Fact::GivenBack { job, .. } => {
                 if let Some(open) = self.open_jobs.get_mut(job) {
-                    open.latest_activity_and_worker = None;
+                    open.latest_assignment = None;
                 }
             }
             Fact::Ends { job, end, .. } => self.on_job_ended(*job, *end, report),
             Fact::Pays { job, times } if *times > 1 => {
                 let often = if *times == 2 { "twice".to_owned() } else { format!("{times} times") };
-                report.report_violation(
-                    Invariant::PaidAtMostOnce,
-                    format!("order “{job}” was paid for {often}"),
-                );
+                report.violation(Invariant::PaidAtMostOnce, format!("order “{job}” was paid for {often}"));
             }
             Fact::Pays { job, .. } => {
                 let effects = self.side_effects_of(*job);
@@ -139,7 +132,7 @@ impl sim::Monitor<JobsLab> for Monitor {
             Fact::Stops { job, recorded, asks } => {
                 let sentence =
                     format!("on replay, workflow “{job}” called “{asks}” where its history has “{recorded}”");
-                report.report_violation(Invariant::ReplayMatchesHistory, sentence);
+                report.violation(Invariant::ReplayMatchesHistory, sentence);
             }
             Fact::Dies { .. } => {
                 self.last_poison_job_at = at;
@@ -157,8 +150,8 @@ impl sim::Monitor<JobsLab> for Monitor {
                 let left = service.store().open_jobs();
                 let new = |job: &Job| OpenJob {
                     started_at: at,
-                    latest_task_delivery_count: job.given,
-                    latest_activity_and_worker: None,
+                    latest_delivery_count: job.given,
+                    latest_assignment: None,
                 };
                 self.open_jobs = left
                     .map(|(id, job)| (id, self.open_jobs.get(&id).copied().unwrap_or_else(|| new(job))))
@@ -189,7 +182,7 @@ impl sim::Monitor<JobsLab> for Monitor {
     /// Forgets the activities that a crashed worker was running.
     fn on_crash(&mut self, worker: ActorId) {
         for (_, open) in self.open_jobs.iter_mut() {
-            open.latest_activity_and_worker.take_if(|(_, node)| *node == worker);
+            open.latest_assignment.take_if(|(_, node)| *node == worker);
         }
     }
 
@@ -204,7 +197,7 @@ impl sim::Monitor<JobsLab> for Monitor {
     /// Keeps the most lenient bounds, because open workflows may have started under the previous settings.
     fn set(&mut self, settings: &Settings) {
         self.can_jobs_end_in_time &= settings.can_jobs_end_in_time();
-        self.max_job_recovery_time = self.max_job_recovery_time.max(settings.recovery_time());
+        self.max_job_recovery_time = self.max_job_recovery_time.max(settings.recovery_time_bound());
         self.max_deliveries = self.max_deliveries.max(settings.deliveries);
     }
 
@@ -224,11 +217,10 @@ impl Monitor {
         side_effects.is_dead_lettered = end != WorkflowOutcome::Completed;
         let paid = side_effects.is_paid;
         self.ended_job_count += 1;
-        if self.ended_job_count.is_multiple_of(ENDED_JOBS_BEFORE_FORGETTING_EFFECTS) {
+        if self.ended_job_count.is_multiple_of(EFFECT_RETENTION_JOBS) {
             let Self { side_effects, open_jobs, ended_job_count, .. } = self;
             side_effects.retain(|job, side_effects| {
-                side_effects.ended_job_count_when_mentioned + ENDED_JOBS_BEFORE_FORGETTING_EFFECTS
-                    >= *ended_job_count
+                side_effects.jobs_ended_at_mention + EFFECT_RETENTION_JOBS >= *ended_job_count
                     || open_jobs.contains_key(job)
             });
         }
@@ -242,7 +234,7 @@ impl Monitor {
     /// Returns the effects of a job, and marks the job as recently mentioned.
     fn side_effects_of(&mut self, job: JobId) -> &mut JobSideEffects {
         let effects = self.side_effects.entry(job).or_default();
-        effects.ended_job_count_when_mentioned = self.ended_job_count;
+        effects.jobs_ended_at_mention = self.ended_job_count;
         effects
     }
 
@@ -260,7 +252,7 @@ impl Monitor {
             (0..self.emails_per_job).map(Activity::Mail).find(|call| mailed & email_recipient_bit(*call) == 0)
         {
             let sentence = format!("workflow “{job}” {status}, and its activity “{missing}” never ran");
-            report.report_violation(Invariant::EmailedAtLeastOnce, sentence);
+            report.violation(Invariant::EmailedAtLeastOnce, sentence);
         }
     }
 
@@ -278,7 +270,7 @@ impl Monitor {
                 "the activity “{email}” ran more than once within {ago} of the start of workflow “{job}”, \
                  although there was no fault"
             );
-            report.report_violation(Invariant::NoDuplicateEmailWithoutFaults, sentence);
+            report.violation(Invariant::NoDuplicateEmailIfNoFault, sentence);
         }
     }
 
@@ -293,7 +285,7 @@ impl Monitor {
         let poison = self
             .open_jobs
             .iter()
-            .find(|(job, open)| job.is_poison() && open.latest_task_delivery_count > self.max_deliveries);
+            .find(|(job, open)| job.is_poison() && open.latest_delivery_count > self.max_deliveries);
         let due = self.open_jobs.iter().find(|(job, open)| {
             let since = if poison.is_some() { Time::ZERO } else { self.last_poison_job_at };
             !job.is_poison() && is_due(open, since)
@@ -302,24 +294,24 @@ impl Monitor {
             if let Some((job, open)) =
                 poison.filter(|(_, open)| self.open_jobs.len() == 1 && is_due(open, Time::ZERO))
             {
-                let (poison, times) = (job.describe(), open.latest_task_delivery_count);
+                let (poison, times) = (job.describe(), open.latest_delivery_count);
                 let sentence =
                     format!("{poison} has been delivered {times} times and is still not dead-lettered");
-                report.report_violation(Invariant::EveryWorkflowEnds, sentence);
+                report.violation(Invariant::EveryWorkflowEnds, sentence);
             }
             return;
         };
         let job = *job;
         if let Some((poison, open)) = poison {
-            let (poison, times) = (poison.describe(), open.latest_task_delivery_count);
+            let (poison, times) = (poison.describe(), open.latest_delivery_count);
             let sentence =
                 format!("workflow “{job}” is still waiting, while {poison} has been delivered {times} times");
-            report.report_violation(Invariant::PoisonJobIsolated, sentence);
+            report.violation(Invariant::PoisonJobIsolated, sentence);
         } else {
             let sentence = format!(
                 "workflow “{job}” has neither completed nor been dead-lettered, long after all faults have healed"
             );
-            report.report_violation(Invariant::EveryWorkflowEnds, sentence);
+            report.violation(Invariant::EveryWorkflowEnds, sentence);
         }
         if self.can_jobs_end_in_time && self.side_effects_of(job).is_paid {
             self.report_missing_email(job, "got stuck after charging the customer", report);
@@ -385,9 +377,9 @@ mod tests {
     #[test]
     fn a_duplicate_email_without_a_fault_is_a_violation() {
         let twice = [(20, Fact::Begins { job: MILK }), (20, mail(CUSTOMER, 1)), (21, mail(CUSTOMER, 2))];
-        assert_eq!(violations_after(&twice), [Invariant::NoDuplicateEmailWithoutFaults.name()]);
+        assert_eq!(violations_after(&twice), [Invariant::NoDuplicateEmailIfNoFault.name()]);
         let early = twice.clone().map(|(_, fact)| (1, fact));
-        assert_eq!(violations_after(&early), [Invariant::NoDuplicateEmailWithoutFaults.name()]);
+        assert_eq!(violations_after(&early), [Invariant::NoDuplicateEmailIfNoFault.name()]);
         let dies = (19, Fact::Dies { job: JobId::nth_poison_job(0) });
         assert!(violations_after(&[&[dies], &twice[..]].concat()).is_empty());
     }
@@ -398,11 +390,7 @@ mod tests {
         let mut monitor = Monitor::new(&Settings::read(&parameters), &parameters);
         let mut worker_after = |who: u16, happening: MonitorEvent<'_, JobsLab>| {
             monitor.observe(Time::millis(1), ActorId::node(who), &happening, None, &mut report);
-            monitor
-                .open_jobs
-                .get(&MILK)
-                .and_then(|open| open.latest_activity_and_worker)
-                .map(|(_, who)| who.number())
+            monitor.open_jobs.get(&MILK).and_then(|open| open.latest_assignment).map(|(_, who)| who.number())
         };
         let takes = Fact::Takes { job: MILK, call: CUSTOMER, at: 2 };
         worker_after(1, MonitorEvent::Fact(&Fact::Begins { job: MILK }));

@@ -5,8 +5,8 @@ use std::borrow::Cow;
 use sim::names::{DisplayNames, Name};
 
 /// Returns the display wording of a text that must stay as it is because it is hashed.
-pub(super) fn modernize_legacy_wording(text: &str) -> Cow<'_, str> {
-    DisplayNames::new(NAMES).modernize_legacy_wording(text)
+pub(super) fn reword_trace_text(text: &str) -> Cow<'_, str> {
+    DisplayNames::new(NAMES).current_wording(text)
 }
 
 pub(super) const NAMES: &[Name] = &[
@@ -15,30 +15,30 @@ pub(super) const NAMES: &[Name] = &[
     Name::setting("mails", "Emails per workflow").with_alias("emails"),
     Name::setting("hands", "Worker concurrency")
         .with_alias("worker_slots")
-        .with_real_system_setting("Temporal: MaxConcurrentActivityExecutionSize"),
+        .with_equivalent("Temporal: MaxConcurrentActivityExecutionSize"),
     Name::setting("thinking", "AI model latency").with_alias("model_latency"),
     Name::setting("later", "Share of postponed orders").with_alias("postponed_share"),
     Name::setting("pause", "Delay for postponed orders").with_alias("postpone_time"),
     Name::setting("hide", "Visibility timeout")
         .with_alias("visibility_timeout")
-        .with_real_system_setting("SQS: VisibilityTimeout"),
+        .with_equivalent("SQS: VisibilityTimeout"),
     Name::setting("rest", "Initial backoff")
         .with_alias("backoff")
-        .with_real_system_setting("Temporal: Initial Interval"),
+        .with_equivalent("Temporal: Initial Interval"),
     Name::setting("rest_most", "Maximum backoff")
         .with_alias("backoff_max")
-        .with_real_system_setting("Temporal: Maximum Interval"),
-    Name::setting("retries", "Retry policy").with_real_system_setting("Temporal: Maximum Attempts"),
+        .with_equivalent("Temporal: Maximum Interval"),
+    Name::setting("retries", "Retry policy").with_equivalent("Temporal: Maximum Attempts"),
     Name::setting("on_mismatch", "On replay mismatch"),
     Name::setting("deliveries", "Maximum deliveries")
         .with_alias("max_deliveries")
-        .with_real_system_setting("SQS: maxReceiveCount"),
+        .with_equivalent("SQS: maxReceiveCount"),
     Name::setting("resend", "External call timeout").with_alias("call_timeout"),
     Name::setting("restart", "Worker restart time").with_alias("restart_time"),
-    Name::setting_choice("retries=unlimited", "Unlimited retries"),
-    Name::setting_choice("retries=limited", "Limited retries"),
-    Name::setting_choice("on_mismatch=retry", "Retry the task"),
-    Name::setting_choice("on_mismatch=fail", "Fail the workflow"),
+    Name::choice("retries=unlimited", "Unlimited retries"),
+    Name::choice("retries=limited", "Limited retries"),
+    Name::choice("on_mismatch=retry", "Retry the task"),
+    Name::choice("on_mismatch=fail", "Fail the workflow"),
     // Potholes
     Name::pothole("key_per_try", "Stable idempotency key", "New key per attempt")
         .with_alias("key_per_attempt"),
@@ -65,19 +65,16 @@ pub(super) const NAMES: &[Name] = &[
     Name::guarantee("mailed at least once", "At-least-once email", "Email never sent")
         .with_alias("at-least-once-email"),
     // Coverage goals
-    Name::coverage_goal("a payment is tried again", "A payment is deduplicated")
-        .with_alias("payment-deduplicated"),
-    Name::coverage_goal("two workers do the same step", "Two workers run the same activity")
+    Name::goal("a payment is tried again", "A payment is deduplicated").with_alias("payment-deduplicated"),
+    Name::goal("two workers do the same step", "Two workers run the same activity")
         .with_alias("two-workers-run-same-activity"),
-    Name::coverage_goal("an answer comes too late", "A result arrives too late")
-        .with_alias("result-arrives-too-late"),
-    Name::coverage_goal("a mail is sent twice", "An email is sent twice").with_alias("email-sent-twice"),
-    Name::coverage_goal("a timer is overdue", "A timer is overdue"),
-    Name::coverage_goal("a job kills a worker", "A poison task crashes a worker")
+    Name::goal("an answer comes too late", "A result arrives too late").with_alias("result-arrives-too-late"),
+    Name::goal("a mail is sent twice", "An email is sent twice").with_alias("email-sent-twice"),
+    Name::goal("a timer is overdue", "A timer is overdue"),
+    Name::goal("a job kills a worker", "A poison task crashes a worker")
         .with_alias("poison-task-crashes-worker"),
-    Name::coverage_goal("a job is set aside", "A workflow is dead-lettered")
-        .with_alias("workflow-dead-lettered"),
-    Name::coverage_goal("a client gives up", "A client gives up"),
+    Name::goal("a job is set aside", "A workflow is dead-lettered").with_alias("workflow-dead-lettered"),
+    Name::goal("a client gives up", "A client gives up"),
     // Measures
     Name::measure("done", "Workflow throughput").with_alias("completed"),
     Name::measure("aside", "Dead-lettered workflows").with_alias("dead_lettered"),
@@ -140,22 +137,22 @@ pub(super) const NAMES: &[Name] = &[
     Name::timer("job", "task").with_alias("task"),
     Name::timer("beat", "heartbeat").with_alias("heartbeat"),
     Name::timer("rise", "restart").with_alias("restart"),
-    Name::lab_command("order", "Order", "{who} places an order"),
-    Name::lab_command(
+    Name::command("order", "Order", "{who} places an order"),
+    Name::command(
         "books",
         "Read the ledger",
         "{who} reads {1} of the payment ledger | {who} reads the payment ledger",
     )
     .with_alias("ledger"),
-    Name::lab_command("blank", "Poison order", "{who} receives a poison order with a blank address"),
-    Name::lab_command("deploy", "Deploy", "{who} deploys another version of the workflow code"),
+    Name::command("blank", "Poison order", "{who} receives a poison order with a blank address"),
+    Name::command("deploy", "Deploy", "{who} deploys another version of the workflow code"),
     // Released wording that is hashed, is an ID or can be matched by goals
-    Name::reworded_text("books {}", "read ledger {}"),
-    Name::reworded_text("mail the {}", "email the {}"),
-    Name::reworded_text("mail desk {}", "email recipient {}"),
-    Name::reworded_text("run its code", "run the workflow code"),
-    Name::reworded_text("order something", "place an order"),
-    Name::reworded_text("given out", "deliveries"),
+    Name::reworded("books {}", "read ledger {}"),
+    Name::reworded("mail the {}", "email the {}"),
+    Name::reworded("mail desk {}", "email recipient {}"),
+    Name::reworded("run its code", "run the workflow code"),
+    Name::reworded("order something", "place an order"),
+    Name::reworded("given out", "deliveries"),
     // Legends of figures and charts.
-    Name::reworded_text("runs", "deliveries"),
+    Name::reworded("runs", "deliveries"),
 ];

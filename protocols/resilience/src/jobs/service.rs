@@ -94,13 +94,13 @@ impl WorkflowService {
                     context.report_fact(Fact::Overdue { job: id });
                     return self.fire_workflow_timer(id, context);
                 }
-                self.set_task_state_and_timer(id, TaskState::Sleeping, left, context);
+                self.set_task_state_for(id, TaskState::Sleeping, left, context);
             }
             // An acknowledged task is no longer in any queue, so it cannot be redelivered.
             (_, Some(worker)) if job.acknowledged => {
                 self.task_states.insert(id, TaskState::Acknowledged(worker));
             }
-            (_, Some(worker)) => self.set_task_state_and_timer(
+            (_, Some(worker)) => self.set_task_state_for(
                 id,
                 TaskState::With(worker),
                 context.settings().effective_visibility_timeout(),
@@ -116,13 +116,7 @@ impl WorkflowService {
     }
 
     /// Sets a task's state, and starts the workflow's timer to expire after `span`.
-    fn set_task_state_and_timer(
-        &mut self,
-        job: JobId,
-        state: TaskState,
-        span: Span,
-        context: &mut Context<'_>,
-    ) {
+    fn set_task_state_for(&mut self, job: JobId, state: TaskState, span: Span, context: &mut Context<'_>) {
         self.task_states.insert(job, state);
         context.set_timer(Timer::Job(job.0), span);
     }
@@ -161,7 +155,7 @@ impl WorkflowService {
                 Some(known) if known.outcome().is_some() => self.reply_to_client(job, context),
                 // The reply is sent when the workflow ends.
                 Some(_) => {}
-                None if self.store.has_client_started_later_job(from, job) => {}
+                None if self.store.is_job_superseded(from, job) => {}
                 None if self.task_states.len() >= MAX_OPEN_JOBS => {
                     context.rule("start", || {
                         format!("rejects order “{job}” because {MAX_OPEN_JOBS} workflows are already open")
@@ -201,11 +195,11 @@ impl WorkflowService {
                     context.report_fact(Fact::GivenBack { job, from });
                     self.apply_and_persist(DiskWrite::GiveBack(job), context);
                     let backoff = context.settings().redelivery_backoff(1);
-                    self.set_task_state_and_timer(job, TaskState::BackingOff, backoff, context);
+                    self.set_task_state_for(job, TaskState::BackingOff, backoff, context);
                 }
             }
             Message::Next { job, at, next, free } => {
-                self.record_capacity_and_prefer_worker(from, free, context);
+                self.prefer_freed_worker(from, free, context);
                 if !self.is_task_pending(job, at, |task| task == PendingTask::ReplayWorkflow) {
                     context.rule("decide", || {
                         format!("ignores {from}'s replay of “{job}” because that task is no longer pending")
@@ -215,7 +209,7 @@ impl WorkflowService {
                 self.on_replay_result(job, next, context);
             }
             Message::Report { job, at, answer, free } => {
-                self.record_capacity_and_prefer_worker(from, free, context);
+                self.prefer_freed_worker(from, free, context);
                 let task = self.store.job(job).map(|job| job.pending_task());
                 let Some(PendingTask::Step(call)) = task.filter(|_| self.is_task_pending(job, at, |_| true))
                 else {
@@ -262,7 +256,7 @@ impl WorkflowService {
     }
 
     /// Records the capacity of a worker that finished a task, and prefers that worker among those with equal capacity.
-    fn record_capacity_and_prefer_worker(&mut self, worker: ActorId, free_slots: u32, context: &Context<'_>) {
+    fn prefer_freed_worker(&mut self, worker: ActorId, free_slots: u32, context: &Context<'_>) {
         self.record_worker_capacity(worker, free_slots, context);
         self.worker_capacities.sort_by_key(|free| free.worker != worker);
     }
@@ -290,7 +284,7 @@ impl WorkflowService {
             ReplayOutcome::Do(Activity::Sleep) => {
                 let pause = context.settings().pause;
                 self.apply_and_persist(DiskWrite::Wait(job, context.wall_time() + pause), context);
-                self.set_task_state_and_timer(job, TaskState::Sleeping, pause, context);
+                self.set_task_state_for(job, TaskState::Sleeping, pause, context);
             }
             ReplayOutcome::Do(call) => {
                 self.apply_and_persist(DiskWrite::Ask(job, call), context);
@@ -306,7 +300,7 @@ impl WorkflowService {
                 });
                 self.apply_and_persist(DiskWrite::GiveBack(job), context);
                 let backoff = context.settings().rest_most.max(context.settings().hide);
-                self.set_task_state_and_timer(job, TaskState::BackingOff, backoff, context);
+                self.set_task_state_for(job, TaskState::BackingOff, backoff, context);
             }
         }
     }
@@ -337,7 +331,7 @@ impl WorkflowService {
     fn reply_to_client(&self, job: JobId, context: &mut Context<'_>) {
         let Some(job) = self.store.job(job) else { return };
         if let (Some((client, number)), Some(end)) = (job.by, job.outcome()) {
-            self.unsynced_writes.send_when_durable(
+            self.unsynced_writes.send_after_sync(
                 client,
                 Message::Reply { number, end, paid: job.is_payment_recorded() },
                 context,
@@ -381,7 +375,7 @@ impl WorkflowService {
                     job.describe()
                 )
             });
-            self.set_task_state_and_timer(job, TaskState::BackingOff, backoff, context);
+            self.set_task_state_for(job, TaskState::BackingOff, backoff, context);
         }
     }
 
@@ -416,8 +410,8 @@ impl WorkflowService {
             let write = DiskWrite::Give(id, worker);
             self.store.apply(&write);
             context.write(write);
-            self.unsynced_writes.send_when_durable(worker, message, context);
-            self.set_task_state_and_timer(id, TaskState::With(worker), visibility_timeout, context);
+            self.unsynced_writes.send_after_sync(worker, message, context);
+            self.set_task_state_for(id, TaskState::With(worker), visibility_timeout, context);
         }
     }
 

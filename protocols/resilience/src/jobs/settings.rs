@@ -120,7 +120,7 @@ pub struct Potholes {
     pub ack_first: bool,
     /// The visibility timeout is half the model's latency and heartbeats do not extend it, so tasks are redelivered
     /// while they are still running.
-    #[breaks("Visibility timeout too short", Invariant::NoDuplicateEmailWithoutFaults)]
+    #[breaks("Visibility timeout too short", Invariant::NoDuplicateEmailIfNoFault)]
     pub short_visibility: bool,
     /// The workflow code iterates over a hash map of email recipients, so each replay can call the activities in a
     /// different order.
@@ -218,7 +218,7 @@ impl Settings {
 
     /// The time within which a client must get a response after all faults heal. Tasks that were delivered to failed workers must
     /// time out first, and an fsync that started on a disk slowed 100 times still takes that long.
-    pub fn recovery_time(&self) -> Span {
+    pub fn recovery_time_bound(&self) -> Span {
         self.max_redelivery_time()
             + self.max_fault_free_job_duration()
             + self.timeout
@@ -230,7 +230,7 @@ impl Settings {
     /// occasional poison task.
     pub fn can_jobs_end_in_time(&self) -> bool {
         let workers = u64::from(self.workers);
-        self.give_up >= self.recovery_time()
+        self.give_up >= self.recovery_time_bound()
             && self.hide >= self.max_round_trip() * 4
             && self.resend >= self.max_round_trip() * 2
             && self.max_queueing_delay() * 8 <= self.hide

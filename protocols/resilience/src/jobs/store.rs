@@ -78,7 +78,7 @@ impl DurableJobStore {
     }
 
     /// Returns true if `client` has started a later workflow than `job`.
-    pub fn has_client_started_later_job(&self, client: ActorId, job: JobId) -> bool {
+    pub fn is_job_superseded(&self, client: ActorId, job: JobId) -> bool {
         self.latest_job_by_client.get(&client).is_some_and(|newest| *newest > job)
     }
 
@@ -115,8 +115,7 @@ impl DurableJobStore {
     /// Deletes the oldest ended workflow that no client will ask about again, if more than [`MAX_RETAINED_ENDED_JOBS`] of those exist.
     fn evict_ended_job(&mut self) {
         let is_over = |(id, job): &(JobId, &Job)| {
-            job.outcome().is_some()
-                && job.by.is_none_or(|(client, _)| self.has_client_started_later_job(client, *id))
+            job.outcome().is_some() && job.by.is_none_or(|(client, _)| self.is_job_superseded(client, *id))
         };
         let over: Vec<JobId> = self.jobs().filter(is_over).map(|(id, _)| id).collect();
         if over.len() > MAX_RETAINED_ENDED_JOBS {

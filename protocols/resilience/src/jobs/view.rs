@@ -1,18 +1,18 @@
 //! The lab-specific inspector fields, and strips that compare the workflow service's records with the real side effects.
 
-use super::client::Request;
+use super::client::JobsClientRequest;
 use super::fact::{
     CRASHED_WORKER_ROLE, EMAIL_SERVICE_ROLE, PAYMENT_SERVICE_ROLE, WORKER_ROLE, WORKFLOW_SERVICE_ROLE,
 };
 use super::job::{Activity, Job, JobId, PendingTask, RecordedActivity, WorkflowOutcome, format_activities};
 use super::message::{activity_label, format_job_names, task_label};
-use super::names::modernize_legacy_wording;
+use super::names::reword_trace_text;
 use super::service::{TaskState, WorkflowService};
 use super::store::DurableJobStore;
 use super::worker::Worker;
 use super::{Actor, JobsLab, settings};
 use sim::kit::inspector::*;
-use sim::kit::{count_with_noun, join_or, join_with};
+use sim::kit::{join_or, join_with, pluralize};
 use sim::ordered::SortedSet;
 use sim::view::Gauge;
 use std::sync::Arc;
@@ -43,8 +43,8 @@ pub(super) fn describe_actor(
         Some(Actor::Client(client)) => {
             client.fill_view(view, |request| match (client.open_request(), request) {
                 // An order has no name until it has been placed.
-                (None, Request::PlaceOrder) => "place an order".to_owned(),
-                _ => modernize_legacy_wording(&client.memory.request_label(*request)).into_owned(),
+                (None, JobsClientRequest::PlaceOrder) => "place an order".to_owned(),
+                _ => reword_trace_text(&client.memory.request_label(*request)).into_owned(),
             })
         }
         None if durable.ledger_pages().next().is_some() => add_ledger_to_view(durable, "", view),
@@ -92,7 +92,7 @@ fn add_ledger_to_view(store: &DurableJobStore, fact: &'static str, view: &mut Ac
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, JobsLab>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, JobsLab>) -> Vec<StatePanel> {
     vec![jobs_strip(cluster), payments_strip(cluster)]
 }
 
@@ -111,7 +111,7 @@ pub(super) fn execution_count(cluster: &Cluster<'_, JobsLab>, job: JobId, call: 
 }
 
 /// A table of each workflow's recorded history and status, beside the payments and emails that really happened.
-fn jobs_strip(cluster: &Cluster<'_, JobsLab>) -> Strip {
+fn jobs_strip(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
     let service = cluster.actor_state(settings::WORKFLOW_SERVICE_NODE).and_then(Actor::service);
     let row = |(id, job): (JobId, &Job)| {
         let steps: Arc<[RecordedActivity]> = job.completed_activities().collect();
@@ -120,7 +120,7 @@ fn jobs_strip(cluster: &Cluster<'_, JobsLab>) -> Strip {
             Activity::Mail(_) if cluster.settings.mails > 1 => call.to_string(),
             _ => activity_label(*call).to_owned(),
         });
-        let events = count_with_noun(job.history.len() as u64, "event");
+        let events = pluralize(job.history.len() as u64, "event");
         let detail = format!("{}; the history has {events} in total", format_activities(&steps));
         let history = TableEntry::new(join_with(names, ", ")).with_tooltip(detail);
         let status = job_status_entry(cluster, id, job, service);
@@ -128,19 +128,19 @@ fn jobs_strip(cluster: &Cluster<'_, JobsLab>) -> Strip {
             (0, _) => TableEntry::default(),
             (1, Some(true)) => TableEntry::new("1"),
             (1, _) => TableEntry::new("1")
-                .with_emphasis(Emphasis::InTransition)
+                .emphasised(Emphasis::InTransition)
                 .with_tooltip("the payment was made, but the workflow service has not recorded it"),
             (more, _) => TableEntry::new(more.to_string())
-                .with_emphasis(Emphasis::Divergent)
+                .emphasised(Emphasis::Divergent)
                 .with_tooltip("the order was paid for more than once"),
         };
         let sent = (0..cluster.settings.mails).map(|mail| execution_count(cluster, id, Activity::Mail(mail)));
         let tone = if sent.clone().any(|count| count > 1) { Emphasis::Divergent } else { Emphasis::Plain };
         let mails = match sent.sum::<u32>() {
             0 => TableEntry::default(),
-            sum => TableEntry::new(sum.to_string()).with_emphasis(tone),
+            sum => TableEntry::new(sum.to_string()).emphasised(tone),
         };
-        TableRow::named(None, id, [history, status, payments, mails])
+        TableRow::with_label(None, id, [history, status, payments, mails])
     };
     let jobs = cluster
         .memory_or_disk(settings::WORKFLOW_SERVICE_NODE, Actor::store)
@@ -149,7 +149,7 @@ fn jobs_strip(cluster: &Cluster<'_, JobsLab>) -> Strip {
     let rows = jobs.rev().take(MAX_SHOWN_JOBS).map(row);
     let legend = "Each workflow's recorded history and status, beside the payments and emails that really \
                   happened. Duplicates are outlined.";
-    Strip::table("Jobs", legend, ["history", "status", "payments", "emails"], rows)
+    StatePanel::table("Jobs", legend, ["history", "status", "payments", "emails"], rows)
 }
 
 /// A workflow's status as the service sees it, highlighted if its task is assigned to a worker that is down.
@@ -161,11 +161,11 @@ fn job_status_entry(
 ) -> TableEntry {
     match job.outcome() {
         Some(WorkflowOutcome::Completed) => {
-            return TableEntry::new("completed").with_emphasis(Emphasis::Faint);
+            return TableEntry::new("completed").emphasised(Emphasis::Faint);
         }
         Some(end) => {
             return TableEntry::new("dead-lettered")
-                .with_emphasis(Emphasis::Divergent)
+                .emphasised(Emphasis::Divergent)
                 .with_tooltip(format!("the workflow {end}"));
         }
         None => {}
@@ -177,7 +177,7 @@ fn job_status_entry(
     let is_down = |worker| running(worker).is_none();
     let with = |worker: ActorId, text: String| match is_down(worker) {
         true => TableEntry::new(text)
-            .with_emphasis(Emphasis::InTransition)
+            .emphasised(Emphasis::InTransition)
             .with_tooltip(format!("{worker} is down, but the workflow service cannot tell yet")),
         false => TableEntry::new(text),
     };
@@ -190,7 +190,7 @@ fn job_status_entry(
             match has_it || job.pending_task() == PendingTask::ReplayWorkflow && !is_down(worker) {
                 true => TableEntry::new(format!("{task}: {worker}")).with_tooltip(text),
                 false => TableEntry::new(format!("{task}: lost"))
-                    .with_emphasis(Emphasis::Divergent)
+                    .emphasised(Emphasis::Divergent)
                     .with_tooltip(text),
             }
         }
@@ -201,23 +201,19 @@ fn job_status_entry(
             .with_tooltip("the task did not finish and will be redelivered after a backoff"),
         Some(TaskState::Queued) => TableEntry::new(format!("{task}: queued")),
         None if job.pending_task() == PendingTask::NoTask => TableEntry::default(),
-        None => TableEntry::new("service down").with_emphasis(Emphasis::Faint),
+        None => TableEntry::new("service down").emphasised(Emphasis::Faint),
     }
 }
 
-fn payments_strip(cluster: &Cluster<'_, JobsLab>) -> Strip {
+fn payments_strip(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
     let entries = external_service_ledger(cluster, true)
         .into_iter()
         .flat_map(DurableJobStore::ledger_pages)
         .flat_map(|(_, entries)| entries);
     let jobs: Vec<JobId> = entries.map(|entry| entry.key.job).collect();
     let paid = jobs.iter().collect::<SortedSet<_>>().len();
-    let gauge = Gauge::new(
-        "payments",
-        jobs.len() as f64,
-        "",
-        &format!("for {}", count_with_noun(paid as u64, "order")),
-    );
+    let gauge =
+        Gauge::new("payments", jobs.len() as f64, "", &format!("for {}", pluralize(paid as u64, "order")));
     let legend = "The number of payments taken, compared with the number of orders that were paid for.";
-    Strip::gauges("Payments", legend, [gauge.expecting(paid as f64)])
+    StatePanel::gauges("Payments", legend, [gauge.with_expected(paid as f64)])
 }

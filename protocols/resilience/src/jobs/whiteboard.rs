@@ -11,16 +11,16 @@ use super::store::DurableJobStore;
 use super::view::execution_count;
 use super::{Actor, JobsLab};
 use crate::charts::{ChartTimeWindow, error_style_if};
-use sim::kit::{capitalized, count_with_noun};
+use sim::kit::{capitalized, pluralize};
 use sim::prelude::drawing::*;
 
 type Cluster<'a> = sim::protocol::Cluster<'a, JobsLab>;
 type TimedFacts<'a> = crate::charts::TimedFacts<'a, Fact>;
 
 /// How many other workflows are listed.
-const MAX_UNFOCUSED_WORKFLOWS_SHOWN: usize = 3;
+const MAX_OTHER_JOBS_SHOWN: usize = 3;
 /// The minimum and maximum length of time that the timeline panel covers.
-const MIN_MAX_TIMELINE_SPAN: [Span; 2] = [Span::secs(1), Span::secs(2)];
+const TIMELINE_SPAN_BOUNDS: [Span; 2] = [Span::secs(1), Span::secs(2)];
 
 /// What has gone wrong with a workflow.
 #[derive(Clone, Copy, PartialEq)]
@@ -34,11 +34,11 @@ enum WorkflowProblem {
     /// The workflow was dead-lettered although it took a payment.
     DeadLetteredAfterPayment,
     /// The workflow does not finish.
-    Stuck,
+    NeverFinishes,
 }
 
 /// The cluster state and facts that the picture is drawn from, and the workflow that it focuses on.
-struct WorkflowWhiteboardInputs<'a> {
+struct WorkflowWhiteboard<'a> {
     cluster: &'a Cluster<'a>,
     facts: &'a TimedFacts<'a>,
     store: &'a DurableJobStore,
@@ -55,7 +55,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
         (ChartTimeWindow::new(past, Span::secs(12)).facts::<Fact>(), DurableJobStore::default());
     let store = cluster.memory_or_disk(WORKFLOW_SERVICE_NODE, Actor::store).unwrap_or(&empty);
     let service = cluster.actor_state(WORKFLOW_SERVICE_NODE).and_then(Actor::service);
-    let mut scene = WorkflowWhiteboardInputs {
+    let mut scene = WorkflowWhiteboard {
         cluster,
         facts: &facts,
         store,
@@ -85,7 +85,7 @@ fn grid_row(heading: &str, cells: Vec<Option<DiagramItem>>) -> GridRow {
     GridRow { cells, ..GridRow::new(DiagramItem::new(heading, ItemStyle::Plain)) }
 }
 
-impl WorkflowWhiteboardInputs<'_> {
+impl WorkflowWhiteboard<'_> {
     /// Chooses the workflow to show in detail: one with a problem, or else the oldest open one, or else the newest.
     fn choose_focused_job(&mut self, past: &TraceSoFar<'_>) -> Option<()> {
         let violation = past.violation();
@@ -93,13 +93,12 @@ impl WorkflowWhiteboardInputs<'_> {
         let event = self.facts.iter().find_map(|&(at, _, fact)| {
             let (job, problem) = match *fact {
                 _ if at < violation?.at
-                    && (is(Invariant::NoDuplicateEmailWithoutFaults)
-                        || is(Invariant::EmailedAtLeastOnce)) =>
+                    && (is(Invariant::NoDuplicateEmailIfNoFault) || is(Invariant::EmailedAtLeastOnce)) =>
                 {
                     return None;
                 }
                 Fact::Pays { job, times: 2.. } => (job, WorkflowProblem::RepeatedActivity(Activity::Pay)),
-                Fact::Mails { job, whom, times: 2.. } if is(Invariant::NoDuplicateEmailWithoutFaults) => {
+                Fact::Mails { job, whom, times: 2.. } if is(Invariant::NoDuplicateEmailIfNoFault) => {
                     (job, WorkflowProblem::RepeatedActivity(whom))
                 }
                 Fact::Stops { job, recorded, asks: called } => {
@@ -122,7 +121,7 @@ impl WorkflowWhiteboardInputs<'_> {
             || violation.is_some_and(|it| it.id == "progress");
         let began_later = |id: JobId| {
             let is_later =
-                |at: Time| violation.is_some_and(|violation| at + MIN_MAX_TIMELINE_SPAN[0] > violation.at);
+                |at: Time| violation.is_some_and(|violation| at + TIMELINE_SPAN_BOUNDS[0] > violation.at);
             self.facts.iter().any(|(at, _, fact)| **fact == Fact::Begins { job: id } && is_later(*at))
         };
         let stuck = self.store.open_jobs().filter(|(id, _)| is_late && !began_later(*id));
@@ -132,7 +131,7 @@ impl WorkflowWhiteboardInputs<'_> {
         let usual = self.store.open_jobs().next().or_else(|| self.store.jobs().next_back());
         (self.focused_job, self.problem, self.focused_problem_time) = event
             .or(poison.map(now(Some(WorkflowProblem::PoisonJob))))
-            .or(stuck.map(now(Some(WorkflowProblem::Stuck))))
+            .or(stuck.map(now(Some(WorkflowProblem::NeverFinishes))))
             .or(usual.map(now(None)))?;
         Some(())
     }
@@ -149,7 +148,8 @@ impl WorkflowWhiteboardInputs<'_> {
             {
                 steps.push((call, answer));
                 steps.extend(
-                    (answer == ActivityResult::BuyLater).then_some((Activity::Sleep, ActivityResult::Done)),
+                    (answer == ActivityResult::BuyLater)
+                        .then_some((Activity::Sleep, ActivityResult::Succeeded)),
                 );
             }
         }
@@ -181,7 +181,7 @@ impl WorkflowWhiteboardInputs<'_> {
                 None => "service down".to_owned(),
             };
             let is_blamed = id == self.focused_job
-                && matches!(self.problem, Some(WorkflowProblem::PoisonJob | WorkflowProblem::Stuck));
+                && matches!(self.problem, Some(WorkflowProblem::PoisonJob | WorkflowProblem::NeverFinishes));
             let style = error_style_if(is_blamed, ItemStyle::Pending);
             cells.push(match job.pending_task() {
                 PendingTask::Step(call) => activity_cell(call, &place, style),
@@ -236,7 +236,7 @@ impl WorkflowWhiteboardInputs<'_> {
                 Some(execution_count(self.cluster, self.focused_job, call)).filter(|times| *times > 0)?;
             let style = if times > 1 { ItemStyle::InTransition } else { ItemStyle::Plain };
             let style = error_style_if(self.problem == Some(WorkflowProblem::RepeatedActivity(call)), style);
-            Some(DiagramItem::new(&count_with_noun(times.into(), noun), style))
+            Some(DiagramItem::new(&pluralize(times.into(), noun), style))
         };
         grid_row("its side effects", steps.iter().map(|(call, _)| *call).chain(pending).map(effect).collect())
     }
@@ -249,7 +249,7 @@ impl WorkflowWhiteboardInputs<'_> {
             rows.extend((!self.focused_job.is_poison()).then(|| self.side_effects_row(&steps)));
         }
         let others = self.store.open_jobs().map(|(id, _)| id).filter(|id| *id != self.focused_job);
-        rows.extend(others.take(MAX_UNFOCUSED_WORKFLOWS_SHOWN).map(|id| self.history_row(id)));
+        rows.extend(others.take(MAX_OTHER_JOBS_SHOWN).map(|id| self.history_row(id)));
         let min_width = 2 + usize::from(self.cluster.settings.mails);
         let width = rows.iter().map(|row| row.cells.len()).fold(min_width, usize::max);
         let is_wrong =
@@ -284,7 +284,7 @@ impl WorkflowWhiteboardInputs<'_> {
             WorkflowProblem::PoisonJob => format!(
                 "crashes every worker that runs it. It has been delivered {} times and never dead-lettered, with {} waiting",
                 job.map_or(0, |job| job.given),
-                count_with_noun(
+                pluralize(
                     self.store.open_jobs().filter(|(id, _)| !id.is_poison()).count() as u64,
                     "valid workflow"
                 )
@@ -292,7 +292,7 @@ impl WorkflowWhiteboardInputs<'_> {
             WorkflowProblem::DeadLetteredAfterPayment => {
                 "took its payment but was dead-lettered, so it will never finish".to_owned()
             }
-            WorkflowProblem::Stuck => match job.and_then(|job| job.to.filter(|_| job.acknowledged)) {
+            WorkflowProblem::NeverFinishes => match job.and_then(|job| job.to.filter(|_| job.acknowledged)) {
                 Some(worker) => format!(
                     "is stuck: worker {worker} acknowledged its task but never delivered a result, so nobody will retry it"
                 ),
@@ -347,10 +347,10 @@ impl WorkflowWhiteboardInputs<'_> {
                 .0
                 .min(to.0)
                 .saturating_sub(Span::millis(50).0)
-                .max(to.0.saturating_sub(MIN_MAX_TIMELINE_SPAN[1].0)),
+                .max(to.0.saturating_sub(TIMELINE_SPAN_BOUNDS[1].0)),
         );
-        let period = (from, to.max(from + MIN_MAX_TIMELINE_SPAN[0]));
-        let mut lanes = LaneDiagram::new(period);
+        let period = (from, to.max(from + TIMELINE_SPAN_BOUNDS[0]));
+        let mut lanes = Swimlanes::new(period);
         for node in (1..=settings.node_count()).map(ActorId::node) {
             let part = match node {
                 WORKFLOW_SERVICE_NODE => "service",

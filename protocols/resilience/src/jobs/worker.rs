@@ -99,12 +99,12 @@ impl Worker {
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Run { job, at: activity_index, version, steps } => {
-                self.ack_before_running_if_buggy(from, job, activity_index, context);
+                self.maybe_ack_early(from, job, activity_index, context);
                 if job.is_poison() {
                     context.rule("replay", || format!("crashes on the blank address in {}", job.describe()));
                     return self.crash_process(job, context);
                 }
-                let next = replay_with_chosen_recipient_order(&steps, version, context);
+                let next = replay_for_recipients(&steps, version, context);
                 context.rule("replay", || {
                     format!(
                         "replays “{job}” (history: {}) and finds that version {version} of the code {next}",
@@ -126,7 +126,7 @@ impl Worker {
                     .get(&job)
                     .is_some_and(|task| task.activity_index >= activity_index) => {}
             Message::Do { job, at: activity_index, call } => {
-                self.ack_before_running_if_buggy(from, job, activity_index, context);
+                self.maybe_ack_early(from, job, activity_index, context);
                 context.rule("receive", || {
                     format!("takes on activity {} of “{job}”, “{call}”", activity_index + 1)
                 });
@@ -144,7 +144,7 @@ impl Worker {
                 let is_expected =
                     |task: &RunningActivity| task.activity_index + 1 == key.step && !task.thinks;
                 if self.running_activities.get(&key.job).is_some_and(is_expected) {
-                    self.report_activity_result(key.job, ActivityResult::Done, context);
+                    self.report_activity_result(key.job, ActivityResult::Succeeded, context);
                 }
             }
             _ => {}
@@ -152,13 +152,7 @@ impl Worker {
     }
 
     /// With the `ack_first` pothole, acknowledges a task before running it. Normally the result serves as the acknowledgement.
-    fn ack_before_running_if_buggy(
-        &self,
-        service: ActorId,
-        job: JobId,
-        activity_index: u32,
-        context: &mut Context<'_>,
-    ) {
+    fn maybe_ack_early(&self, service: ActorId, job: JobId, activity_index: u32, context: &mut Context<'_>) {
         if context.settings().potholes.ack_first {
             context
                 .rule("receive", || format!("acknowledges the task of {} before doing it", job.describe()));
@@ -226,7 +220,7 @@ impl Worker {
 }
 
 /// Replays the workflow code. The `map_order` pothole shuffles the email recipients, as iterating over a hash map would.
-fn replay_with_chosen_recipient_order(
+fn replay_for_recipients(
     recorded: &[RecordedActivity],
     version: u32,
     context: &mut Context<'_>,

@@ -77,7 +77,8 @@ mod tests {
     fn run_to_completion(version: u32, answer: ActivityResult) -> Vec<RecordedActivity> {
         let mut recorded = Vec::new();
         while let ReplayOutcome::Do(call) = replay_workflow(&recorded, version, BOTH) {
-            recorded.push((call, if call == Activity::AskAiModel { answer } else { ActivityResult::Done }));
+            recorded
+                .push((call, if call == Activity::AskAiModel { answer } else { ActivityResult::Succeeded }));
         }
         assert_eq!(replay_workflow(&recorded, version, BOTH), ReplayOutcome::Completed);
         recorded

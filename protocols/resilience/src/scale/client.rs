@@ -3,20 +3,20 @@
 
 use super::log::ServerSet;
 use super::message::{ClientResponse, Message};
-use super::names::modernize_legacy_wording;
-use super::order::{ITEM_KIND_COUNT, Order, OrderStep, PARTNER_SUPPLIED_ITEM};
+use super::names::reword_trace_text;
+use super::order::{CATALOGUE_ITEM_COUNT, Order, OrderStep, PARTNER_SUPPLIED_ITEM};
 use super::settings::{Architecture, ReadPolicy, Settings};
 use super::{Context, Fact, ScalingLab, Timer};
 use crate::calls::message::ItemKey;
 use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, split_target_node, truncate_for_error};
+use sim::client::{Client, OpenRequest, Requests, excerpt, split_target_node};
 use sim::rand::RngExt;
 use sim::timeline_data::{OperationOutcome, OperationRecord, ToValue, Value};
 use sim::{ActorId, OperationId, Span, Time};
 use std::sync::Arc;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub enum Request {
+pub enum ShopClientRequest {
     Buy(Order),
     /// Looks up the latest order of `whom`, by default the client itself. `only` pins the read to one server.
     Look {
@@ -25,12 +25,12 @@ pub enum Request {
     },
 }
 
-impl Request {
+impl ShopClientRequest {
     pub fn label(&self) -> String {
         match self {
-            Request::Buy(order) => format!("buy {}", order.label_without_number()),
-            Request::Look { whom: Some(whom), .. } => format!("look {whom}"),
-            Request::Look { whom: None, .. } => "look".to_owned(),
+            ShopClientRequest::Buy(order) => format!("buy {}", order.label_without_number()),
+            ShopClientRequest::Look { whom: Some(whom), .. } => format!("look {whom}"),
+            ShopClientRequest::Look { whom: None, .. } => "look".to_owned(),
         }
     }
 }
@@ -49,9 +49,9 @@ pub struct ClientState {
     /// When the current request started.
     request_started_at: Time,
     /// The latency of the latest order.
-    pub took: Option<Span>,
+    pub last_order_latency: Option<Span>,
     /// The latency of the latest lookup.
-    pub looked: Option<Span>,
+    pub last_lookup_latency: Option<Span>,
 }
 
 impl ClientState {
@@ -64,8 +64,8 @@ impl ClientState {
             highest_seen_log_index: 0,
             placed_order_count: 0,
             request_started_at: Time::ZERO,
-            took: None,
-            looked: None,
+            last_order_latency: None,
+            last_lookup_latency: None,
         }
     }
 
@@ -84,25 +84,22 @@ impl ClientState {
 
 impl Requests for ClientState {
     type Protocol = ScalingLab;
-    type Request = Request;
+    type Request = ShopClientRequest;
 
     sim::default_pacing!(Timer, Settings);
 
-    fn read(verb: &str, args: &[Arc<str>]) -> Result<Request, String> {
+    fn read(verb: &str, args: &[Arc<str>]) -> Result<ShopClientRequest, String> {
         if verb == "buy" {
-            return Order::parse(args).map(Request::Buy);
+            return Order::parse(args).map(ShopClientRequest::Buy);
         }
         let (args, only) = split_target_node(args)?;
         let client = |word: &Arc<str>| match word.parse::<ActorId>() {
             Ok(whom) if whom.is_client() => Ok(whom),
-            _ => Err(format!(
-                "“{}” is not a client. Use a client ID, as in “lookup c1 c2”",
-                truncate_for_error(word)
-            )),
+            _ => Err(format!("“{}” is not a client. Use a client ID, as in “lookup c1 c2”", excerpt(word))),
         };
         match args {
-            [] => Ok(Request::Look { whom: None, only }),
-            [whom] => Ok(Request::Look { whom: Some(client(whom)?), only }),
+            [] => Ok(ShopClientRequest::Look { whom: None, only }),
+            [whom] => Ok(ShopClientRequest::Look { whom: Some(client(whom)?), only }),
             _ => {
                 Err("lookup takes an optional customer and server, as in “lookup c1” or “lookup c1 c2 to n3”"
                     .to_owned())
@@ -110,7 +107,7 @@ impl Requests for ClientState {
         }
     }
 
-    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<Request> {
+    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<ShopClientRequest> {
         let (mut draw, me) = (context.new_rng(), context.me());
         let settings = context.settings();
         if draw.random_range(0..100) < settings.reads_share {
@@ -118,28 +115,28 @@ impl Requests for ClientState {
                 1 + u16::try_from(draw.random_range(0..u64::from(settings.clients))).unwrap_or_default();
             let whom =
                 if client.last_request_number().is_multiple_of(2) { me } else { ActorId::client(other) };
-            return Some(Request::Look { whom: Some(whom), only: None });
+            return Some(ShopClientRequest::Look { whom: Some(whom), only: None });
         }
         let good =
-            ItemKey(u16::try_from(draw.random_range(0..u64::from(ITEM_KIND_COUNT))).unwrap_or_default());
+            ItemKey(u16::try_from(draw.random_range(0..u64::from(CATALOGUE_ITEM_COUNT))).unwrap_or_default());
         let pieces = u32::try_from(draw.random_range(1..=u64::from(settings.pieces))).unwrap_or(1);
         let gift = draw.random_range(0..4u64) == 0;
-        Some(Request::Buy(Order { good, pieces, gift, nth: 0 }))
+        Some(ShopClientRequest::Buy(Order { good, pieces, gift, nth: 0 }))
     }
 
-    fn begin(&mut self, request: &Request, context: &mut Context<'_>) -> (OperationId, ActorId) {
+    fn begin(&mut self, request: &ShopClientRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         self.request_started_at = context.monotonic_time();
         let me = context.me();
         match request {
-            Request::Buy(order) => {
+            ShopClientRequest::Buy(order) => {
                 self.placed_order_count += 1;
                 let value = Order { nth: self.placed_order_count, ..*order }.to_string();
-                let label = modernize_legacy_wording(&request.label()).into_owned();
+                let label = reword_trace_text(&request.label()).into_owned();
                 let id = context.invoke_operation("write", &me.to_string(), [value.to_value()], label);
                 (id, Settings::ORDER_ENTRY_NODE)
             }
-            Request::Look { whom, only } => {
-                let label = modernize_legacy_wording(&request.label()).into_owned();
+            ShopClientRequest::Look { whom, only } => {
+                let label = reword_trace_text(&request.label()).into_owned();
                 let id = context.invoke_operation("read", &whom.unwrap_or(me).to_string(), [], label);
                 (id, only.unwrap_or_else(|| self.read_target(context)))
             }
@@ -149,12 +146,12 @@ impl Requests for ClientState {
     /// After a timeout, a read moves on to the next server. An order always goes to the first node.
     fn send(
         &mut self,
-        open: &mut OpenRequest<Request>,
+        open: &mut OpenRequest<ShopClientRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
         let text = open.request.label().into();
-        if is_retry && matches!(open.request, Request::Look { only: None, .. }) {
+        if is_retry && matches!(open.request, ShopClientRequest::Look { only: None, .. }) {
             self.read_server_index =
                 (self.read_server_index + 1) % self.servers_accepting_reads.count().max(1);
             open.node = self.read_target(context);
@@ -163,16 +160,13 @@ impl Requests for ClientState {
         context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
         context.rule("request", || {
             let verb = if is_retry { "times out and resends" } else { "sends" };
-            format!(
-                "{verb} request {number}, “{}”, to {node}",
-                modernize_legacy_wording(&open.request.label())
-            )
+            format!("{verb} request {number}, “{}”, to {node}", reword_trace_text(&open.request.label()))
         });
         let message = match open.request {
-            Request::Buy(order) => {
+            ShopClientRequest::Buy(order) => {
                 Message::Buy { number, order: Order { nth: self.placed_order_count, ..order } }
             }
-            Request::Look { whom, .. } => Message::Look {
+            ShopClientRequest::Look { whom, .. } => Message::Look {
                 number,
                 whom: whom.unwrap_or(context.me()),
                 seen: self.highest_seen_log_index,
@@ -182,11 +176,11 @@ impl Requests for ClientState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<Request>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OpenRequest<ShopClientRequest>, context: &mut Context<'_>) {
         let took = context.monotonic_time().since(self.request_started_at);
         let text = open.request.label().into();
         let (buys, partner) =
-            (matches!(open.request, Request::Buy(_)), self.needs_external_partner(&open.request));
+            (matches!(open.request, ShopClientRequest::Buy(_)), self.needs_external_partner(&open.request));
         context.report_fact(Fact::GaveUp { text, took, buys, partner });
     }
 
@@ -202,15 +196,15 @@ impl Requests for ClientState {
         let partner = memory.needs_external_partner(&open.request);
         let (outcome, output) = match answer {
             ClientResponse::Found(order) => {
-                memory.looked = Some(took);
-                if let Request::Look { whom, .. } = open.request {
+                memory.last_lookup_latency = Some(took);
+                if let ShopClientRequest::Look { whom, .. } = open.request {
                     let nth = order.map_or(0, |order| order.nth);
                     context.report_fact(Fact::Saw { whom: whom.unwrap_or(context.me()), nth });
                 }
                 (OperationOutcome::Ok, Some(order.map_or(Value::Nil, |order| order.to_string().to_value())))
             }
             ClientResponse::OrderCompleted => {
-                memory.took = Some(took);
+                memory.last_order_latency = Some(took);
                 context.report_fact(Fact::Bought { nth: memory.placed_order_count, took, partner });
                 (OperationOutcome::Ok, None)
             }
@@ -219,15 +213,15 @@ impl Requests for ClientState {
                 (OperationOutcome::Failed, None)
             }
         };
-        client.record_response_and_finish_request(open.id, outcome, output, from, context);
+        client.complete_request(open.id, outcome, output, from, context);
     }
 }
 
 impl ClientState {
     /// Returns true if this request needs a call to the external partner.
-    fn needs_external_partner(&self, request: &Request) -> bool {
+    fn needs_external_partner(&self, request: &ShopClientRequest) -> bool {
         self.architecture == Architecture::Microservices
-            && matches!(request, Request::Buy(order) if order.good == PARTNER_SUPPLIED_ITEM)
+            && matches!(request, ShopClientRequest::Buy(order) if order.good == PARTNER_SUPPLIED_ITEM)
     }
 }
 
@@ -244,17 +238,20 @@ pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
 mod tests {
     use super::*;
 
-    fn request(verb: &str, words: &str) -> Result<Request, String> {
+    fn request(verb: &str, words: &str) -> Result<ShopClientRequest, String> {
         ClientState::read(verb, &words.split_whitespace().map(Into::into).collect::<Vec<_>>())
     }
 
     #[test]
     fn commands_are_parsed() {
         let order = Order { good: ItemKey(1), pieces: 2, gift: false, nth: 0 };
-        assert_eq!(request("buy", "2 tea"), Ok(Request::Buy(order)));
+        assert_eq!(request("buy", "2 tea"), Ok(ShopClientRequest::Buy(order)));
         let (c2, n3) = (ActorId::client(2), ActorId::node(3));
-        assert_eq!(request("look", ""), Ok(Request::Look { whom: None, only: None }));
-        assert_eq!(request("look", "c2 to n3"), Ok(Request::Look { whom: Some(c2), only: Some(n3) }));
+        assert_eq!(request("look", ""), Ok(ShopClientRequest::Look { whom: None, only: None }));
+        assert_eq!(
+            request("look", "c2 to n3"),
+            Ok(ShopClientRequest::Look { whom: Some(c2), only: Some(n3) })
+        );
         for (verb, words) in [("buy", "tea"), ("look", "n2"), ("look", "c1 c2"), ("look", "c2 to c3")] {
             assert!(request(verb, words).is_err(), "{verb} {words}");
         }

@@ -1,9 +1,9 @@
 //! The facts that this lab's actors report to monitors, plots, measures and lesson conditions.
 
-use super::names::{NAMES, modernize_legacy_wording};
+use super::names::{NAMES, reword_trace_text};
 use super::order::OrderStep;
 use serde::Serialize;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::names::{DisplayNames, NameKind};
 use sim::timeline_data::{Role, RoleCategory};
 use sim::{ActorId, Span};
@@ -48,7 +48,7 @@ pub enum Fact {
     Shares { writes: u64 },
 
     // The monolith
-    #[says("{me} recovers {} from its disk", count_with_noun(*entries, "log entry"))]
+    #[says("{me} recovers {} from its disk", pluralize(*entries, "log entry"))]
     #[matters]
     Returns { entries: u64 },
     #[says("{me} truncates its log after entry {upto} because the leader has lost the later entries")]
@@ -65,7 +65,7 @@ pub enum Fact {
     #[says("{me} delays {client}'s read until it has caught up with what {client} has already seen")]
     Parks { client: ActorId },
     /// The checksum of a server's state after it has applied `upto` log entries.
-    #[says("{me}'s state has checksum {sum:08x} after {}", count_with_noun(*upto, "log entry"))]
+    #[says("{me}'s state has checksum {sum:08x} after {}", pluralize(*upto, "log entry"))]
     Sums { upto: u64, sum: u32 },
     #[says("{me} overcharges {client}, taking {coins} coins for an order that costs {owed}")]
     #[matters]
@@ -84,9 +84,9 @@ pub enum Fact {
     Ends { client: ActorId, number: u64, pieces: u32, done: bool },
 
     // Clients
-    #[says("{me} sends the request “{}” to {node}", modernize_legacy_wording(text))]
+    #[says("{me} sends the request “{}” to {node}", reword_trace_text(text))]
     Asked { text: Arc<str>, node: ActorId },
-    #[says("{me} retries the request “{}” at {node}", modernize_legacy_wording(text))]
+    #[says("{me} retries the request “{}” at {node}", reword_trace_text(text))]
     Retried { text: Arc<str>, node: ActorId },
     #[says("{}", match nth { 0 => format!("{me}'s lookup finds no orders for {whom}"), nth => format!("{me}'s lookup returns {whom}'s order {nth}") })]
     Saw { whom: ActorId, nth: u64 },
@@ -99,7 +99,7 @@ pub enum Fact {
     #[values(took.0 / 1_000_000)]
     #[matters]
     Refused { took: Span, partner: bool },
-    #[says("{me} gives up on the request “{}”", modernize_legacy_wording(text))]
+    #[says("{me} gives up on the request “{}”", reword_trace_text(text))]
     #[values(text)]
     #[matters]
     GaveUp { text: Arc<str>, took: Span, buys: bool, partner: bool },
@@ -113,7 +113,7 @@ fn describe_step(
     item_count: u32,
     is_undone: bool,
 ) -> String {
-    let items = count_with_noun(u64::from(item_count), "item");
+    let items = pluralize(u64::from(item_count), "item");
     match (step, is_undone) {
         (OrderStep::ReserveItems, true) => format!("releases the stock for {client}'s order {order_number}"),
         (_, true) => format!("{}s {client}'s order {order_number}", step.action_name(true)),

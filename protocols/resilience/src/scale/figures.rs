@@ -1,9 +1,7 @@
 //! Figures of throughput and late orders, from runs of this lab and from fitting the universal scalability law to a benchmark.
 
 use super::measure::measure;
-use sim::figure::{
-    Axis, CurveIndexAndPoint, CurveSetup, FigureComputationMethod, ReferenceCurve, SummaryStatistic,
-};
+use sim::figure::{Axis, CurvePoint, CurveScenario, FigureMethod, ReferenceCurve, Statistic};
 use sim::kit::Experiment;
 use sim::{Span, bars};
 
@@ -34,7 +32,7 @@ macro_rules! zookeeper {
     };
 }
 
-const MEASURED_THROUGHPUT_CURVE_NAME: &str = "measured";
+const MEASURED_CURVE_NAME: &str = "measured";
 const LATE_ORDERS_CURVE_NAME: &str = "late";
 const ARCHITECTURE_LABELS: &[&str] = &["monolith", "microservices"];
 
@@ -58,15 +56,15 @@ sim::figures! {
                 points: &[(3.0, 87.0), (5.0, 165.0), (7.0, 257.0), (9.0, 296.0), (13.0, 460.0)],
             },
         ],
-        ours: FigureComputationMethod::Along {
+        ours: FigureMethod::Along {
             parameter: "nodes",
             values: &["1", "3", "5", "7", "9", "13"],
             measure: "answered",
-            summary: SummaryStatistic::Mean,
+            summary: Statistic::Mean,
             settings: &[
-                CurveSetup { name: "writes", set: zookeeper!(0), at: &[] },
-                CurveSetup { name: "reads", set: zookeeper!(100), at: &[] },
-                CurveSetup { name: "nine reads to a write", set: zookeeper!(90), at: &[] },
+                CurveScenario { name: "writes", set: zookeeper!(0), at: &[] },
+                CurveScenario { name: "reads", set: zookeeper!(100), at: &[] },
+                CurveScenario { name: "nine reads to a write", set: zookeeper!(90), at: &[] },
             ],
             seeds: 1,
             length: Span::secs(20),
@@ -84,8 +82,8 @@ sim::figures! {
         provenance: Published,
         x: Axis::linear("concurrency", ""),
         y: Axis::linear("throughput", "1/s"),
-        published: &[ReferenceCurve { name: MEASURED_THROUGHPUT_CURVE_NAME, points: CISCO_BENCHMARK_POINTS }],
-        ours: FigureComputationMethod::Computed { names: &[MEASURED_THROUGHPUT_CURVE_NAME, "without β"], parts: 1, part: scalability_law_points },
+        published: &[ReferenceCurve { name: MEASURED_CURVE_NAME, points: CISCO_THROUGHPUT_POINTS }],
+        ours: FigureMethod::Computed { names: &[MEASURED_CURVE_NAME, "without β"], parts: 1, part: scalability_law_points },
         tolerance: "within 6 %",
     }
 
@@ -98,7 +96,7 @@ sim::figures! {
         x: Axis::categories("architecture", ARCHITECTURE_LABELS),
         y: Axis::linear("late orders", "%"),
         published: &[bars!(LATE_ORDERS_CURVE_NAME => 1.0, 4.9)],
-        ours: FigureComputationMethod::Computed { names: &[LATE_ORDERS_CURVE_NAME], parts: 2, part: late_order_points },
+        ours: FigureMethod::Computed { names: &[LATE_ORDERS_CURVE_NAME], parts: 2, part: late_order_points },
         tolerance: "within 20 %",
     }
 }
@@ -106,7 +104,7 @@ sim::figures! {
 // --- the universal scalability law ---
 
 /// The Cisco benchmark, as (concurrency, operations per second).
-const CISCO_BENCHMARK_POINTS: &[(f64, f64)] = &[
+const CISCO_THROUGHPUT_POINTS: &[(f64, f64)] = &[
     (1.0, 955.16),
     (2.0, 1_878.91),
     (3.0, 2_688.01),
@@ -141,30 +139,26 @@ const CISCO_BENCHMARK_POINTS: &[(f64, f64)] = &[
     (32.0, 12_074.39),
 ];
 
-/// The universal scalability law: throughput at concurrency N is `single_server_throughput`·N/(1 + α(N−1) + βN(N−1)).
+/// The universal scalability law: throughput at concurrency N is `base_throughput`·N/(1 + α(N−1) + βN(N−1)).
 #[derive(Clone, Copy, Debug)]
 struct UniversalScalabilityLaw {
-    single_server_throughput: f64,
-    contention_coefficient: f64,
-    coherency_coefficient: f64,
+    base_throughput: f64,
+    contention: f64,
+    coherency_cost: f64,
 }
 
 impl UniversalScalabilityLaw {
     fn throughput_at(self, concurrency: f64) -> f64 {
-        self.single_server_throughput * concurrency
+        self.base_throughput * concurrency
             / (1.0
-                + self.contention_coefficient * (concurrency - 1.0)
-                + self.coherency_coefficient * concurrency * (concurrency - 1.0))
+                + self.contention * (concurrency - 1.0)
+                + self.coherency_cost * concurrency * (concurrency - 1.0))
     }
 
     /// Fits the law to (N, throughput X) points by iteratively reweighted least squares. N/X is linear in 1, N−1 and N(N−1), and
     /// each residual is weighted by the error in X that it causes under the previous iteration's fit.
     fn fit(points: &[(f64, f64)]) -> Self {
-        let mut law = UniversalScalabilityLaw {
-            single_server_throughput: 1.0,
-            contention_coefficient: 0.0,
-            coherency_coefficient: 0.0,
-        };
+        let mut law = UniversalScalabilityLaw { base_throughput: 1.0, contention: 0.0, coherency_cost: 0.0 };
         for round in 0..20 {
             let mut sums = [[0.0; 4]; 3];
             for (n, x) in points {
@@ -178,9 +172,9 @@ impl UniversalScalabilityLaw {
             }
             let [a, b, c] = solve_linear_system(sums);
             law = UniversalScalabilityLaw {
-                single_server_throughput: 1.0 / a,
-                contention_coefficient: b / a,
-                coherency_coefficient: c / a,
+                base_throughput: 1.0 / a,
+                contention: b / a,
+                coherency_cost: c / a,
             };
         }
         law
@@ -199,14 +193,14 @@ fn solve_linear_system(mut rows: [[f64; 4]; 3]) -> [f64; 3] {
     [0, 1, 2].map(|column| rows[column][3] / rows[column][column])
 }
 
-fn scalability_law_points(_: u32) -> Vec<CurveIndexAndPoint> {
-    let law = UniversalScalabilityLaw::fit(CISCO_BENCHMARK_POINTS);
+fn scalability_law_points(_: u32) -> Vec<CurvePoint> {
+    let law = UniversalScalabilityLaw::fit(CISCO_THROUGHPUT_POINTS);
     let places = (1..=60).map(f64::from);
     places
         .flat_map(|n| {
             [
                 (0, n, law.throughput_at(n)),
-                (1, n, UniversalScalabilityLaw { coherency_coefficient: 0.0, ..law }.throughput_at(n)),
+                (1, n, UniversalScalabilityLaw { coherency_cost: 0.0, ..law }.throughput_at(n)),
             ]
         })
         .collect()
@@ -214,7 +208,7 @@ fn scalability_law_points(_: u32) -> Vec<CurveIndexAndPoint> {
 
 // --- calls in series ---
 
-fn late_order_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
+fn late_order_points(part_index: u32) -> Vec<CurvePoint> {
     let five = part_index % 2 == 1;
     let measures = Experiment::new(&super::LAB)
         .set(if five { "shape=five" } else { "nodes=1" })
@@ -238,10 +232,10 @@ mod tests {
     /// The expected values come from other fits (github.com/codahale/usl; the package “usl” for R, SPEC SDM91 in Gunther 2007).
     #[test]
     fn the_fit_matches_other_implementations() {
-        let cisco = UniversalScalabilityLaw::fit(CISCO_BENCHMARK_POINTS);
-        assert_near(cisco.single_server_throughput, 995.6486, 0.01);
-        assert_near(cisco.contention_coefficient, 0.026_715_91, 0.02);
-        assert_near(cisco.coherency_coefficient, 7.690_945e-4, 0.02);
+        let cisco = UniversalScalabilityLaw::fit(CISCO_THROUGHPUT_POINTS);
+        assert_near(cisco.base_throughput, 995.6486, 0.01);
+        assert_near(cisco.contention, 0.026_715_91, 0.02);
+        assert_near(cisco.coherency_cost, 7.690_945e-4, 0.02);
         assert_near(cisco.throughput_at(35.0), 12_341.7, 0.005);
         let users = [1.0, 18.0, 36.0, 72.0, 108.0, 144.0, 216.0];
         let scripts = [64.9, 995.9, 1_652.4, 1_853.2, 1_828.9, 1_775.0, 1_702.2];
@@ -255,8 +249,8 @@ mod tests {
 
     #[test]
     fn the_fit_is_close_to_the_measurements() {
-        let law = UniversalScalabilityLaw::fit(CISCO_BENCHMARK_POINTS);
-        CISCO_BENCHMARK_POINTS
+        let law = UniversalScalabilityLaw::fit(CISCO_THROUGHPUT_POINTS);
+        CISCO_THROUGHPUT_POINTS
             .iter()
             .for_each(|(n, measured)| assert_near(law.throughput_at(*n), *measured, 0.06));
     }

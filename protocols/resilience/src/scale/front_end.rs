@@ -44,7 +44,7 @@ pub struct FrontEnd {
 impl FrontEnd {
     /// Recovers from the disk and resumes all unfinished orders.
     pub fn start(disk: &DurableState, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
-        context.assert_or_abort_node(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
+        context.assert_or_abort(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
         context.report_fact(Fact::Serves { part: NodeRole::FrontEnd });
         let mut front = Self {
             latest_order_by_client: disk.cases.clone(),
@@ -62,7 +62,7 @@ impl FrontEnd {
     }
 
     /// Returns the numbers of orders in progress and of queued orders.
-    pub fn running_and_queued_order_counts(&self) -> (usize, usize) {
+    pub fn running_and_queued_counts(&self) -> (usize, usize) {
         (self.pending_call_by_client.len(), self.queued_clients.len())
     }
 
@@ -141,7 +141,7 @@ impl FrontEnd {
             OrderStep::LookUpPrice
         };
         let deadline = context.monotonic_time() + context.settings().deadline;
-        let item_count = context.settings().cumulative_items_for_next_call(0, record.order.pieces);
+        let item_count = context.settings().next_call_item_total(0, record.order.pieces);
         self.pending_call_by_client
             .insert(client, PendingServiceCall { step, item_count, unit_price: 0, deadline, can_roll_back });
         self.send_service_call(client, context);
@@ -241,10 +241,9 @@ impl FrontEnd {
         let Some(call) = self.pending_call_by_client.get_mut(&id.client) else { return };
         let pieces = record.order.pieces;
         if item_count < pieces {
-            call.item_count = context.settings().cumulative_items_for_next_call(item_count, pieces);
+            call.item_count = context.settings().next_call_item_total(item_count, pieces);
         } else if let Some(next) = step.next() {
-            (call.step, call.item_count) =
-                (next, context.settings().cumulative_items_for_next_call(0, pieces));
+            (call.step, call.item_count) = (next, context.settings().next_call_item_total(0, pieces));
         } else {
             return self.finish_order(id.client, OrderStage::Completed, context);
         }

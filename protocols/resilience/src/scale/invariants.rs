@@ -25,7 +25,7 @@ pub enum Invariant {
     ScaleOutDropsNoOrders,
     /// Order throughput falls after a server is added, because the leader has one more follower to replicate to.
     #[sometimes("one server more, and fewer orders")]
-    ThroughputDropAfterJoinObserved,
+    ScaleOutSlowdownObserved,
     /// Writes that arrive while the disk is busy share the next fsync (group commit).
     #[sometimes("several orders share a sync", when = Fact::Shares { .. })]
     GroupCommitObserved,
@@ -37,7 +37,7 @@ pub enum Invariant {
     LeaderLogRecoveryObserved,
     /// A follower discards uncommitted entries that the leader lost in a crash.
     #[sometimes("what the leader has lost is dropped", when = Fact::Drops { .. })]
-    FollowerLogTruncationObserved,
+    LogTruncationObserved,
     /// A client gives up on a request without knowing its outcome.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
     ClientGiveUpObserved,

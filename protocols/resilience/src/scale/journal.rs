@@ -11,11 +11,11 @@ use std::collections::VecDeque;
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct GroupCommitJournal {
     /// For each write that is not durable yet, the log's length at the time of that write.
-    log_length_per_unsynced_write: VecDeque<u64>,
+    unsynced_log_lengths: VecDeque<u64>,
     /// The number of durable writes, and the log's length at the last of them.
     durable_writes_and_length: (u64, u64),
     /// The fsync in progress, and the number of writes that it covers.
-    running_sync_and_write_count: Option<(SyncId, u64)>,
+    sync_in_flight: Option<(SyncId, u64)>,
     /// Outgoing messages, each held until the given number of writes is durable.
     messages_awaiting_sync: VecDeque<(u64, ActorId, Message)>,
 }
@@ -34,33 +34,32 @@ impl GroupCommitJournal {
     /// Buffers a write, after which the log has length `log_length`. The caller must then call [`GroupCommitJournal::start_sync_if_idle`].
     pub fn write(&mut self, write: DiskWrite, log_length: u64, context: &mut Context<'_>) {
         context.write(write);
-        self.log_length_per_unsynced_write.push_back(log_length);
+        self.unsynced_log_lengths.push_back(log_length);
     }
 
     /// Starts an fsync for the pending writes. If one is already in progress, the next starts when it completes.
     pub fn start_sync_if_idle(&mut self, context: &mut Context<'_>) {
-        if self.log_length_per_unsynced_write.is_empty() || self.running_sync_and_write_count.is_some() {
+        if self.unsynced_log_lengths.is_empty() || self.sync_in_flight.is_some() {
             return;
         }
-        let all = self.log_length_per_unsynced_write.len() as u64;
+        let all = self.unsynced_log_lengths.len() as u64;
         let count = if context.settings().potholes.sync_each { 1 } else { all };
         if count > 1 {
             context.report_fact(Fact::Shares { writes: count });
         }
         context.rule("fsync", || match count == all {
-            true => format!("starts one fsync for {}", sim::kit::count_with_noun(all, "pending write")),
+            true => format!("starts one fsync for {}", sim::kit::pluralize(all, "pending write")),
             false => format!("starts an fsync for only the oldest of {all} pending writes"),
         });
-        self.running_sync_and_write_count = Some((context.sync(), count));
+        self.sync_in_flight = Some((context.sync(), count));
     }
 
     pub fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
-        let Some((_, count)) = self.running_sync_and_write_count.take_if(|(under_way, _)| *under_way == sync)
-        else {
+        let Some((_, count)) = self.sync_in_flight.take_if(|(under_way, _)| *under_way == sync) else {
             return;
         };
         for _ in 0..count {
-            if let Some(log_length) = self.log_length_per_unsynced_write.pop_front() {
+            if let Some(log_length) = self.unsynced_log_lengths.pop_front() {
                 self.durable_writes_and_length = (self.durable_writes_and_length.0 + 1, log_length);
             }
         }
@@ -74,11 +73,11 @@ impl GroupCommitJournal {
 
     /// Sends `message` once all earlier writes are durable, so that it never reveals state that a crash could lose.
     pub fn send_when_durable(&mut self, to: ActorId, message: Message, context: &mut Context<'_>) {
-        if self.log_length_per_unsynced_write.is_empty() {
+        if self.unsynced_log_lengths.is_empty() {
             context.send(to, message);
         } else {
             self.messages_awaiting_sync.push_back((
-                self.durable_writes_and_length.0 + self.log_length_per_unsynced_write.len() as u64,
+                self.durable_writes_and_length.0 + self.unsynced_log_lengths.len() as u64,
                 to,
                 message,
             ));

@@ -23,19 +23,19 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request(
         "buy",
         "buy c1 3 milk [gift]",
         "The client orders the given quantity of an item, optionally as a gift.",
     ),
-    LabCommandSpec::client_request(
+    CommandSpec::request(
         "look",
         "lookup c1 [c2] [to n3]",
         "The client looks up a customer's latest order; by default, its own. “to n3” chooses the server, \
          which responds only if it is the leader or reads=any.",
     ),
-    LabCommandSpec::operator_command("add", "add n4", "Adds a server to the cluster."),
+    CommandSpec::operator("add", "add n4", "Adds a server to the cluster."),
 ];
 
 /// The fault classes that the lab tolerates and that chaos mode injects.
@@ -70,7 +70,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
             // A client that has just given up waits for its think time before it sends a new request.
             let within =
                 settings.max_client_recovery_time() + settings.latency_target() * 2 + settings.think * 2;
-            claims.push(GuaranteeClaim::progress_after_healing(within, false, &tolerated));
+            claims.push(GuaranteeClaim::liveness(within, false, &tolerated));
         }
         claims.extend(
             [Invariant::LatencyTargetMet, Invariant::ScaleOutDropsNoOrders].map(|it| always(it.name())),
@@ -80,21 +80,21 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 }
 
 /// Either the monolith's replicas, or a front end and the four services that it calls.
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (first, clients) = ([Settings::ORDER_ENTRY_NODE], client_ids(settings.clients));
     if settings.shape == Architecture::Monolith {
         let servers = node_ids(1, settings.nodes + settings.spares);
         let readers = if settings.reads == ReadPolicy::AnyServer { &servers[..] } else { &first };
-        let cast = ActorRoster::default().with_actor_kind("server", ActorIcon::Server, &servers);
+        let cast = Roster::default().with_kind("server", ActorIcon::Server, &servers);
         return cast.with_connections(&first, &servers).with_connections(&clients, readers);
     }
     let [pricing, inventory, payment, orders] = ORDER_STEPS.map(Settings::service_node);
-    ActorRoster::default()
-        .with_actor_kind("front end", ActorIcon::Gateway, &first)
-        .with_actor_kind("pricing service", ActorIcon::Worker, &[pricing])
-        .with_actor_kind("inventory service", ActorIcon::Worker, &[inventory])
-        .with_actor_kind("payment service", ActorIcon::Bank, &[payment])
-        .with_actor_kind("order service", ActorIcon::Database, &[orders])
+    Roster::default()
+        .with_kind("front end", ActorIcon::Gateway, &first)
+        .with_kind("pricing service", ActorIcon::Worker, &[pricing])
+        .with_kind("inventory service", ActorIcon::Worker, &[inventory])
+        .with_kind("payment service", ActorIcon::Bank, &[payment])
+        .with_kind("order service", ActorIcon::Database, &[orders])
         .with_connections(&first, &[pricing, inventory, payment, orders])
         .with_connections(&clients, &first)
 }

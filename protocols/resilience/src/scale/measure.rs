@@ -7,7 +7,7 @@ use sim::timeline_data::{OperationOutcome, OperationRecord};
 
 sim::measures! {
     |trace, end|
-    let all = ResponseStats::of_successes(trace, end);
+    let all = ResponseStats::from_successes(trace, end);
     let orders = ResponseStats::from_trace(trace, end, |operation| operation.is_ok() && is_order(operation));
 
     /// Orders and reads completed per second.

@@ -4,7 +4,7 @@ use super::log::{LogEntry, ServerSet};
 use super::order::{Order, OrderId, OrderStep};
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use std::sync::Arc;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -53,7 +53,7 @@ pub enum Message {
         1 => "1 order".to_owned(),
         count => format!("{count} orders"),
     })]
-    #[detail("appends {} after index {after} (epoch {before}); the commit index is {committed}", count_with_noun(entries.len() as u64, "log entry"))]
+    #[detail("appends {} after index {after} (epoch {before}); the commit index is {committed}", pluralize(entries.len() as u64, "log entry"))]
     #[asks]
     #[routine(entries.is_empty())]
     #[bytes(60 + 40 * u32::try_from(entries.len()).unwrap_or_default())]

@@ -6,8 +6,8 @@ use super::order::OrderStep;
 use super::settings::Settings;
 use super::{Actor, ScalingLab};
 use crate::outcome_window::SuccessRateWindow;
-use sim::kit::count_with_noun;
 use sim::kit::monitor::{ClusterHealth, push_bounded};
+use sim::kit::pluralize;
 use sim::ordered::SortedMap;
 use sim::protocol::{MonitorEvent, MonitorReport};
 use sim::{ActorId, Parameters, Span, Time};
@@ -29,14 +29,14 @@ pub struct Monitor {
     /// The first server and checksum seen at each applied log index.
     first_checksum_by_log_index: SortedMap<u64, (ActorId, u32)>,
     /// For each (client, customer), the latest of that customer's orders that the client has seen.
-    seen_order_by_client_customer: SortedMap<(ActorId, ActorId), u64>,
+    latest_seen_orders: SortedMap<(ActorId, ActorId), u64>,
     /// The completion times of recent orders, and how long that many orders took before the last server joined.
     order_completion_times: VecDeque<Time>,
-    order_window_duration_before_join: Option<Span>,
+    pre_join_window_span: Option<Span>,
     /// For each client and step, the latest order's ID and the number of items that the step has been applied to.
-    applied_items_by_client_step: SortedMap<(ActorId, OrderStep), (u64, u32)>,
+    applied_item_counts: SortedMap<(ActorId, OrderStep), (u64, u32)>,
     /// For each client, the last finished order's ID and the number of items that every step must have been applied to.
-    last_finished_order_by_client: SortedMap<ActorId, (u64, u32)>,
+    last_finished_orders: SortedMap<ActorId, (u64, u32)>,
 }
 
 impl sim::Monitor<ScalingLab> for Monitor {
@@ -59,14 +59,14 @@ impl sim::Monitor<ScalingLab> for Monitor {
         if self.health.observe(at, happening, report) {
             self.latency_target_outcomes = SuccessRateWindow::default();
             self.order_completion_times.clear();
-            self.order_window_duration_before_join = None;
+            self.pre_join_window_span = None;
         }
         if let MonitorEvent::Fact(fact) = happening {
             self.check_fact(at, actor, fact, report);
         }
         // Servers announce a checksum only every few entries, which would miss a difference in the last entries of a run.
         if let (MonitorEvent::Fact(Fact::Busy { .. }), Some(Actor::Server(server))) = (happening, state) {
-            self.check_replica_checksums_agree(
+            self.check_replica_checksum(
                 actor,
                 server.applied_index(),
                 server.shop_state().checksum(),
@@ -87,41 +87,33 @@ impl Monitor {
             Fact::Overcharges { client, coins, owed } => {
                 let sentence =
                     format!("{actor} charged {client} {coins} coins for an order that costs {owed}");
-                report.report_violation(Invariant::ChargedExactlyOnce, sentence);
+                report.violation(Invariant::ChargedExactlyOnce, sentence);
             }
-            Fact::Sums { upto, sum } => self.check_replica_checksums_agree(actor, *upto, *sum, report),
+            Fact::Sums { upto, sum } => self.check_replica_checksum(actor, *upto, *sum, report),
             Fact::Did { client, number, step, pieces, .. } => {
-                self.applied_items_by_client_step.insert((*client, *step), (*number, *pieces));
+                self.applied_item_counts.insert((*client, *step), (*number, *pieces));
                 self.check_atomicity(*client, report);
             }
             Fact::Ends { client, number, pieces, done } => {
-                self.last_finished_order_by_client
-                    .insert(*client, (*number, if *done { *pieces } else { 0 }));
+                self.last_finished_orders.insert(*client, (*number, if *done { *pieces } else { 0 }));
                 self.check_atomicity(*client, report);
             }
             Fact::Saw { whom, nth } => self.check_monotonic_read(actor, *whom, *nth, report),
             Fact::Bought { nth, took, partner } => {
                 self.check_monotonic_read(actor, actor, *nth, report);
                 self.track_throughput(at, report);
-                self.record_if_latency_target_applies(
-                    at,
-                    *took,
-                    *took <= self.latency_target,
-                    *partner,
-                    report,
-                );
+                self.track_latency_target(at, *took, *took <= self.latency_target, *partner, report);
             }
             Fact::Refused { took, partner } => {
-                self.record_if_latency_target_applies(at, *took, false, *partner, report);
+                self.track_latency_target(at, *took, false, *partner, report);
             }
             Fact::GaveUp { took, buys, partner, .. } => {
-                let is_counted =
-                    *buys && self.record_if_latency_target_applies(at, *took, false, *partner, report);
+                let is_counted = *buys && self.track_latency_target(at, *took, false, *partner, report);
                 if is_counted && self.was_server_added {
                     let sentence = format!(
                         "once a server had been added, {actor}'s order timed out after {took}, although there were no faults"
                     );
-                    report.report_violation(Invariant::ScaleOutDropsNoOrders, sentence);
+                    report.violation(Invariant::ScaleOutDropsNoOrders, sentence);
                 }
             }
             Fact::Joins { .. } => {
@@ -130,7 +122,7 @@ impl Monitor {
                     .order_completion_times
                     .front()
                     .zip(self.order_completion_times.get(THROUGHPUT_WINDOW_ORDERS - 1));
-                self.order_window_duration_before_join = window.map(|(first, last)| last.since(*first));
+                self.pre_join_window_span = window.map(|(first, last)| last.since(*first));
                 self.order_completion_times.clear();
             }
             _ => {}
@@ -138,7 +130,7 @@ impl Monitor {
     }
 
     /// Compares a server's checksum with the first checksum seen after the same number of entries.
-    fn check_replica_checksums_agree(
+    fn check_replica_checksum(
         &mut self,
         server: ActorId,
         entries: u64,
@@ -146,8 +138,8 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         let (other, known) = *self.first_checksum_by_log_index.entry(entries).or_insert((server, sum));
-        report.report_violation_if(known != sum, Invariant::ReplicasAgree, || {
-            let entries = count_with_noun(entries, "log entry");
+        report.violation_if(known != sum, Invariant::ReplicasAgree, || {
+            let entries = pluralize(entries, "log entry");
             format!("{server} and {other} are in different states after applying the same {entries}")
         });
     }
@@ -159,8 +151,8 @@ impl Monitor {
         order_number: u64,
         report: &mut MonitorReport,
     ) {
-        let known = self.seen_order_by_client_customer.entry((client, customer)).or_default();
-        report.report_violation_if(order_number < *known, Invariant::MonotonicReads, || {
+        let known = self.latest_seen_orders.entry((client, customer)).or_default();
+        report.violation_if(order_number < *known, Invariant::MonotonicReads, || {
 format!(
                 "{client} was told that {customer}'s latest order is order {order_number}, although it already knew of order {known}"
             )
@@ -170,19 +162,19 @@ format!(
 
     /// Checks that every step of a finished order was applied to all its items, or that all steps were rolled back.
     fn check_atomicity(&self, client: ActorId, report: &mut MonitorReport) {
-        let Some((number, due)) = self.last_finished_order_by_client.get(&client).copied() else { return };
+        let Some((number, due)) = self.last_finished_orders.get(&client).copied() else { return };
         for step in [OrderStep::ReserveItems, OrderStep::ChargeClient, OrderStep::RecordOrder] {
-            let applied = match self.applied_items_by_client_step.get(&(client, step)) {
+            let applied = match self.applied_item_counts.get(&(client, step)) {
                 // The step already belongs to the client's next order.
                 Some((of, _)) if *of > number => continue,
                 Some((of, pieces)) if *of == number => *pieces,
                 _ => 0,
             };
-            report.report_violation_if(applied != due, Invariant::OrderIsAtomic, || {
+            report.violation_if(applied != due, Invariant::OrderIsAtomic, || {
 format!(
                     "{client}'s order {number} has finished, but its “{}” step was applied to {} instead of {due}",
                     step.action_name(false),
-                    count_with_noun(applied.into(), "item")
+                    pluralize(applied.into(), "item")
                 )
             });
         }
@@ -190,7 +182,7 @@ format!(
 
     /// Records an order's outcome, and returns true if the latency target applied to it. The target never applies to an order
     /// that needs the external partner.
-    fn record_if_latency_target_applies(
+    fn track_latency_target(
         &mut self,
         at: Time,
         latency: Span,
@@ -209,7 +201,7 @@ format!(
             let (successes, limit) = (self.latency_target_outcomes.describe_successes(), self.latency_target);
             let sentence =
                 format!("{successes} orders completed within {limit}, although there were no faults");
-            report.report_violation(Invariant::LatencyTargetMet, sentence);
+            report.violation(Invariant::LatencyTargetMet, sentence);
         }
         true
     }
@@ -217,10 +209,10 @@ format!(
     fn track_throughput(&mut self, at: Time, report: &mut MonitorReport) {
         push_bounded(&mut self.order_completion_times, at, THROUGHPUT_WINDOW_ORDERS);
         if self.order_completion_times.len() == THROUGHPUT_WINDOW_ORDERS
-            && let Some(before) = self.order_window_duration_before_join.take()
+            && let Some(before) = self.pre_join_window_span.take()
             && self.order_completion_times.front().is_some_and(|first| at.since(*first) > before)
         {
-            report.report_goal_reached(Invariant::ThroughputDropAfterJoinObserved);
+            report.goal_reached(Invariant::ScaleOutSlowdownObserved);
         }
     }
 }

@@ -5,8 +5,8 @@ use std::borrow::Cow;
 use sim::names::{DisplayNames, Name};
 
 /// Returns the display wording of a text that must stay as it is because it is hashed.
-pub(super) fn modernize_legacy_wording(text: &str) -> Cow<'_, str> {
-    DisplayNames::new(NAMES).modernize_legacy_wording(text)
+pub(super) fn reword_trace_text(text: &str) -> Cow<'_, str> {
+    DisplayNames::new(NAMES).current_wording(text)
 }
 
 pub(super) const NAMES: &[Name] = &[
@@ -17,23 +17,23 @@ pub(super) const NAMES: &[Name] = &[
     Name::setting("reads", "Read routing"),
     Name::setting("batch", "Batch size")
         .with_alias("batch_size")
-        .with_real_system_setting("HashiCorp Raft: MaxAppendEntries"),
-    Name::setting("window", "Pipeline window").with_real_system_setting("etcd/raft: MaxInflightMsgs"),
+        .with_equivalent("HashiCorp Raft: MaxAppendEntries"),
+    Name::setting("window", "Pipeline window").with_equivalent("etcd/raft: MaxInflightMsgs"),
     Name::setting("pieces", "Maximum items per order").with_alias("max_items"),
     Name::setting("step", "Processing time per step").with_alias("step_time"),
     Name::setting("message", "Processing time per message").with_alias("message_time"),
     Name::setting("query", "Processing time per read").with_alias("read_time"),
     Name::setting("beat", "Heartbeat interval")
         .with_alias("heartbeat_interval")
-        .with_real_system_setting("etcd: --heartbeat-interval"),
+        .with_equivalent("etcd: --heartbeat-interval"),
     Name::setting("resend", "Retransmission timeout").with_alias("retransmit_timeout"),
     Name::setting("deadline", "Order deadline"),
     Name::setting("partner", "External partner latency").with_alias("partner_latency"),
     Name::setting("threads", "Thread limit").with_alias("max_threads"),
-    Name::setting_choice("shape=one", "Monolith").with_alias("monolith"),
-    Name::setting_choice("shape=five", "Microservices").with_alias("microservices"),
-    Name::setting_choice("reads=leader", "Leader only"),
-    Name::setting_choice("reads=any", "Any server"),
+    Name::choice("shape=one", "Monolith").with_alias("monolith"),
+    Name::choice("shape=five", "Microservices").with_alias("microservices"),
+    Name::choice("reads=leader", "Leader only"),
+    Name::choice("reads=any", "Any server"),
     // Potholes
     Name::pothole("sync_each", "With batching", "Without batching").with_alias("no_batching"),
     Name::pothole("thread_per_peer", "Fixed number of threads", "One thread per peer"),
@@ -53,17 +53,17 @@ pub(super) const NAMES: &[Name] = &[
     Name::guarantee("growth stops nobody", "Safe scale-out", "Outage after adding a server")
         .with_alias("safe-scale-out"),
     // Coverage goals
-    Name::coverage_goal("one server more, and fewer orders", "Adding a server lowers throughput")
+    Name::goal("one server more, and fewer orders", "Adding a server lowers throughput")
         .with_alias("adding-server-lowers-throughput"),
-    Name::coverage_goal("several orders share a sync", "Several orders share an fsync")
+    Name::goal("several orders share a sync", "Several orders share an fsync")
         .with_alias("several-orders-share-fsync"),
-    Name::coverage_goal("a read waits for its server", "A read waits for a lagging server")
+    Name::goal("a read waits for its server", "A read waits for a lagging server")
         .with_alias("read-waits-for-lagging-server"),
-    Name::coverage_goal("the leader goes on from its log", "The leader recovers its log")
+    Name::goal("the leader goes on from its log", "The leader recovers its log")
         .with_alias("leader-recovers-log"),
-    Name::coverage_goal("what the leader has lost is dropped", "A follower truncates its log")
+    Name::goal("what the leader has lost is dropped", "A follower truncates its log")
         .with_alias("follower-truncates-log"),
-    Name::coverage_goal("a client gives up", "A client gives up"),
+    Name::goal("a client gives up", "A client gives up"),
     // Measures
     Name::measure("orders", "Order throughput"),
     Name::measure("reads", "Read throughput"),
@@ -128,22 +128,22 @@ pub(super) const NAMES: &[Name] = &[
     Name::timer("beat", "heartbeat").with_alias("heartbeat"),
     Name::timer("second", "metrics").with_alias("metrics"),
     Name::timer("again", "retransmission").with_alias("retransmit"),
-    Name::lab_command("buy", "Buy", "{who} orders {1} × {2} as a {3} | {who} orders {1} × {2}"),
-    Name::lab_command(
+    Name::command("buy", "Buy", "{who} orders {1} × {2} as a {3} | {who} orders {1} × {2}"),
+    Name::command(
         "look",
         "Look up an order",
         "{who} looks up {1}'s latest order | {who} looks up its latest order",
     )
     .with_alias("lookup"),
-    Name::lab_command("add", "Add a server", "{who} is added to the cluster"),
+    Name::command("add", "Add a server", "{who} is added to the cluster"),
     // Released wording that is hashed, is an ID or can be matched by goals
-    Name::reworded_text("look", "lookup"),
-    Name::reworded_text("look {}", "look up {}'s order"),
-    Name::reworded_text("buy {} {} gift", "buy {} × {} as a gift"),
-    Name::reworded_text("buy {} {}", "buy {} × {}"),
-    Name::reworded_text("busy with others", "coordination"),
-    Name::reworded_text("nine reads to a write", "90 % reads"),
+    Name::reworded("look", "lookup"),
+    Name::reworded("look {}", "look up {}'s order"),
+    Name::reworded("buy {} {} gift", "buy {} × {} as a gift"),
+    Name::reworded("buy {} {}", "buy {} × {}"),
+    Name::reworded("busy with others", "coordination"),
+    Name::reworded("nine reads to a write", "90 % reads"),
     // Legends of figures and charts.
-    Name::reworded_text("late", "late orders"),
-    Name::reworded_text("without β", "without β (Amdahl's law)"),
+    Name::reworded("late", "late orders"),
+    Name::reworded("without β", "without β (Amdahl's law)"),
 ];

@@ -6,9 +6,9 @@ use sim::ActorId;
 use std::sync::Arc;
 
 /// The number of different items that the shop sells.
-pub const ITEM_KIND_COUNT: u16 = 8;
+pub const CATALOGUE_ITEM_COUNT: u16 = 8;
 /// The item that an external partner supplies. With microservices, reserving it requires a call to that partner.
-pub const PARTNER_SUPPLIED_ITEM: ItemKey = ItemKey(ITEM_KIND_COUNT - 1);
+pub const PARTNER_SUPPLIED_ITEM: ItemKey = ItemKey(CATALOGUE_ITEM_COUNT - 1);
 
 /// An order for a quantity of one item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Display)]
@@ -51,11 +51,11 @@ impl Order {
             }
         };
         let good = parse_item_key(good)?;
-        if good.0 >= ITEM_KIND_COUNT {
+        if good.0 >= CATALOGUE_ITEM_COUNT {
             return Err(format!("the shop does not sell {good}"));
         }
         let Ok(count @ 1..=MAX_QUANTITY) = pieces.parse::<u32>() else {
-            let text = sim::client::truncate_for_error(pieces);
+            let text = sim::client::excerpt(pieces);
             return Err(format!("“{text}” is not a valid quantity. Use a number from 1 to {MAX_QUANTITY}"));
         };
         Ok(Self { good, pieces: count, gift, nth: 0 })
@@ -143,7 +143,7 @@ mod tests {
 
     #[test]
     fn orders_round_trip_through_text() {
-        for (good, gift) in [(0, false), (3, true), (ITEM_KIND_COUNT - 1, false)] {
+        for (good, gift) in [(0, false), (3, true), (CATALOGUE_ITEM_COUNT - 1, false)] {
             let order = Order { good: ItemKey(good), pieces: 12, gift, nth: 0 };
             assert_eq!(read(&order.label_without_number()), Ok(order));
         }

@@ -5,12 +5,12 @@ use super::invariants::Invariant;
 use super::order::OrderStep;
 use super::settings::Settings;
 use super::{Actor, ScalingLab};
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::protocol::Cluster;
 
 pub(super) fn find_violations(cluster: &Cluster<'_, ScalingLab>) -> Vec<(Invariant, String)> {
     let mut violations = Vec::new();
-    for (node, server) in cluster.running_actors(Actor::server) {
+    for (node, server) in cluster.running(Actor::server) {
         for client in (1..=cluster.settings.clients).map(sim::ActorId::client) {
             let books = server.shop_state();
             let Some((order, charge)) =
@@ -25,12 +25,12 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ScalingLab>) -> Vec<(Invaria
             }
         }
     }
-    violations.extend(partially_applied_order_violations(cluster));
+    violations.extend(partial_order_violations(cluster));
     violations
 }
 
 /// Finds orders that the front end considers finished but that are only partially applied on the services' disks.
-fn partially_applied_order_violations(cluster: &Cluster<'_, ScalingLab>) -> Vec<(Invariant, String)> {
+fn partial_order_violations(cluster: &Cluster<'_, ScalingLab>) -> Vec<(Invariant, String)> {
     let Some(Actor::Front(front)) = cluster.actor_state(Settings::ORDER_ENTRY_NODE) else {
         return Vec::new();
     };
@@ -42,7 +42,7 @@ fn partially_applied_order_violations(cluster: &Cluster<'_, ScalingLab>) -> Vec<
             let mark = disk.and_then(|(_, _, disk)| disk.books.progress_of(client, step));
             let applied = mark.filter(|mark| mark.number == case.number).map_or(0, |mark| mark.pieces);
             if applied != due {
-                let (step, applied) = (step.action_name(false), count_with_noun(applied.into(), "item"));
+                let (step, applied) = (step.action_name(false), pluralize(applied.into(), "item"));
                 let sentence = format!(
                     "the “{step}” step of {client}'s order was applied to {applied} instead of {due}"
                 );

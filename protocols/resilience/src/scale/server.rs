@@ -14,12 +14,12 @@ use super::shop_state::ShopState;
 use super::utilisation::UtilisationMeter;
 use super::{Context, Event, Timer};
 use serde::Serialize;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::ordered::SortedMap;
 use sim::{ActorId, RecoveryInfo, Span};
 use std::sync::Arc;
 
-pub use super::settings::MAX_ENTRIES_APPLIED_PER_BATCH;
+pub use super::settings::MAX_APPLY_BATCH;
 
 /// A server reports its state checksum every this many entries.
 const ENTRIES_PER_CHECKSUM: u64 = 16;
@@ -94,7 +94,7 @@ pub struct Server {
 impl Server {
     /// Recovers the server's state from its disk.
     pub fn start(disk: &DurableState, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
-        context.assert_or_abort_node(!recovery.corrupt, || "a record in its log is corrupt".to_owned());
+        context.assert_or_abort(!recovery.corrupt, || "a record in its log is corrupt".to_owned());
         let (me, recovered_log_length, nodes) =
             (context.me(), disk.log.last_index(), context.settings().nodes);
         let leader_state = (me == Settings::ORDER_ENTRY_NODE).then(|| {
@@ -342,7 +342,7 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
 
     /// Sends a follower its unsent entries, as far as the pipeline window allows.
     fn replicate_to(&mut self, server: ActorId, context: &mut Context<'_>) {
-        let (batch, window, resend) = context.settings().batch_size_window_and_timeout();
+        let (batch, window, resend) = context.settings().replication_params();
         let Some(leader) = &mut self.leader_state else { return };
         let (life, committed) = (leader.incarnation, self.commit_index);
         let Some(peer) = leader.followers.get_mut(&server) else { return };
@@ -354,7 +354,7 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
             context.rule("replicate", || {
                 format!(
                     "sends {server} a batch of {} from index {} ({} of {window} messages in flight)",
-                    count_with_noun(entries.len() as u64, "entry"),
+                    pluralize(entries.len() as u64, "entry"),
                     after + 1,
                     peer.appends_in_flight
                 )
@@ -451,7 +451,7 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
             others.checked_sub(1).and_then(|last| match_indices.get(last)).copied().unwrap_or(u64::MAX);
         let committed = self.journal.durable_log_length().min(copied);
         if committed > self.commit_index {
-            context.rule("commit", || format!("commits index {committed}, which is durable on its own disk and on at least {others} of its {}", count_with_noun(match_indices.len() as u64, "follower")));
+            context.rule("commit", || format!("commits index {committed}, which is durable on its own disk and on at least {others} of its {}", pluralize(match_indices.len() as u64, "follower")));
             self.commit_index = committed;
             self.schedule_work_batch(context);
         }
@@ -489,7 +489,7 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
                 if self.log.leader_incarnation_at(number) == entry.life {
                     continue;
                 }
-                if !context.assert_or_abort_node(number > self.applied_index, || {
+                if !context.assert_or_abort(number > self.applied_index, || {
                     "the leader has lost committed entries".to_owned()
                 }) {
                     return (prev_index, false);
@@ -508,7 +508,7 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
     /// disk costs no processing time.
     fn apply_committed(&mut self, context: &mut Context<'_>) {
         let twice = context.settings().runs_old_code_version(Architecture::Monolith, context.me());
-        let mut left = MAX_ENTRIES_APPLIED_PER_BATCH;
+        let mut left = MAX_APPLY_BATCH;
         while self.applied_index < self.commit_index && left > 0 {
             self.applied_index += 1;
             let Some(entry) = self.log.get(self.applied_index).copied() else { break };
@@ -532,7 +532,7 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
                         self.applied_index, id.client, order.pieces, order.good
                     )
                 });
-                if let Some((coins, owed)) = self.shop_state.charged_and_owed_if_different(id, &order) {
+                if let Some((coins, owed)) = self.shop_state.charge_mismatch(id, &order) {
                     context.report_fact(Fact::Overcharges { client: id.client, coins, owed });
                 }
                 if is_new && self.is_leader() {

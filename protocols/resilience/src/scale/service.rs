@@ -30,7 +30,7 @@ pub struct Microservice {
     journal: GroupCommitJournal,
     shop_state: ShopState,
     /// The calls that are waiting for the external partner, by client.
-    calls_awaiting_partner_by_client: SortedMap<ActorId, OrderStepRequest>,
+    calls_awaiting_partner: SortedMap<ActorId, OrderStepRequest>,
     utilisation_meter: UtilisationMeter,
 }
 
@@ -42,14 +42,14 @@ impl Microservice {
         recovery: RecoveryInfo,
         context: &mut Context<'_>,
     ) -> Self {
-        context.assert_or_abort_node(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
+        context.assert_or_abort(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
         context.report_fact(Fact::Serves { part: NodeRole::Service(step) });
         let (journal, shop_state) = (GroupCommitJournal::default(), disk.books.clone());
         Self {
             step,
             journal,
             shop_state,
-            calls_awaiting_partner_by_client: SortedMap::new(),
+            calls_awaiting_partner: SortedMap::new(),
             utilisation_meter: UtilisationMeter::start(context),
         }
     }
@@ -99,8 +99,7 @@ impl Microservice {
                 self.journal.send_when_durable(from, reply, context);
             }
             Event::Timer(Timer::Again(client)) => {
-                if let Some(request) = self.calls_awaiting_partner_by_client.remove(&ActorId::client(client))
-                {
+                if let Some(request) = self.calls_awaiting_partner.remove(&ActorId::client(client)) {
                     self.apply_step(request, context);
                 }
             }
@@ -126,7 +125,7 @@ impl Microservice {
             return self.apply_step(request, context);
         }
         if self
-            .calls_awaiting_partner_by_client
+            .calls_awaiting_partner
             .insert(order_id.client, request)
             .is_none_or(|before| before.order_id != order_id || before.item_count != item_count)
         {
@@ -181,7 +180,7 @@ impl Microservice {
                     pieces: change.mark.pieces,
                     undone: is_compensation,
                 });
-                if let Some((coins, owed)) = self.shop_state.charged_and_owed_if_different(order_id, &order) {
+                if let Some((coins, owed)) = self.shop_state.charge_mismatch(order_id, &order) {
                     context.report_fact(Fact::Overcharges { client, coins, owed });
                 }
             }

@@ -6,7 +6,7 @@ use serde::Serialize;
 use sim::{ActorId, Parameters, Span};
 
 /// The maximum number of entries that a server applies before it handles new messages.
-pub const MAX_ENTRIES_APPLIED_PER_BATCH: u64 = 8;
+pub const MAX_APPLY_BATCH: u64 = 8;
 
 /// The shop's architecture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Choice)]
@@ -169,13 +169,13 @@ impl Settings {
     }
 
     /// The replication parameters in effect: batch size, pipeline window and retransmission timeout.
-    pub fn batch_size_window_and_timeout(&self) -> (u64, u64, Span) {
+    pub fn replication_params(&self) -> (u64, u64, Span) {
         let batch = if self.potholes.sync_each { 1 } else { self.batch };
         (batch, self.window, self.resend)
     }
 
     /// The cumulative item count for the next call to a service that has handled `done` of `pieces` items.
-    pub fn cumulative_items_for_next_call(&self, handled_items: u32, total_items: u32) -> u32 {
+    pub fn next_call_item_total(&self, handled_items: u32, total_items: u32) -> u32 {
         if self.potholes.call_per_item { handled_items + 1 } else { total_items }
     }
 
@@ -221,7 +221,7 @@ impl Settings {
     /// The time within which orders must meet the latency target again after all faults heal. It covers an fsync that started on
     /// a disk slowed 100 times or work that started on a node slowed 50 times, and then the retransmission of lost messages.
     pub fn max_client_recovery_time(&self) -> Span {
-        let slow = (self.order_processing_time() * MAX_ENTRIES_APPLIED_PER_BATCH
+        let slow = (self.order_processing_time() * MAX_APPLY_BATCH
             + self.message * u64::from(self.nodes + self.spares))
             * 50;
         let undone =

@@ -137,7 +137,7 @@ impl ShopState {
     }
 
     /// Returns (amount charged, amount owed) if the two differ for this order.
-    pub fn charged_and_owed_if_different(&self, id: OrderId, order: &Order) -> Option<(u64, u64)> {
+    pub fn charge_mismatch(&self, id: OrderId, order: &Order) -> Option<(u64, u64)> {
         let mark =
             self.progress_of(id.client, OrderStep::ChargeClient).filter(|mark| mark.number == id.number)?;
         let owed = order.unit_price() * u64::from(mark.pieces);
@@ -186,8 +186,8 @@ mod tests {
         let (mut new, mut old) = (ShopState::default(), ShopState::default());
         new.apply_whole_order(ID, &ORDER, false);
         old.apply_whole_order(ID, &ORDER, true);
-        assert_eq!(new.charged_and_owed_if_different(ID, &ORDER), None);
-        assert_eq!(old.charged_and_owed_if_different(ID, &ORDER), Some((12, 6)));
+        assert_eq!(new.charge_mismatch(ID, &ORDER), None);
+        assert_eq!(old.charge_mismatch(ID, &ORDER), Some((12, 6)));
         assert_ne!(new.checksum(), old.checksum());
         assert_eq!(new.latest_order(ID.client), old.latest_order(ID.client));
     }

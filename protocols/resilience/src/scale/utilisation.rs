@@ -18,7 +18,7 @@ pub struct CpuTimeTotals {
 
 impl CpuTimeTotals {
     /// The percentages of the second spent on client work and on coordination.
-    pub fn work_and_coordination_percent(&self) -> (u64, u64) {
+    pub fn utilisation_percents(&self) -> (u64, u64) {
         (self.client_work_time.0 / 10_000_000, self.coordination_time.0 / 10_000_000)
     }
 }
@@ -65,7 +65,7 @@ impl UtilisationMeter {
 
     pub fn on_second_elapsed(&mut self, context: &mut Context<'_>) {
         self.last_second_totals = std::mem::take(&mut self.current_second_totals);
-        let (own, others) = self.last_second_totals.work_and_coordination_percent();
+        let (own, others) = self.last_second_totals.utilisation_percents();
         let CpuTimeTotals { orders, reads, .. } = self.last_second_totals;
         context.report_fact(Fact::Busy { own, others, orders, reads });
         context.set_timer(Timer::UtilisationTick, Span::secs(1));

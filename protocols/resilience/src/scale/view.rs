@@ -2,13 +2,13 @@
 //!
 //! Conditions refer to fields by ID. Every node has `orders` and `reads` (counts for the last second), and `own` and `others`
 //! (the percentages of that second spent on client work and on coordination). A server also has `log` and `committed`, and the
-//! front end has `running_and_queued_order_counts` and `line`. A client has `took` and `looked`, the latencies of its latest order and lookup in
+//! front end has `running_and_queued_counts` and `line`. A client has `last_order_latency` and `last_lookup_latency`, the latencies of its latest order and lookup in
 //! milliseconds.
 
 use super::fact::NodeRole;
 use super::front_end::FrontEnd;
 use super::log::DurableState;
-use super::names::modernize_legacy_wording;
+use super::names::reword_trace_text;
 use super::order::OrderStep;
 use super::server::Server;
 use super::{Actor, ScalingLab};
@@ -18,10 +18,20 @@ use sim::view::{Bar, Gauge};
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &DurableState, view: &mut ActorView) {
     let Some(actor) = state else { return };
     if let Actor::Client(client) = actor {
-        client.fill_view(view, |request| modernize_legacy_wording(&request.label()).into_owned());
+        client.fill_view(view, |request| reword_trace_text(&request.label()).into_owned());
         let millis = |latency: Option<Span>| latency.map(|latency| latency.0 / 1_000_000);
-        view.optional_field("took", "latest order latency (ms)", millis(client.memory.took), "bought");
-        view.optional_field("looked", "latest read latency (ms)", millis(client.memory.looked), "");
+        view.add_field_if_some(
+            "took",
+            "latest order latency (ms)",
+            millis(client.memory.last_order_latency),
+            "bought",
+        );
+        view.add_field_if_some(
+            "looked",
+            "latest read latency (ms)",
+            millis(client.memory.last_lookup_latency),
+            "",
+        );
         return;
     }
     let part = node_role(actor);
@@ -41,7 +51,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &DurableState
     .to_owned();
     if let Some(meter) = actor.utilisation_meter() {
         let done = meter.last_second_totals();
-        let (own, others) = done.work_and_coordination_percent();
+        let (own, others) = done.utilisation_percents();
         // Work that started within the second may have run past its end.
         let busy = (own + others).min(100);
         view.subline = format!("{busy} % busy in the last second");
@@ -55,7 +65,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &DurableState
         view.add_field("log", "log length", log, "");
         view.add_field("committed", "commit index", committed, "");
     }
-    if let Some((open, line)) = actor.front().map(FrontEnd::running_and_queued_order_counts) {
+    if let Some((open, line)) = actor.front().map(FrontEnd::running_and_queued_counts) {
         view.add_field("open", "orders in progress", open, "ends");
         view.add_field("line", "queued orders", line, "ends");
     }
@@ -84,11 +94,11 @@ fn short_role_title(part: NodeRole) -> &'static str {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, ScalingLab>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, ScalingLab>) -> Vec<StatePanel> {
     vec![throughput_strip(cluster), utilisation_strip(cluster)]
 }
 
-fn throughput_strip(cluster: &Cluster<'_, ScalingLab>) -> Strip {
+fn throughput_strip(cluster: &Cluster<'_, ScalingLab>) -> StatePanel {
     let actors = || cluster.actors.iter().filter_map(|(_, actor, _)| *actor);
     let first = actors()
         .next()
@@ -96,7 +106,7 @@ fn throughput_strip(cluster: &Cluster<'_, ScalingLab>) -> Strip {
         .map_or(0, |meter| meter.last_second_totals().orders);
     let reads: u32 =
         actors().filter_map(Actor::utilisation_meter).map(|meter| meter.last_second_totals().reads).sum();
-    let took = || cluster.running_actors(Actor::client).filter_map(|(_, client)| client.memory.took);
+    let took = || cluster.running(Actor::client).filter_map(|(_, client)| client.memory.last_order_latency);
     let mean = took().map(|took| took.0 as f64 / 1e6).sum::<f64>() / took().count().max(1) as f64;
     let gauges = [
         Gauge::new("orders", f64::from(first), "1/s", "orders completed in the last second"),
@@ -105,13 +115,12 @@ fn throughput_strip(cluster: &Cluster<'_, ScalingLab>) -> Strip {
     ];
     let legend =
         "Orders and reads completed in the last second, and the latency of each client's latest order.";
-    Strip::gauges("Throughput", legend, gauges)
+    StatePanel::gauges("Throughput", legend, gauges)
 }
 
-fn utilisation_strip(cluster: &Cluster<'_, ScalingLab>) -> Strip {
+fn utilisation_strip(cluster: &Cluster<'_, ScalingLab>) -> StatePanel {
     let bars = cluster.nodes_with_disks(Actor::utilisation_meter).map(|(node, meter, _)| {
-        let (own, others) =
-            meter.map_or((0, 0), |meter| meter.last_second_totals().work_and_coordination_percent());
+        let (own, others) = meter.map_or((0, 0), |meter| meter.last_second_totals().utilisation_percents());
         let name =
             format!("{node} {}", cluster.actor_state(node).and_then(node_role).map_or("", short_role_title));
         let parts = [(own as f64, Emphasis::Plain), (others as f64, Emphasis::InTransition)];
@@ -120,5 +129,5 @@ fn utilisation_strip(cluster: &Cluster<'_, ScalingLab>) -> Strip {
     });
     let legend = "The share of the last second that each node spent on orders and reads, and (coloured) on \
                   coordinating with other nodes.";
-    Strip::bars("Work", legend, "%", bars)
+    StatePanel::bars("Work", legend, "%", bars)
 }

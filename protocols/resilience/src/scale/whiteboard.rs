@@ -8,7 +8,7 @@ use super::order::{ORDER_STEPS, OrderStep};
 use super::settings::{Architecture, ReadPolicy, Settings};
 use super::{Actor, ScalingLab};
 use crate::charts::{ChartTimeWindow, CurvePoints, error_style_if};
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::prelude::drawing::*;
 
 type Cluster<'a> = sim::protocol::Cluster<'a, ScalingLab>;
@@ -56,7 +56,7 @@ fn node_label(node: ActorId, settings: &Settings) -> String {
 }
 
 fn node_heading(node: ActorId, settings: &Settings) -> DiagramItem {
-    DiagramItem::new(&node_label(node, settings), ItemStyle::Plain).select_on_click(node)
+    DiagramItem::new(&node_label(node, settings), ItemStyle::Plain).selecting(node)
 }
 
 /// Whether the servers need more threads than they may have.
@@ -67,11 +67,7 @@ fn is_over_thread_limit(settings: &Settings, members: ServerSet) -> bool {
 }
 
 /// Orders and reads per second at each size that the cluster has recently had.
-fn order_and_read_throughput_curves(
-    servers: u32,
-    recent: &ChartTimeWindow<'_>,
-    facts: &TimedFacts<'_>,
-) -> [CurvePoints; 2] {
+fn throughput_curves(servers: u32, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> [CurvePoints; 2] {
     let (mut points, mut counts) = ([Vec::new(), Vec::new()], [0.0; 2]);
     let (mut servers, mut end) = (servers, recent.trace_so_far.now());
     let mut finish = |servers: u32, length: Span, counts: [f64; 2]| {
@@ -96,7 +92,7 @@ fn order_and_read_throughput_curves(
 
 /// The most orders and reads per second that the processors and the disk of this many servers can handle.
 fn order_and_read_capacity(settings: &Settings, servers: f64) -> [f64; 2] {
-    let batch = settings.batch_size_window_and_timeout().0.min(settings.clients.max(1).into()) as f64;
+    let batch = settings.replication_params().0.min(settings.clients.max(1).into()) as f64;
     let per_order = settings.order_processing_time().seconds()
         + 2.0 * (servers - 1.0) * settings.message.seconds() / batch;
     let fsync = if settings.potholes.sync_each {
@@ -116,7 +112,7 @@ fn throughput_panel(
 ) -> Panel {
     let largest = (settings.nodes + settings.spares + 2).max(7);
     let mut chart = Chart::new("servers", "per second");
-    let measured = order_and_read_throughput_curves(members.count(), recent, facts);
+    let measured = throughput_curves(members.count(), recent, facts);
     let orders = measured[0].first().map(|point| point.1);
     let mut top: f64 = 100.0;
     for (kind, mut dots) in measured.into_iter().enumerate() {
@@ -140,7 +136,7 @@ fn throughput_panel(
         chart.labelled_x_ranges.push((left, right, DiagramItem::new("out of threads", ItemStyle::Violation)));
     }
     let mut panel = Panel::new("Throughput against servers", Diagram::Chart(chart));
-    let servers = count_with_noun(members.count().into(), "server");
+    let servers = pluralize(members.count().into(), "server");
     if let Some(orders) = orders {
         let note = match is_out {
             true => format!("Growing to {servers} cut throughput to {orders:.0} orders per second."),
@@ -162,11 +158,11 @@ fn call_chain_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>) -> Pane
             .map(|meter| u64::from(meter.last_second_totals().orders));
         let mut card = GraphCard::new(
             DiagramItem::new(&name, if rate.is_some() { ItemStyle::Plain } else { ItemStyle::Down })
-                .select_on_click(node),
+                .selecting(node),
         );
         let is_front = node == Settings::ORDER_ENTRY_NODE;
         let text = rate.map_or("down".to_owned(), |rate| {
-            format!("{}/s", count_with_noun(rate, if is_front { "order" } else { "call" }))
+            format!("{}/s", pluralize(rate, if is_front { "order" } else { "call" }))
         });
         let is_chatty = is_violated && !is_front && settings.potholes.call_per_item;
         card.lines.push(DiagramItem::new(&text, error_style_if(is_chatty, ItemStyle::Plain)));
@@ -175,7 +171,7 @@ fn call_chain_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>) -> Pane
     let mut front =
         card(Settings::ORDER_ENTRY_NODE, node_label(Settings::ORDER_ENTRY_NODE, settings)).placed_at(0, 1);
     if let Some(Actor::Front(state)) = cluster.actor_state(Settings::ORDER_ENTRY_NODE) {
-        let (open, queued) = state.running_and_queued_order_counts();
+        let (open, queued) = state.running_and_queued_counts();
         let style = error_style_if(is_violated && queued > 0, ItemStyle::Plain);
         front.lines.push(DiagramItem::new(&format!("{open} running, {queued} queued"), style));
     }
@@ -196,7 +192,7 @@ fn utilisation_panel(cluster: &Cluster<'_>, members: ServerSet) -> Panel {
         let busy = cluster
             .actor_state(node)
             .and_then(Actor::utilisation_meter)
-            .map(|meter| meter.last_second_totals().work_and_coordination_percent());
+            .map(|meter| meter.last_second_totals().utilisation_percents());
         let (own, others) = busy.unwrap_or_default();
         let value_label = match busy {
             None => DiagramItem::new("down", ItemStyle::Down),
@@ -215,7 +211,7 @@ fn utilisation_panel(cluster: &Cluster<'_>, members: ServerSet) -> Panel {
         "With one thread per peer, every server needs {needed} threads but may have only {limit}, so all reject requests."
     );
     Panel::new("CPU use in the last second", Diagram::Meters(members.iter().map(meter).collect()))
-        .with_problem(is_out.then_some(problem))
+        .with_violation_note(is_out.then_some(problem))
         .with_note("Grey: orders and reads. Coloured: coordination.", ItemStyle::Faint)
 }
 
@@ -238,7 +234,10 @@ fn overcharge_panel(settings: &Settings, members: ServerSet, facts: &TimedFacts<
     let note = format!(
         "The deployment missed {culprit}. Its old code reads the gift flag as “charge again”, and took {coins} coins instead of {owed}."
     );
-    Some(Panel::new(&format!("Bill for {client}'s gift order"), Diagram::Grid(grid)).with_problem(Some(note)))
+    Some(
+        Panel::new(&format!("Bill for {client}'s gift order"), Diagram::Grid(grid))
+            .with_violation_note(Some(note)),
+    )
 }
 
 fn latency_panel(settings: &Settings, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
@@ -282,5 +281,5 @@ fn latency_panel(settings: &Settings, recent: &ChartTimeWindow<'_>, facts: &Time
     };
     let problem = (is_slow && worst > target.seconds() * 1e3)
         .then(|| format!("Orders take up to {worst:.0} ms against a target of {}{cause}.", target.rounded()));
-    Panel::new("Order latency", Diagram::Chart(chart)).with_problem(problem)
+    Panel::new("Order latency", Diagram::Chart(chart)).with_violation_note(problem)
 }

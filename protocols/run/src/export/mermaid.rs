@@ -152,7 +152,7 @@ fn add_result_notes(source: &ExportSource<'_>, part: &ExportSelection, lines: &m
         let text = format!(
             "Note over {}: {}{how}",
             operation.client,
-            escape_mermaid_text(&operation.label_with_result())
+            escape_mermaid_text(&operation.result_label())
         );
         lines.push(DiagramLine { at, same_time_sort_key: (event, 1), text });
     }

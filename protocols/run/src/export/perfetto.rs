@@ -13,7 +13,7 @@ use super::{ExportError, ExportSelection, ExportSource, describe_event};
 use sim::ids::ActorId;
 use sim::ordered::SortedMap;
 use sim::time::Time;
-use sim::timeline_data::{ActorTimelineState, MessageOutcome, OperationOutcome};
+use sim::timeline_data::{MessageOutcome, OperationOutcome, TimelineState};
 use sim::trace::{EventKind, EventRecord};
 use std::fmt::Write as _;
 
@@ -158,15 +158,15 @@ fn write_state_slices(
                 continue;
             }
             let name = match band.state {
-                ActorTimelineState::Role(role) => to_json_string(&format!(
+                TimelineState::Role(role) => to_json_string(&format!(
                     "{}, {} {}",
                     source.trace.names().title(sim::names::NameKind::Role, role.label),
                     source.version,
                     role.version
                 )),
-                ActorTimelineState::Up => to_json_string("up"),
-                ActorTimelineState::Down => to_json_string("down"),
-                ActorTimelineState::Paused => to_json_string("paused"),
+                TimelineState::Up => to_json_string("up"),
+                TimelineState::Down => to_json_string("down"),
+                TimelineState::Paused => to_json_string("paused"),
             };
             let (ts, dur) = (format_as_micros(from.0), format_as_micros(until.0 - from.0));
             records.add_record(
@@ -299,7 +299,7 @@ fn write_operation_slices(
             OperationOutcome::Failed => "failed",
             OperationOutcome::Unknown => "unknown",
         };
-        let (name, id) = (to_json_string(&operation.label_with_result()), operation.id);
+        let (name, id) = (to_json_string(&operation.result_label()), operation.id);
         for (phase, at) in [("b", from.max(part.from)), ("e", to.min(part.to))] {
             let ts = format_as_micros(at.0);
             records.add_record(

@@ -13,7 +13,7 @@ use sim::ids::{ActorId, EventId};
 use sim::ordered::SortedMap;
 use sim::time::Time;
 use sim::timeline_data::{
-    ActorTimelineState, MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, RoleCategory,
+    MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, RoleCategory, TimelineState,
 };
 use sim::trace::EventKind;
 use std::fmt::Write as _;
@@ -262,9 +262,9 @@ impl SvgWriter<'_> {
             MessageOutcome::Delivered | MessageOutcome::ReceiverDown | MessageOutcome::QueueFull => 1.0,
             MessageOutcome::NeverSent => return None,
             MessageOutcome::InFlight => LOST_ARROW_LENGTH_FRACTION,
-            MessageOutcome::LostOnLink | MessageOutcome::Partitioned | MessageOutcome::DroppedByCommand => {
-                LOST_ARROW_LENGTH_FRACTION
-            }
+            MessageOutcome::LostOnLink
+            | MessageOutcome::LostToPartition
+            | MessageOutcome::DroppedByCommand => LOST_ARROW_LENGTH_FRACTION,
         };
         // Clip an arrow at the edge of the time range without changing its slope.
         let ended = if arrow.end == MessageOutcome::InFlight { self.selection.to } else { arrow.ended };
@@ -372,7 +372,7 @@ impl SvgWriter<'_> {
             }
             let (x1, x2) = (self.time_to_x(band.from), self.time_to_x(until));
             self.draw_state_band(y, (x1, x2), band.state, band.from >= self.selection.from);
-            let ActorTimelineState::Role(role) = band.state else { continue };
+            let TimelineState::Role(role) = band.state else { continue };
             let words = role.version.to_string();
             let wide = words.len() as f64 * CHAR_WIDTH + 4.0;
             let leads = matches!(role.rank, RoleCategory::Leader | RoleCategory::Candidate);
@@ -388,16 +388,10 @@ impl SvgWriter<'_> {
         }
     }
 
-    fn draw_state_band(
-        &mut self,
-        y: f64,
-        (x1, x2): (f64, f64),
-        state: ActorTimelineState,
-        starts_in_range: bool,
-    ) {
+    fn draw_state_band(&mut self, y: f64, (x1, x2): (f64, f64), state: TimelineState, starts_in_range: bool) {
         let (top, wide) = (y - ROLE_BAND_THICKNESS / 2.0, (x2 - x1).max(0.5));
         match state {
-            ActorTimelineState::Role(role) => {
+            TimelineState::Role(role) => {
                 let colour = hex_colour(self.role_colour(role.rank));
                 let title = escape_xml(&format!(
                     "{}, {} {}",
@@ -419,12 +413,12 @@ impl SvgWriter<'_> {
                     }
                 }
             }
-            ActorTimelineState::Up => {
+            TimelineState::Up => {
                 let colour = hex_colour(self.style.follower);
                 self.write_line(format_args!("<path stroke=\"{colour}\" d=\"M{x1:.1} {y:.1}H{x2:.1}\"/>"));
             }
             // Leave a gap, and mark the crash with a cross.
-            ActorTimelineState::Down if starts_in_range => {
+            TimelineState::Down if starts_in_range => {
                 let colour = hex_colour(self.style.down);
                 self.write_line(format_args!(
                     "<path stroke=\"{colour}\" stroke-width=\"1.6\" d=\"M{:.1} {:.1}l8 8m0 -8l-8 8\"><title>down</title></path>",
@@ -432,8 +426,8 @@ impl SvgWriter<'_> {
                     y - 4.0
                 ));
             }
-            ActorTimelineState::Down => {}
-            ActorTimelineState::Paused => {
+            TimelineState::Down => {}
+            TimelineState::Paused => {
                 let colour = hex_colour(self.style.down);
                 self.write_line(format_args!(
                     "<rect x=\"{x1:.1}\" y=\"{top:.1}\" width=\"{wide:.1}\" height=\"{ROLE_BAND_THICKNESS}\" rx=\"2\" fill=\"none\" \
@@ -524,7 +518,7 @@ impl SvgWriter<'_> {
         let title = escape_xml(&format!(
             "{} {}, {} to {until}",
             operation.client,
-            operation.label_with_result(),
+            operation.result_label(),
             operation.invoked
         ));
         let shape = if open {
@@ -549,7 +543,7 @@ impl SvgWriter<'_> {
                 y - 2.5
             ));
         }
-        let words = operation.label_with_result();
+        let words = operation.result_label();
         let wide = words.chars().count() as f64 * CHAR_WIDTH;
         let ink = if proof { self.style.broken } else { self.style.text };
         if x2 - x1 > wide + 8.0 {

@@ -11,12 +11,12 @@ const MAX_CORPUS_ENTRIES: usize = 512;
 /// A feature is rare until more than this many runs have reached it.
 const MAX_RUNS_FOR_RARE_FEATURE: u32 = 6;
 /// The number of random entries that are compared when choosing the state to continue from.
-const TOURNAMENT_SIZE: u64 = 32;
+const SELECTION_TOURNAMENT_SIZE: u64 = 32;
 /// How many of a state's rarest features are remembered.
 const MAX_RARE_FEATURES: usize = 64;
 
 #[derive(Clone, Copy, Default)]
-struct FeatureCounter {
+struct FeatureRunCounter {
     /// The number of runs that have reached the feature.
     run_count: u32,
     last_run_number: u32,
@@ -39,16 +39,16 @@ struct CorpusEntry {
 }
 
 /// States worth continuing from, and how often each feature has been seen.
-pub(super) struct Corpus {
-    feature_counters: Vec<FeatureCounter>,
+pub(super) struct ExplorationCorpus {
+    feature_counters: Vec<FeatureRunCounter>,
     run_count: u32,
     entries: Vec<CorpusEntry>,
 }
 
-impl Corpus {
+impl ExplorationCorpus {
     pub fn new() -> Self {
         Self {
-            feature_counters: vec![FeatureCounter::default(); FEATURE_COUNTER_SLOTS],
+            feature_counters: vec![FeatureRunCounter::default(); FEATURE_COUNTER_SLOTS],
             run_count: 0,
             entries: Vec::new(),
         }
@@ -108,7 +108,7 @@ impl Corpus {
     /// Picks a promising state to continue from, and returns it with the policy that led there.
     pub fn choose_origin(&mut self, draw: &mut KeyedRng) -> Option<(Arc<ExplorationStartPoint>, u64)> {
         let count = self.entries.len() as u64;
-        let sample = (0..count.min(TOURNAMENT_SIZE)).map(|_| draw.random_below(count) as usize);
+        let sample = (0..count.min(SELECTION_TOURNAMENT_SIZE)).map(|_| draw.random_below(count) as usize);
         let best = sample.max_by_key(|at| self.rarity_score(&self.entries[*at]))?;
         let entry = &mut self.entries[best];
         entry.use_count += 1;

@@ -45,13 +45,13 @@ pub struct FailureSearch {
     recorded_job_count: u64,
     out_of_order_results: SortedMap<u64, SearchJobResult>,
     simulated_event_count: u64,
-    failures: Vec<Failure>,
+    failures: Vec<FoundFailure>,
     /// The first failure, which is the answer until a shrunken one replaces it.
     first_failure: Option<(Run, FoundViolation, ShrinkStats)>,
     /// After the first failure, the search stops at this many runs or events, whichever comes first.
     post_failure_run_event_limits: Option<(u64, u64)>,
     /// Set for the built-in labs. Their [candidates](CandidateRunGenerator::candidate_run) shrink best, because they use every class of fault.
-    prefers_candidates: bool,
+    prefers_generated_runs: bool,
     /// The failures that remain to be shrunk, last first.
     failures_to_shrink: Vec<(Run, FoundViolation)>,
     current_shrinker: Option<Shrinker>,
@@ -69,11 +69,11 @@ pub struct FailureSearch {
 }
 
 /// A run that violated the guarantee.
-struct Failure {
+struct FoundFailure {
     job_number: u64,
     run: Run,
     violation: FoundViolation,
-    is_candidate: bool,
+    is_generated_run: bool,
 }
 
 /// How many failures are shrunk: those with the fewest commands, and then the earliest of the rest.
@@ -112,7 +112,7 @@ impl FailureSearch {
             failures: Vec::new(),
             first_failure: None,
             post_failure_run_event_limits: None,
-            prefers_candidates: !runs_program,
+            prefers_generated_runs: !runs_program,
             failures_to_shrink: Vec::new(),
             current_shrinker: None,
             shrinkers_without_reseeding: Vec::new(),
@@ -151,12 +151,12 @@ impl FailureSearch {
         !self.is_shrinking()
             && self
                 .post_failure_run_event_limits
-                .is_none_or(|(runs, _)| self.counted_runs() + in_progress < runs)
+                .is_none_or(|(runs, _)| self.runs_toward_limit() + in_progress < runs)
     }
 
     /// The recorded runs that count towards `post_failure_run_event_limits`.
-    fn counted_runs(&self) -> u64 {
-        if self.prefers_candidates { self.generated_run_count() } else { self.recorded_job_count }
+    fn runs_toward_limit(&self) -> u64 {
+        if self.prefers_generated_runs { self.generated_run_count() } else { self.recorded_job_count }
     }
 
     /// Whether the search has stopped trying new runs, because it is shrinking a failure or has finished.
@@ -177,26 +177,26 @@ impl FailureSearch {
         {
             let candidates_before = self.generated_run_count();
             let attempt = self.planner.record_result(result);
-            let is_candidate = self.generated_run_count() > candidates_before;
+            let is_generated_run = self.generated_run_count() > candidates_before;
             self.recorded_job_count += 1;
             self.simulated_event_count += attempt.events;
             if let Some((run, broken)) = attempt.found {
                 let made = ShrinkStats { before: run.commands.len(), after: run.commands.len(), attempts: 0 };
                 self.first_failure.get_or_insert_with(|| (run.clone(), broken.clone(), made));
                 let limit = (
-                    2 * self.counted_runs() + EXTRA_RUNS_AFTER_FAILURE,
+                    2 * self.runs_toward_limit() + EXTRA_RUNS_AFTER_FAILURE,
                     self.simulated_event_count + self.shrink_event_budget / 2,
                 );
                 self.post_failure_run_event_limits.get_or_insert(limit);
-                self.failures.push(Failure {
+                self.failures.push(FoundFailure {
                     job_number: attempt.number,
                     run,
                     violation: broken,
-                    is_candidate,
+                    is_generated_run,
                 });
             }
             if self.post_failure_run_event_limits.is_some_and(|(runs, events)| {
-                self.counted_runs() >= runs || self.simulated_event_count >= events
+                self.runs_toward_limit() >= runs || self.simulated_event_count >= events
             }) {
                 self.start_shrinking();
             }
@@ -218,8 +218,8 @@ impl FailureSearch {
             random_faults + run.commands.len()
         };
         let mut failures = std::mem::take(&mut self.failures);
-        if self.prefers_candidates && failures.iter().any(|failure| failure.is_candidate) {
-            failures.retain(|failure| failure.is_candidate);
+        if self.prefers_generated_runs && failures.iter().any(|failure| failure.is_generated_run) {
+            failures.retain(|failure| failure.is_generated_run);
         }
         sort_failures(&mut failures, &size);
         let mut others = failures.split_off(failures.len().min(SMALLEST_AND_EARLIEST_SHRINK_QUOTAS[0]));
@@ -270,7 +270,7 @@ impl FailureSearch {
     fn advance_shrinking(&mut self, max_events: u64) -> bool {
         let Some(mut shrink) = self.current_shrinker.take() else { return self.is_done() };
         let before = shrink.simulated_event_count();
-        let is_done = shrink.advance_by_events(max_events);
+        let is_done = shrink.advance_and_check_done(max_events);
         self.shrink_events_spent += shrink.simulated_event_count() - before;
         // Other seeds can be tried almost without end, and gain little.
         let is_exhausted =
@@ -368,7 +368,7 @@ fn with_fastest_settings(run: &Run) -> (Run, Vec<(&'static str, String)>) {
 }
 
 /// Sorts by size, then by the time of the violation, then by job number.
-fn sort_failures(failures: &mut [Failure], size: &dyn Fn(&Run) -> usize) {
+fn sort_failures(failures: &mut [FoundFailure], size: &dyn Fn(&Run) -> usize) {
     failures.sort_by_key(|failure| (size(&failure.run), failure.violation.at, failure.job_number));
 }
 

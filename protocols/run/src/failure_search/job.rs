@@ -102,7 +102,7 @@ impl SearchJob {
     }
 
     /// The job's position in its search, from 0.
-    pub fn number(&self) -> u64 {
+    pub fn job_number(&self) -> u64 {
         self.result.attempt.number
     }
 

@@ -231,14 +231,14 @@ impl GoalCheckedExecution {
             left = left.saturating_sub(EVENTS_PER_INVARIANT_CHECK);
             let events = self.execution.event_count().0;
             if ended {
-                self.execution.advance_verdicts(DEFAULT_CHECKER_STEP_BUDGET);
+                self.execution.advance_verdicts_and_check_done(DEFAULT_CHECKER_STEP_BUDGET);
             }
             self.violation = first_invariant_violation(&self.execution, &self.run, self.goal);
             let asks = !matches!(self.goal, SearchGoal::Invariant(_))
                 && (ended || events >= self.event_count_last_checked + EVENTS_PER_GUARANTEE_CHECK);
             if self.violation.is_none() && asks {
                 self.event_count_last_checked = events;
-                self.execution.advance_verdicts(DEFAULT_CHECKER_STEP_BUDGET / 100);
+                self.execution.advance_verdicts_and_check_done(DEFAULT_CHECKER_STEP_BUDGET / 100);
                 self.violation = first_guarantee_violation(&self.execution, self.goal);
             }
             self.is_done = ended || self.violation.is_some();

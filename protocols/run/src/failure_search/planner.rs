@@ -4,7 +4,7 @@
 //! makes the same runs on any number of threads.
 
 use super::adversary::pick_random;
-use super::corpus::Corpus;
+use super::corpus::ExplorationCorpus;
 use super::job::{ExplorationPlan, ExplorationRecord, SearchJob, SearchJobPlan, SearchJobResult};
 use super::origin::ExplorationStartPoint;
 use super::single_faults::SingleFaultCandidate;
@@ -58,7 +58,7 @@ enum SearchStrategy {
 
 pub(super) struct SearchJobPlanner {
     candidate_generator: CandidateRunGenerator,
-    corpus: Corpus,
+    corpus: ExplorationCorpus,
     /// The single faults that have not been planned yet.
     untried_single_faults: Vec<SingleFaultCandidate>,
     single_fault_coverage: SingleFaultCoverage,
@@ -83,7 +83,7 @@ impl SearchJobPlanner {
         let mut planner = Self {
             prioritised_generated_run_count: if runs_program { 100 } else { u64::MAX },
             candidate_generator,
-            corpus: Corpus::new(),
+            corpus: ExplorationCorpus::new(),
             untried_single_faults: Vec::new(),
             single_fault_coverage: SingleFaultCoverage { tried_fault_count: 0, total_fault_count: 0 },
             planned_jobs: VecDeque::new(),
@@ -98,14 +98,14 @@ impl SearchJobPlanner {
 
     /// The job with this number, if it has been planned. Earlier jobs that were never asked for are discarded.
     pub fn take_job(&mut self, number: u64) -> Option<SearchJob> {
-        while self.planned_jobs.pop_front_if(|job| job.number() < number).is_some() {}
+        while self.planned_jobs.pop_front_if(|job| job.job_number() < number).is_some() {}
         self.planned_jobs.pop_front()
     }
 
     /// Frees the keyframes, once no more jobs are needed.
     pub fn free_keyframes(&mut self) {
         (self.corpus, self.untried_single_faults, self.planned_jobs) =
-            (Corpus::new(), Vec::new(), VecDeque::new());
+            (ExplorationCorpus::new(), Vec::new(), VecDeque::new());
     }
 
     /// `None` unless the base run is short.

@@ -10,7 +10,7 @@
 //! fast. When nothing more can be removed, other seeds are tried, because another seed may reach directly a state that needed
 //! a long prelude.
 //!
-//! Each attempt is one run, and [`Shrinker::run_attempts`] makes a given number of attempts.
+//! Each attempt is one run, and [`Shrinker::attempt_and_check_done`] makes a given number of attempts.
 
 use super::{FoundViolation, GoalCheckedExecution, moment_before_event};
 use crate::guarantee_status::ViolationCause;
@@ -96,7 +96,7 @@ const MAX_SHRINK_ROUNDS: u32 = 12;
 const CANDIDATE_FIRST_COMMAND_TIMES: [Time; 3] =
     [Time::millis(200), Time::millis(1_000), Time::millis(3_000)];
 /// The number of other seeds to try per removed chunk: normally, and for a short run with few commands.
-const SEEDS_PER_CHUNK_NORMAL_SHORT: [u64; 2] = [16, 64];
+const RESEEDS_PER_CHUNK: [u64; 2] = [16, 64];
 /// Removing pairs, and trying the larger number of seeds, require at most this many commands.
 const MAX_COMMANDS_FOR_COSTLY_STAGES: usize = 16;
 /// A run with at most this many events counts as short.
@@ -183,16 +183,16 @@ impl Shrinker {
     }
 
     /// Makes up to `attempts` attempts. Returns true when shrinking is finished.
-    pub fn run_attempts(&mut self, attempts: u64) -> bool {
+    pub fn attempt_and_check_done(&mut self, attempts: u64) -> bool {
         let until = self.attempt_count + attempts;
         while !self.is_done() && self.attempt_count < until {
-            self.advance_by_events(u64::MAX);
+            self.advance_and_check_done(u64::MAX);
         }
         self.is_done()
     }
 
     /// Simulates about `events` events, completing at most one attempt. Returns true when shrinking is finished.
-    pub fn advance_by_events(&mut self, events: u64) -> bool {
+    pub fn advance_and_check_done(&mut self, events: u64) -> bool {
         let trying = match self.current_attempt.take() {
             Some(trying) => Some(trying),
             None => self.candidate_run().filter(|run| self.is_distinct_valid_candidate(run)).map(|run| {
@@ -256,12 +256,12 @@ impl Shrinker {
     /// Returns the current stage's candidate run, if the stage applies.
     fn candidate_run(&self) -> Option<Run> {
         match self.stage {
-            ShrinkStage::ExpandChaosToCommands => chaos_as_commands(&self.smallest_run),
+            ShrinkStage::ExpandChaosToCommands => chaos_to_commands(&self.smallest_run),
             ShrinkStage::TruncateAfterViolation => {
                 Some(truncate_after_violation(&self.smallest_run, &self.violation))
             }
             ShrinkStage::ExpandLossyLink(command_index) => {
-                link_loss_as_drops(&self.smallest_run, command_index)
+                replace_loss_with_drops(&self.smallest_run, command_index)
             }
             ShrinkStage::ExpandBackgroundRequests => requests_as_commands(&self.smallest_run),
             ShrinkStage::ResolveRoleSelectors => resolve_role_selectors(&self.smallest_run),
@@ -416,7 +416,7 @@ impl Shrinker {
                 if self.attempt_count >= MAX_SHRINK_ATTEMPTS {
                     return ShrinkStage::Done;
                 }
-                let reseeds = SEEDS_PER_CHUNK_NORMAL_SHORT[usize::from(
+                let reseeds = RESEEDS_PER_CHUNK[usize::from(
                     commands <= MAX_COMMANDS_FOR_COSTLY_STAGES
                         && self.smallest_run_event_count <= MAX_SHORT_RUN_EVENTS,
                 )];
@@ -452,7 +452,7 @@ impl Shrinker {
 }
 
 /// Replaces a run's chaos with the equivalent explicit commands.
-fn chaos_as_commands(run: &Run) -> Option<Run> {
+fn chaos_to_commands(run: &Run) -> Option<Run> {
     if run.chaos == ChaosLevel::None {
         return None;
     }
@@ -499,7 +499,7 @@ fn execute_with_trace(run: &Run) -> RunExecution {
 }
 
 /// Replaces a link's random loss with a `drop next 1` just before each message that was lost.
-fn link_loss_as_drops(run: &Run, command_index: usize) -> Option<Run> {
+fn replace_loss_with_drops(run: &Run, command_index: usize) -> Option<Run> {
     let timed = run.commands.get(command_index)?;
     let Command::Link { links, quality: Some(quality), span } = &timed.command else { return None };
     if quality.loss.unwrap_or(0) == 0 {

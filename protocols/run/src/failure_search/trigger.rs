@@ -5,7 +5,7 @@ use sim::ids::ActorId;
 use sim::ordered::SortedMap;
 use sim::random::mix_word;
 use sim::time::{Span, Time};
-use sim::timeline_data::ActorTimelineState;
+use sim::timeline_data::TimelineState;
 
 /// An activity that repeats sooner than this, such as a heartbeat, is routine.
 const ROUTINE_ACTIVITY_MAX_INTERVAL: Span = Span::millis(250);
@@ -87,7 +87,7 @@ impl TriggerWatcher {
         if let Some(node) = node {
             let band =
                 trace.story.lanes.iter().find(|lane| lane.actor == node).and_then(|lane| lane.bands.last());
-            if let Some(ActorTimelineState::Role(role)) =
+            if let Some(TimelineState::Role(role)) =
                 band.filter(|band| Some(band.event) == event).map(|band| band.state)
             {
                 add(TriggerActivity::ChangesRole, role.label, node, None);

@@ -1,6 +1,6 @@
 //! Statistics of empirical distributions: quantiles, means, CDFs and histograms.
 
-use sim::figure::SummaryStatistic;
+use sim::figure::Statistic;
 
 /// An empirical distribution with one sample per run. A run without a value ranks above all values.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -96,16 +96,16 @@ impl EmpiricalDistribution {
 }
 
 /// Computes a summary statistic. Returns `None` if `values` is empty or the result depends on a non-finite value.
-pub fn summarize(values: &[f64], summary: SummaryStatistic) -> Option<f64> {
+pub fn summarize(values: &[f64], summary: Statistic) -> Option<f64> {
     match summary {
         // Sum in the given order, so that the floating-point result does not depend on which thread produced each
         // value.
-        SummaryStatistic::Mean => {
+        Statistic::Mean => {
             let finite: Vec<f64> = values.iter().copied().filter(|value| value.is_finite()).collect();
             (finite.len() == values.len() && !finite.is_empty())
                 .then(|| finite.iter().sum::<f64>() / finite.len() as f64)
         }
-        SummaryStatistic::Percentile(of) => {
+        Statistic::Percentile(of) => {
             EmpiricalDistribution::new(values.to_vec()).quantile(f64::from(of) / 10_000.0)
         }
     }

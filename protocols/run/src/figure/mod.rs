@@ -17,7 +17,7 @@ use crate::run::{DEFAULT_MAX_EVENTS, MAX_RUN_LENGTH, Run, SEED_UPPER_BOUND};
 use crate::text_format::{self, ParseRunErrorKind};
 use distribution::EmpiricalDistribution;
 use sim::command::TimedCommand;
-use sim::figure::{CurveSetup, Figure, FigureComputationMethod, SummaryStatistic};
+use sim::figure::{CurveScenario, Figure, FigureMethod, Statistic};
 use sim::lab::{Lab, Running, StopReason};
 use sim::parameter::ParameterKind;
 use sim::random::{KeyedRng, RandomPurpose};
@@ -76,7 +76,7 @@ enum FigurePlanKind {
         templates: Vec<Vec<RunTemplate>>,
         swept_values: Vec<SweptAxisValueAndLabel>,
         x_unit: &'static str,
-        summaries: Vec<SummaryStatistic>,
+        summaries: Vec<Statistic>,
     },
     DirectComputation {
         compute_points: fn(u32) -> Vec<(usize, f64, f64)>,
@@ -125,9 +125,9 @@ impl FigurePlan {
         runs: Option<u64>,
     ) -> Result<Self, FigurePlanError> {
         let named =
-            |settings: &[CurveSetup]| settings.iter().map(|setting| setting.name.to_owned()).collect();
+            |settings: &[CurveScenario]| settings.iter().map(|setting| setting.name.to_owned()).collect();
         match figure.ours {
-            FigureComputationMethod::Distribution { measure, settings, seeds, length } => {
+            FigureMethod::Distribution { measure, settings, seeds, length } => {
                 let templates = settings.iter().map(|setting| build_run_template(lab, setting, length, None));
                 let templates = templates.collect::<Result<_, _>>()?;
                 Self::from_templates(
@@ -138,19 +138,11 @@ impl FigurePlan {
                     runs.unwrap_or(seeds),
                 )
             }
-            FigureComputationMethod::Along {
-                parameter,
-                values,
-                measure,
-                summary,
-                settings,
-                seeds,
-                length,
-            } => {
+            FigureMethod::Along { parameter, values, measure, summary, settings, seeds, length } => {
                 let (at, x_unit) = axis_positions_and_unit(values);
                 let written = values.iter().map(|value| (*value).to_owned());
                 let swept_values: Vec<SweptAxisValueAndLabel> = at.into_iter().zip(written).collect();
-                let of = |setting: &CurveSetup| {
+                let of = |setting: &CurveScenario| {
                     let assigned = swept_values.iter().map(|(_, value)| format!("{parameter}={value}"));
                     assigned
                         .map(|set| build_run_template(lab, setting, length, Some(&set)))
@@ -165,7 +157,7 @@ impl FigurePlan {
                 };
                 Self::from_templates(lab, named(settings), measure, kind, runs.unwrap_or(seeds))
             }
-            FigureComputationMethod::Computed { names, parts, part: compute_points } => Ok(Self {
+            FigureMethod::Computed { names, parts, part: compute_points } => Ok(Self {
                 curve_names: names.iter().map(|name| (*name).to_owned()).collect(),
                 kind: FigurePlanKind::DirectComputation { compute_points },
                 measure_index: 0,
@@ -195,7 +187,7 @@ impl FigurePlan {
         measure: &str,
         parameter: &str,
         values: &[String],
-        summaries: &[SummaryStatistic],
+        summaries: &[Statistic],
         seeds: u64,
     ) -> Result<Self, FigurePlanError> {
         if values.len() < 2 || values.len() > MAX_SWEPT_VALUES {
@@ -288,7 +280,7 @@ impl FigurePlan {
         let template = match &self.kind {
             FigurePlanKind::DirectComputation { compute_points } => {
                 return FigureTask {
-                    work: FigureTaskWork::Computation(
+                    work: FigureTaskWork::DirectComputation(
                         *compute_points,
                         u32::try_from(piece).unwrap_or(u32::MAX),
                     ),
@@ -313,7 +305,7 @@ fn invalid_setting_error(input: &str, cause: ParseRunErrorKind) -> FigurePlanErr
 /// Builds the run template for one setting of a figure, with the optional extra assignment `extra_assignment`.
 fn build_run_template(
     lab: &'static dyn Lab,
-    figure_setting: &CurveSetup,
+    figure_setting: &CurveScenario,
     length: Span,
     extra_assignment: Option<&str>,
 ) -> Result<RunTemplate, FigurePlanError> {
@@ -395,12 +387,12 @@ pub fn axis_positions_and_unit(values: &[&str]) -> (Vec<f64>, &'static str) {
 }
 
 /// The label of a summary statistic, such as `mean`, `median` or `p99`.
-pub fn summary_label(summary: SummaryStatistic) -> String {
+pub fn summary_label(summary: Statistic) -> String {
     match summary {
-        SummaryStatistic::Mean => "mean".to_owned(),
-        SummaryStatistic::Percentile(5_000) => "median".to_owned(),
-        SummaryStatistic::Percentile(of) if of.is_multiple_of(100) => format!("p{}", of / 100),
-        SummaryStatistic::Percentile(of) => format!("p{}", f64::from(of) / 100.0),
+        Statistic::Mean => "mean".to_owned(),
+        Statistic::Percentile(5_000) => "median".to_owned(),
+        Statistic::Percentile(of) if of.is_multiple_of(100) => format!("p{}", of / 100),
+        Statistic::Percentile(of) => format!("p{}", f64::from(of) / 100.0),
     }
 }
 
@@ -461,7 +453,7 @@ impl MeasurementRun {
 
 enum FigureTaskWork {
     Simulation(Box<MeasurementRun>),
-    Computation(fn(u32) -> Vec<(usize, f64, f64)>, u32),
+    DirectComputation(fn(u32) -> Vec<(usize, f64, f64)>, u32),
 }
 
 /// One piece of a plan, being computed.
@@ -482,7 +474,7 @@ impl FigureTask {
     /// Works for at most `max_events` events. Returns the result if the piece has finished, and the number of events used.
     pub fn advance(&mut self, max_events: u64) -> (Option<FigureTaskResult>, u64) {
         match &mut self.work {
-            FigureTaskWork::Computation(part, number) => {
+            FigureTaskWork::DirectComputation(part, number) => {
                 (Some(FigureTaskResult::Points(part(*number))), EVENT_EQUIVALENTS_PER_COMPUTATION)
             }
             FigureTaskWork::Simulation(metric_run) => {
@@ -690,7 +682,7 @@ mod tests {
         let curves = slices.curves();
         let spread = curves[0].spread.as_ref().unwrap();
         assert_eq!(spread.run_count(), 9);
-        let alone = crate::sweep::run_with_seed(&run, 0).measures;
+        let alone = crate::sweep::execute_with_seed(&run, 0).measures;
         let at = run.lab().measures().iter().position(|measure| measure.id == "answered").unwrap();
         assert!(spread.values().contains(&alone[at]), "the first seed is among them");
     }
@@ -698,7 +690,7 @@ mod tests {
     #[test]
     fn a_parameter_varies_along_the_axis() {
         let values: Vec<String> = ["100ms", "300ms", "900ms"].map(str::to_owned).to_vec();
-        let summaries = [SummaryStatistic::Percentile(5_000), SummaryStatistic::Mean];
+        let summaries = [Statistic::Percentile(5_000), Statistic::Mean];
         let plan =
             FigurePlan::for_parameter_sweep(&raft(), "answered", "think", &values, &summaries, 3).unwrap();
         assert_eq!(plan.task_count(), 9, "both curves are of the same runs");
@@ -719,14 +711,7 @@ mod tests {
         assert!(FigurePlan::for_distribution(&raft(), "answered", MAX_RUNS_PER_FIGURE + 1).is_err());
         let along = |parameter: &str, values: &[&str]| {
             let values: Vec<String> = values.iter().map(|value| (*value).to_owned()).collect();
-            FigurePlan::for_parameter_sweep(
-                &raft(),
-                "answered",
-                parameter,
-                &values,
-                &[SummaryStatistic::Mean],
-                2,
-            )
+            FigurePlan::for_parameter_sweep(&raft(), "answered", parameter, &values, &[Statistic::Mean], 2)
         };
         assert!(along("nodes", &["3"]).is_err() && along("nodes", &["3"; MAX_SWEPT_VALUES + 1]).is_err());
         let no = along("nodes", &["3", "99"]).err().map(told).unwrap();
@@ -735,14 +720,14 @@ mod tests {
         let wrong: [&'static [&'static str]; 4] =
             [&["2s..x crash n1"], &["2s..3s fly"], &["x crash n1"], &["1s crash n99"]];
         for at in wrong {
-            let asked = CurveSetup { name: "", set: &[], at };
+            let asked = CurveScenario { name: "", set: &[], at };
             assert!(build_run_template(raft().lab(), &asked, Span::secs(5), None).is_err(), "{at:?}");
         }
     }
 
     #[test]
     fn the_seed_picks_a_time_within_the_range() {
-        let asked = CurveSetup { name: "", set: &[], at: &["3s heal", "1s..2s crash n1"] };
+        let asked = CurveScenario { name: "", set: &[], at: &["3s heal", "1s..2s crash n1"] };
         let template = build_run_template(raft().lab(), &asked, Span::secs(5), None).unwrap();
         let at = |seed| template.with_seed(seed).commands[0].at.at;
         let times: Vec<Time> = (0..100).map(at).collect();

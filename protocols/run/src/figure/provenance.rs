@@ -63,11 +63,7 @@ pub fn provenance_notes(lab: &dyn Lab, figure: &Figure) -> Vec<String> {
         let scope = if groups.len() > 1 {
             format!(
                 " for “{}”",
-                names
-                    .iter()
-                    .map(|name| lab.names().modernize_legacy_wording(name))
-                    .collect::<Vec<_>>()
-                    .join("”, “")
+                names.iter().map(|name| lab.names().current_wording(name)).collect::<Vec<_>>().join("”, “")
             )
         } else {
             String::new()

@@ -13,7 +13,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::inflate::TINFLStatus;
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress, inflate_flags};
 
-use crate::link::{LinkError, MAX_LINK_CHARS, decode_run_text};
+use crate::link::{DecodeLinkError, MAX_LINK_CHARS, decode_run_text};
 use crate::text_format::MAX_TEXT_BYTES;
 
 /// The link options that take no value, such as `&embed`.
@@ -59,7 +59,7 @@ pub enum ExtractLinkError {
     MultipleLinks(usize),
     /// The only link in the text does not unpack.
     #[error(transparent)]
-    Damaged(LinkError),
+    Damaged(DecodeLinkError),
 }
 
 /// Returns the link in `text` as Potholes wrote it, starting with `#`.
@@ -93,7 +93,8 @@ pub fn extract_link(text: &str) -> Result<String, ExtractLinkError> {
         | (
             [
                 FoundLink {
-                    kind: LinkKind::HomeworkAssignmentOrLesson | LinkKind::DamagedHomeworkAssignment,
+                    kind:
+                        PastedLinkKind::HomeworkAssignmentOrLesson | PastedLinkKind::DamagedHomeworkAssignment,
                     ..
                 },
                 ..,
@@ -101,7 +102,7 @@ pub fn extract_link(text: &str) -> Result<String, ExtractLinkError> {
             Some(damage),
         ) => Err(ExtractLinkError::Damaged(damage)),
         ([], None) => Err(ExtractLinkError::NoLinkFound),
-        ([link], _) | ([link @ FoundLink { kind: LinkKind::DamagedHomeworkAssignment, .. }, ..], _) => {
+        ([link], _) | ([link @ FoundLink { kind: PastedLinkKind::DamagedHomeworkAssignment, .. }, ..], _) => {
             Ok(format!("#{}", link.run_and_options.join("&")))
         }
         (several, _) => Err(ExtractLinkError::MultipleLinks(several.len())),
@@ -110,7 +111,7 @@ pub fn extract_link(text: &str) -> Result<String, ExtractLinkError> {
 
 /// The kind of content in a link, from least to most preferred when a text has several links.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-enum LinkKind {
+enum PastedLinkKind {
     DamagedHomeworkAssignment,
     #[default]
     HomeworkAssignmentOrLesson,
@@ -121,7 +122,7 @@ enum LinkKind {
 
 #[derive(Default)]
 struct FoundLink {
-    kind: LinkKind,
+    kind: PastedLinkKind,
     /// The run or, without one, the assignment or lesson. Links with the same subject are copies of each other.
     deduplication_key: Option<String>,
     /// The run and the options, in their order.
@@ -132,7 +133,7 @@ struct FoundLink {
 
 struct LinkScanner {
     found_links: Vec<FoundLink>,
-    first_decode_error: Option<LinkError>,
+    first_decode_error: Option<DecodeLinkError>,
     remaining_char_budget: usize,
 }
 
@@ -192,7 +193,9 @@ impl LinkScanner {
             rest = match self.parse_link_part(next, is_whole_input, &mut link) {
                 Some(rest) => rest,
                 // A damaged run after an option must not leave a link that opens without it.
-                None if link.kind <= LinkKind::HomeworkAssignmentOrLesson && next.starts_with(['1', '2']) => {
+                None if link.kind <= PastedLinkKind::HomeworkAssignmentOrLesson
+                    && next.starts_with(['1', '2']) =>
+                {
                     self.record_decode_error(next);
                     return None;
                 }
@@ -210,12 +213,12 @@ impl LinkScanner {
         is_whole_input: bool,
         link: &mut FoundLink,
     ) -> Option<&'t str> {
-        if link.kind <= LinkKind::HomeworkAssignmentOrLesson
+        if link.kind <= PastedLinkKind::HomeworkAssignmentOrLesson
             && let Some((word, run, rest)) = self.parse_encoded_run(text)
             && run.contains("potholes")
         {
             let is_whole = word.starts_with('2') || crate::text_format::has_shown_moment_line(&run);
-            link.kind = if is_whole { LinkKind::Run } else { LinkKind::TruncatedRun };
+            link.kind = if is_whole { PastedLinkKind::Run } else { PastedLinkKind::TruncatedRun };
             link.deduplication_key = Some(word.clone());
             link.run_and_options.push(word);
             link.undamaged_part_count += 1;
@@ -238,9 +241,9 @@ impl LinkScanner {
         if matches!(name, "assignment=" | "lesson=") && link.deduplication_key.is_none() {
             link.deduplication_key = Some(part.clone());
             link.kind = if intact {
-                LinkKind::HomeworkAssignmentOrLesson
+                PastedLinkKind::HomeworkAssignmentOrLesson
             } else {
-                LinkKind::DamagedHomeworkAssignment
+                PastedLinkKind::DamagedHomeworkAssignment
             };
         }
         link.run_and_options.push(part);

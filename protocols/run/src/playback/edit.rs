@@ -21,7 +21,7 @@ const MAX_UNDO_STEPS: usize = 200;
 
 /// The reason why a command or parameter change was rejected.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
-pub enum EditError {
+pub enum RunEditError {
     /// The command is not valid in this lab or state.
     #[error(transparent)]
     Command(#[from] CommandError),
@@ -49,7 +49,7 @@ pub struct IssuedCommand {
 
 /// One alternative version of a run, with the playback position at which the user last left it.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Branch {
+pub struct TimelineBranch {
     /// The display name.
     pub name: String,
     /// The run as it was when the user left the branch. For the current branch, use [`Playback::run`].
@@ -66,7 +66,7 @@ pub struct Branch {
     id: u64,
 }
 
-impl Branch {
+impl TimelineBranch {
     pub(super) fn initial(run: Run) -> Self {
         let (shown, reached) = (RunPosition::START, RunPosition::START);
         Self { name: "first".to_owned(), run, shown, reached, left: None, named: false, id: 0 }
@@ -80,7 +80,7 @@ pub(super) struct UndoEntry {
     branch_and_run_before: (u64, Run),
     branch_and_run_after: (u64, Run),
     /// The branch that the edit created, in its initial state.
-    created_branch: Option<Branch>,
+    created_branch: Option<TimelineBranch>,
     /// The ID of the branch that preserves the edited run while the edit is undone.
     redo_branch_id: Option<u64>,
 }
@@ -101,16 +101,16 @@ impl Playback {
     ///
     /// # Errors
     /// Fails if the command is invalid, or if the run has reached its command or size limit.
-    pub fn issue_command(&mut self, mut command: Command) -> Result<IssuedCommand, EditError> {
+    pub fn issue_command(&mut self, mut command: Command) -> Result<IssuedCommand, RunEditError> {
         self.lab().names().resolve_aliases(&mut command);
         self.finish_seek_if_shown_stale();
         self.validate_command(&command)?;
         if self.run.commands.len() >= MAX_COMMANDS {
-            return Err(EditError::TooManyCommands);
+            return Err(RunEditError::TooManyCommands);
         }
         let text = self.lab().names().format_with_aliases(&command);
         if !self.run.fits_size_limit(command.to_string().len()) {
-            return Err(EditError::RunTooLong);
+            return Err(RunEditError::RunTooLong);
         }
         let at = self.next_command_moment();
         let later = self.enabled_commands.iter().any(|timed| timed.at > self.shown_moment);
@@ -186,7 +186,7 @@ impl Playback {
     ///
     /// # Errors
     /// Fails if the parameter is unknown or the value is invalid.
-    pub fn set_parameter(&mut self, assignment: &str) -> Result<IssuedCommand, EditError> {
+    pub fn set_parameter(&mut self, assignment: &str) -> Result<IssuedCommand, RunEditError> {
         self.finish_seek_if_shown_stale();
         let mut parameters = self.parameters().clone();
         parameters.assign(assignment)?;
@@ -206,7 +206,7 @@ impl Playback {
 
     /// Replaces the program that the nodes run, restarting the run on a new branch. `None` selects the lab's default
     /// program.
-    pub fn set_code(&mut self, code: Option<ProgramSource>) {
+    pub fn set_program(&mut self, code: Option<ProgramSource>) {
         let mut run = self.run.clone();
         run.parameters.set_code(code);
         // The program determines which services exist, and a saved run may only name actors that exist.
@@ -289,7 +289,7 @@ impl Playback {
 
     /// Changes the length of the run. With chaos enabled, this restarts the run on a new branch. Otherwise past events
     /// are unaffected.
-    pub fn set_end(&mut self, end: Time) {
+    pub fn set_end_time(&mut self, end: Time) {
         let mut run = self.run.clone();
         run.end = end.clamp(Time(1), crate::run::MAX_RUN_LENGTH);
         if run.chaos == sim::chaos::ChaosLevel::None {
@@ -413,7 +413,7 @@ impl Playback {
         self.copy_latest_world_to_shown();
         self.is_shown_state_stale = true;
         self.keyframes.retain_before(first);
-        let (bound, mut frontier) = self.keyframes.fork_latest_keyframe();
+        let (bound, mut frontier) = self.keyframes.clone_latest_keyframe();
         frontier.set_commands(Arc::clone(&self.enabled_commands));
         self.latest_world = frontier;
         let Some(bound) = bound else {
@@ -505,7 +505,7 @@ impl Playback {
     // --- branches ---
 
     /// All branches, including the current one.
-    pub fn branches(&self) -> &[Branch] {
+    pub fn branches(&self) -> &[TimelineBranch] {
         &self.branches
     }
 
@@ -564,7 +564,7 @@ impl Playback {
                 .max()
                 .unwrap_or(0),
         );
-        self.branches.push(Branch {
+        self.branches.push(TimelineBranch {
             name: name.to_owned(),
             run: self.run.clone(),
             shown: self.shown_moment,
@@ -581,7 +581,7 @@ impl Playback {
             Some(at) => self.current_branch_index = at,
             None => {
                 // The branch was evicted, so recreate it from the current run.
-                let mut branch = Branch::initial(self.run.clone());
+                let mut branch = TimelineBranch::initial(self.run.clone());
                 branch.id = id;
                 branch.name = "earlier".to_owned();
                 self.branches.push(branch);
@@ -598,7 +598,7 @@ impl Playback {
         }
         self.save_branch_position();
         self.current_branch_index = branch_index;
-        let Branch { run, shown, reached, .. } = self.branches[branch_index].clone();
+        let TimelineBranch { run, shown, reached, .. } = self.branches[branch_index].clone();
         self.switch_to_run(run);
         self.resimulation_target = reached;
         self.seek(shown);

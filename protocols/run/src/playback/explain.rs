@@ -1,7 +1,7 @@
 //! Explains the displayed moment: the actors' roles, the lab's diagram, and the rules that fired.
 
 use sim::ids::EventId;
-use sim::roster::ActorRoster;
+use sim::roster::Roster;
 use sim::rules::RuleFiring;
 use sim::time::RunPosition;
 use sim::timeline_data::MessageArrow;
@@ -13,7 +13,7 @@ use crate::explanation::ExplanationStep;
 
 impl Playback {
     /// Each actor's function in the lab, such as broker or consumer.
-    pub fn actor_roles(&self) -> &ActorRoster {
+    pub fn actor_roles(&self) -> &Roster {
         self.shown_moment_cache.actor_roles.get_or_init(|| self.lab().cast(self.parameters()))
     }
 

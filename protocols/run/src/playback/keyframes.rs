@@ -117,7 +117,7 @@ impl Keyframes {
     }
 
     /// Returns the moment of the latest keyframe (`None` for the initial state) and a copy of its state.
-    pub fn fork_latest_keyframe(&self) -> (Option<RunPosition>, Box<dyn Running>) {
+    pub fn clone_latest_keyframe(&self) -> (Option<RunPosition>, Box<dyn Running>) {
         (self.last().taken_at, self.last().world.fork())
     }
 

@@ -23,7 +23,7 @@ mod lesson_support;
 mod seek;
 
 pub use crate::run::DEFAULT_MAX_EVENTS;
-pub use edit::{Branch, EditError, IssuedCommand};
+pub use edit::{IssuedCommand, RunEditError, TimelineBranch};
 pub use keyframes::{DEFAULT_MEMORY_BUDGET_BYTES, EVENTS_PER_KEYFRAME};
 pub use seek::{PlaybackProgress, SignificantEvent};
 
@@ -43,7 +43,7 @@ use sim::ids::{ActorId, EventId, OperationId};
 use sim::lab::{Invariant, InvariantMode, InvariantStatus, Lab, MeasureSpec, Running};
 use sim::parameter::Parameters;
 use sim::protocol::DecisionNote;
-use sim::roster::ActorRoster;
+use sim::roster::Roster;
 use sim::time::{RunPosition, Time};
 use sim::timeline_data::TimelineData;
 use sim::trace::{EventKind, Trace, TraceRecorder};
@@ -87,7 +87,7 @@ pub struct Playback {
     checker: LiveChecker,
     shown_moment_cache: ShownMomentCache,
     counterfactual_searches: CounterfactualSearches,
-    branches: Vec<Branch>,
+    branches: Vec<TimelineBranch>,
     current_branch_index: usize,
     undo_stack: Vec<UndoEntry>,
     redo_stack: Vec<UndoEntry>,
@@ -102,7 +102,7 @@ pub struct Playback {
 #[derive(Default)]
 struct ShownMomentCache {
     view: OnceCell<ClusterView>,
-    actor_roles: OnceCell<ActorRoster>,
+    actor_roles: OnceCell<Roster>,
     whiteboard: OnceCell<Option<Whiteboard>>,
     verdict: OnceCell<LiveVerdict>,
     guarantee_statuses: OnceCell<Vec<GuaranteeStatus>>,
@@ -141,7 +141,7 @@ impl Playback {
         let enabled_commands: Arc<[TimedCommand]> = enabled_commands(&run.commands).into();
         let start = run.lab().start(run.kernel_setup());
         let checker = LiveChecker::new(run.lab(), &run.parameters);
-        let branch = Branch::initial(run.clone());
+        let branch = TimelineBranch::initial(run.clone());
         let mut playback = Self {
             enabled_commands,
             latest_world: start.fork(),

@@ -56,7 +56,7 @@ impl Playback {
         let mut budget = max_events;
         if self.latest_simulated_moment < self.resimulation_target && self.stop_reason.is_none() {
             let to = self.clamp_to_end(self.resimulation_target);
-            self.preserve_shown_state();
+            self.detach_shown_state();
             if !self.simulate_latest_world_towards(to, &mut budget) {
                 return self.progress_towards(to);
             }
@@ -128,7 +128,7 @@ impl Playback {
         self.seek_target = Some(to);
         if to >= self.latest_simulated_moment && self.unfinished_replay.is_none() {
             if keep_shown_state {
-                self.preserve_shown_state();
+                self.detach_shown_state();
             }
             if !self.simulate_latest_world_towards(to, budget) {
                 return false;
@@ -177,7 +177,7 @@ impl Playback {
     }
 
     /// Copies the state shown if it is the frontier, so that the frontier can move without affecting it.
-    fn preserve_shown_state(&mut self) {
+    fn detach_shown_state(&mut self) {
         if self.shown_state.is_none() {
             self.shown_state = Some(self.latest_world.fork());
         }
@@ -226,7 +226,7 @@ impl Playback {
     pub(super) fn simulate_latest_world_slice(&mut self, to: RunPosition, events: u64) -> bool {
         let stop = self.latest_world.advance(to, events, &mut TraceRecorder::for_trace(&mut self.trace));
         let done = match stop {
-            StopReason::ReachedTarget | StopReason::NoMoreEvents => {
+            StopReason::ReachedTargetTime | StopReason::NoMoreEvents => {
                 self.latest_simulated_moment = to;
                 true
             }
@@ -309,12 +309,12 @@ impl Playback {
 
     /// Moves to just after the next event. Returns false if there is none.
     pub fn step(&mut self) -> bool {
-        let stepped = self.step_without_checking();
+        let stepped = self.step_without_checkers();
         self.checker.feed_new_history_steps(&self.trace);
         stepped
     }
 
-    fn step_without_checking(&mut self) -> bool {
+    fn step_without_checkers(&mut self) -> bool {
         self.finish_seek_if_shown_stale();
         let events = self.shown_event_count().0;
         if events < self.latest_world.events().0 {
@@ -415,7 +415,7 @@ impl Playback {
         self.jump_to(self.latest_simulated_moment);
         let mut from = self.shown_event_count();
         for _ in 0..MAX_SIGNIFICANT_SEARCH_EVENTS {
-            if !self.step_without_checking() {
+            if !self.step_without_checkers() {
                 break;
             }
             if let Some((_, what)) = self.first_significant_event(from) {

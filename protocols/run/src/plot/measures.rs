@@ -76,7 +76,7 @@ impl MeasureSampler {
             match stop {
                 StopReason::EventLimit if events_left > 0 => continue,
                 StopReason::EventLimit | StopReason::Stuck(_) => self.is_simulation_stuck = true,
-                StopReason::ReachedTarget | StopReason::NoMoreEvents => {
+                StopReason::ReachedTargetTime | StopReason::NoMoreEvents => {
                     for (series, value) in self.series.iter_mut().zip(run.lab().measure(&self.trace, at)) {
                         series.push(at.seconds(), value);
                     }

@@ -1,6 +1,6 @@
 //! Time series of one run: request rates, latency percentiles, numbers in facts, and cumulative metrics.
 //!
-//! A [`Plot`] defines a set of curves. [`PlotData`] follows a [`Playback`] and holds their points. Points are appended as
+//! A [`Plot`] defines a set of curves. [`PlotDataCache`] follows a [`Playback`] and holds their points. Points are appended as
 //! the trace grows and never recomputed, so the cost per frame depends on the new events rather than the length of the
 //! run.
 //!
@@ -107,8 +107,7 @@ impl Plot {
 
     /// Converts a plot that a lab defines.
     fn from_lab_plot(names: DisplayNames, plot: &figure::Plot) -> Self {
-        let titles: Vec<_> =
-            plot.lines.iter().map(|line| names.modernize_legacy_wording(line.name)).collect();
+        let titles: Vec<_> = plot.lines.iter().map(|line| names.current_wording(line.name)).collect();
         let lines: Vec<(&str, PlottedQuantity)> =
             titles.iter().zip(plot.lines).map(|(title, line)| (&**title, line.quantity)).collect();
         Self::new(plot.id, plot.title, plot.unit, plot.doc, &lines)
@@ -216,14 +215,14 @@ fn numeric_fact_fields(trace: &Trace) -> SortedSet<(&'static str, u8)> {
 
 /// The points of the selected plots, updated incrementally as a run grows. See the module documentation.
 #[derive(Default)]
-pub struct PlotData {
+pub struct PlotDataCache {
     /// The run and the moment up to which the points have been computed.
     computed_run_and_position: Option<(Run, RunPosition)>,
     series_builders: Vec<QuantitySeriesBuilder>,
     measure_sampler: Option<MeasureSampler>,
 }
 
-impl PlotData {
+impl PlotDataCache {
     /// Updates the `selected_plots` plots with the new events of the run. Metrics use a second simulation, which advances by at
     /// most about `max_events` events. Returns true if work remains.
     pub fn update_and_check_work_remains(

@@ -6,7 +6,7 @@ use sim::figure::PlottedQuantity;
 use sim::ids::ActorId;
 use sim::ordered::SortedMap;
 use sim::time::{Span, Time};
-use sim::timeline_data::{ActorTimelineState, OperationOutcome, Value};
+use sim::timeline_data::{OperationOutcome, TimelineState, Value};
 use sim::trace::{HistoryStep, Trace};
 
 /// A quantity and the state of its time series.
@@ -22,7 +22,7 @@ enum SeriesAccumulator {
     Latency(LatencySeries),
     Fact(FactSeries),
     /// Role versions, with the number of each node's bands processed so far.
-    RoleVersions(FactSeries, SortedMap<ActorId, usize>),
+    TermsByNode(FactSeries, SortedMap<ActorId, usize>),
 }
 
 impl QuantitySeriesBuilder {
@@ -36,7 +36,7 @@ impl QuantitySeriesBuilder {
                 SeriesAccumulator::Fact(FactSeries::new(name, field_index, with_sum))
             }
             PlottedQuantity::RoleTermOrView => {
-                SeriesAccumulator::RoleVersions(FactSeries::new("", 0, false), SortedMap::new())
+                SeriesAccumulator::TermsByNode(FactSeries::new("", 0, false), SortedMap::new())
             }
         };
         Self { quantity, processed_record_count: 0, accumulator }
@@ -82,11 +82,11 @@ impl QuantitySeriesBuilder {
                 *processed_record_count = (*processed_record_count).max(trace.facts.len());
                 facts.processed_until_seconds = facts.processed_until_seconds.max(up_to.seconds());
             }
-            SeriesAccumulator::RoleVersions(facts, processed_record_count) => {
+            SeriesAccumulator::TermsByNode(facts, processed_record_count) => {
                 for lane in &trace.story.lanes {
                     let processed_record_count = processed_record_count.entry(lane.actor).or_default();
                     for band in lane.bands.iter().skip(*processed_record_count) {
-                        if let ActorTimelineState::Role(role) = band.state {
+                        if let TimelineState::Role(role) = band.state {
                             facts.add_sample(lane.actor, band.from, role.version as f64);
                         }
                     }
@@ -102,7 +102,7 @@ impl QuantitySeriesBuilder {
         match &self.accumulator {
             SeriesAccumulator::Rate(rate) => vec![line(&rate.series, rate.provisional_point())],
             SeriesAccumulator::Latency(latency) => vec![line(&latency.series, latency.provisional_point())],
-            SeriesAccumulator::Fact(facts) | SeriesAccumulator::RoleVersions(facts, _) => {
+            SeriesAccumulator::Fact(facts) | SeriesAccumulator::TermsByNode(facts, _) => {
                 facts.plot_lines(name)
             }
         }

@@ -14,7 +14,7 @@ fn at(millis: u64) -> RunPosition {
 }
 
 /// Formats the points of every curve of the `wanted` plots, for comparison.
-fn format_curves(plots: &PlotData, wanted: &[Plot]) -> String {
+fn format_curves(plots: &PlotDataCache, wanted: &[Plot]) -> String {
     let mut text = String::new();
     for line in wanted.iter().flat_map(|plot| plots.lines(plot)) {
         text.push_str(&format!(
@@ -40,7 +40,7 @@ fn wanted(playback: &Playback) -> Vec<Plot> {
 
 /// Computes and formats all curves from scratch in one step.
 fn from_scratch(playback: &Playback) -> String {
-    let (mut plots, wanted) = (PlotData::default(), wanted(playback));
+    let (mut plots, wanted) = (PlotDataCache::default(), wanted(playback));
     assert!(!plots.update_and_check_work_remains(playback, &wanted, u64::MAX));
     format_curves(&plots, &wanted)
 }
@@ -58,7 +58,7 @@ fn window_lengths_are_round_numbers() {
 #[test]
 fn incremental_curves_match_curves_from_scratch() {
     let mut playback = playback(3, ChaosLevel::Medium);
-    let (mut plots, wanted) = (PlotData::default(), wanted(&playback));
+    let (mut plots, wanted) = (PlotDataCache::default(), wanted(&playback));
     for step in 0..400 {
         playback.jump_to(at(step * 37));
         plots.update_and_check_work_remains(&playback, &wanted, 500);
@@ -71,8 +71,8 @@ fn incremental_curves_match_curves_from_scratch() {
 #[test]
 fn curves_follow_branching_and_undo() {
     let mut playback = playback(3, ChaosLevel::None);
-    let (mut plots, wanted) = (PlotData::default(), wanted(&playback));
-    let keep_up = |plots: &mut PlotData, playback: &Playback| {
+    let (mut plots, wanted) = (PlotDataCache::default(), wanted(&playback));
+    let keep_up = |plots: &mut PlotDataCache, playback: &Playback| {
         while plots.update_and_check_work_remains(playback, &wanted, 9_000) {}
     };
     playback.jump_to(at(9_000));
@@ -100,7 +100,7 @@ fn curves_follow_branching_and_undo() {
 fn rates_count_what_happened_in_the_window() {
     let mut playback = playback(1, ChaosLevel::None);
     playback.jump_to(at(12_345));
-    let (mut plots, wanted) = (PlotData::default(), default_plots(playback.lab()));
+    let (mut plots, wanted) = (PlotDataCache::default(), default_plots(playback.lab()));
     plots.update_and_check_work_remains(&playback, &wanted, 0);
     let plot = wanted.iter().find(|plot| plot.id == "operations").unwrap();
     let lines = plots.lines(plot);
@@ -120,7 +120,7 @@ fn rates_count_what_happened_in_the_window() {
 fn percentiles_cover_the_trailing_window() {
     let mut playback = playback(5, ChaosLevel::Low);
     playback.jump_to(at(20_000));
-    let (mut plots, wanted) = (PlotData::default(), default_plots(playback.lab()));
+    let (mut plots, wanted) = (PlotDataCache::default(), default_plots(playback.lab()));
     plots.update_and_check_work_remains(&playback, &wanted, 0);
     let plot = wanted.iter().find(|plot| plot.id == "latency").unwrap();
     let lines = plots.lines(plot);
@@ -156,7 +156,7 @@ fn percentiles_cover_the_trailing_window() {
 fn facts_are_plotted_per_actor_or_summed() {
     let mut playback = playback(1, ChaosLevel::None);
     playback.jump_to(at(8_000));
-    let (mut plots, wanted) = (PlotData::default(), wanted(&playback));
+    let (mut plots, wanted) = (PlotDataCache::default(), wanted(&playback));
     plots.update_and_check_work_remains(&playback, &wanted, 0);
     let each = plots.lines(&Plot::for_fact_field("committed", 0));
     assert_eq!(
@@ -175,7 +175,7 @@ fn a_metric_covers_the_run_up_to_each_point() {
     playback.jump_to(at(15_100));
     let lab = playback.lab();
     let plot = Plot::for_measure(lab, 0).unwrap();
-    let mut plots = PlotData::default();
+    let mut plots = PlotDataCache::default();
     let mut slices = 0;
     while plots.update_and_check_work_remains(&playback, std::slice::from_ref(&plot), 300) {
         slices += 1;
@@ -220,7 +220,7 @@ fn a_fact_that_reports_only_changes_starts_at_its_initial_value() {
     let text = "potholes 1\nlab log 2\nset partitions=2\nseed 1\nchaos none\nfor 2s\nat 1s crash n3\n";
     let mut playback = Playback::new(Run::parse(text, catalog::LABS).unwrap().run);
     playback.jump_to(at(2_000));
-    let (mut plots, wanted) = (PlotData::default(), default_plots(playback.lab()));
+    let (mut plots, wanted) = (PlotDataCache::default(), default_plots(playback.lab()));
     plots.update_and_check_work_remains(&playback, &wanted[..1], u64::MAX);
     let in_sync: Vec<f64> = plots.lines(&wanted[0])[0].series.points().iter().map(|point| point.1).collect();
     assert_eq!(in_sync, [3.0, 2.0]);

@@ -180,7 +180,7 @@ fn conclusions_need_enough_samples() {
     assert_eq!(told(40, &|_| Some(1)), PointOfNoReturn::AtViolation);
     let gradual = |step: u64| Some(4 + 34 * step / (steps - 1).max(1));
     if steps > 8 {
-        assert_eq!(told(40, &gradual), PointOfNoReturn::Gradual);
+        assert_eq!(told(40, &gradual), PointOfNoReturn::GradualRise);
     }
     assert!(matches!(told(40, &|step| Some(if step < 2 { 4 } else { 38 })), PointOfNoReturn::At(_)));
 }

@@ -6,8 +6,7 @@
 
 use serde::Serialize;
 use sim::lab::{
-    FaultClass, GuaranteeClaim, Invariant, InvariantMode, LabCommandSpec, LabDescription, MeasureSpec,
-    Pothole,
+    CommandSpec, FaultClass, GuaranteeClaim, Invariant, InvariantMode, LabDescription, MeasureSpec, Pothole,
 };
 use sim::network::{LatencyModel, LinkProfile, Network};
 use sim::parameter::{Parameter, Parameters};
@@ -157,13 +156,13 @@ impl Monitor<Notebook> for Watch {
             (MonitorEvent::Started, Some(Actor::Keeper { value, .. })) => {
                 self.starts += 1;
                 if self.starts > 1 {
-                    report.report_goal_reached(1);
+                    report.goal_reached(1);
                 }
                 // The value on disk must be the last acknowledged value or a later one.
                 if let Some((last, earlier)) = self.acknowledged.split_last()
                     && (*value == 0 || (earlier.contains(value) && value != last))
                 {
-                    report.report_violation(0, format!("{actor} said ok to {last} and starts with {value}"));
+                    report.violation(0, format!("{actor} said ok to {last} and starts with {value}"));
                 }
             }
             _ => {}
@@ -246,8 +245,8 @@ impl Protocol for Notebook {
             Invariant { name: "the keeper starts again", mode: InvariantMode::Sometimes, doc: "" },
         ]
     }
-    fn verbs() -> &'static [LabCommandSpec] {
-        &[LabCommandSpec { name: "put", usage: "put CLIENT VALUE", doc: "Writes.", client: true }]
+    fn verbs() -> &'static [CommandSpec] {
+        &[CommandSpec { name: "put", usage: "put CLIENT VALUE", doc: "Writes.", client: true }]
     }
     fn measures() -> &'static [MeasureSpec] {
         &[
@@ -341,7 +340,7 @@ impl Protocol for Notebook {
                 ask(actor, Some(value), context);
             }
             Event::DiskFailed { .. } => {
-                context.assert_or_abort_node(false, || "no disk".to_owned());
+                context.assert_or_abort(false, || "no disk".to_owned());
             }
         }
     }

@@ -56,13 +56,7 @@ impl Requests for StatelessClient {
             Message::Here { number } => {
                 let Some(pending) = client.take_request_if_current(number, context) else { return };
                 context.report_fact(Fact::Answered { node: from });
-                client.record_response_and_finish_request(
-                    pending.id,
-                    OperationOutcome::Ok,
-                    None,
-                    from,
-                    context,
-                );
+                client.complete_request(pending.id, OperationOutcome::Ok, None, from, context);
             }
             Message::OutOfService { number } if client.open_request_if_current(number, context).is_some() => {
                 context.report_fact(Fact::TurnedAway { node: from });

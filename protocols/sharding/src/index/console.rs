@@ -22,7 +22,7 @@ pub struct OperatorConsole {
     /// The index servers that are queued for a restart.
     restart_queue: VecDeque<ActorId>,
     /// The last restart command, which may not be durable yet.
-    last_restart_command: Option<RestartCommand>,
+    last_command: Option<RestartCommand>,
     unsynced_writes: UnsyncedWrites,
     /// Whether the last command has completed and its target is serving again.
     is_last_restart_done: bool,
@@ -33,11 +33,11 @@ pub struct OperatorConsole {
 impl OperatorConsole {
     /// Recovers the last restart command, if any, and treats it as incomplete until its target reports otherwise.
     pub fn start(durable: &DurableRestartState, context: &mut Context<'_>) -> Self {
-        context.report_fact(Fact::Watches { unsure: durable.ordered.is_some() });
+        context.report_fact(Fact::Watches { unsure: durable.last_command.is_some() });
         context.set_timer(Timer::StatusTick, STATUS_REPORT_INTERVAL);
         Self {
-            last_restart_command: durable.ordered,
-            is_last_restart_done: durable.ordered.is_none(),
+            last_command: durable.last_command,
+            is_last_restart_done: durable.last_command.is_none(),
             ..Self::default()
         }
     }
@@ -48,13 +48,13 @@ impl OperatorConsole {
 
     /// The index server that is being restarted, if any.
     pub fn restarting_server(&self) -> Option<ActorId> {
-        self.last_restart_command.filter(|_| !self.is_last_restart_done).map(|command| command.to)
+        self.last_command.filter(|_| !self.is_last_restart_done).map(|command| command.target_server)
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message: Message::Report { serving, order } } => {
-                self.on_status_report(from, serving, order, context);
+                self.on_status(from, serving, order, context);
             }
             Event::Timer(_) => self.on_status_timer(context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
@@ -95,17 +95,13 @@ impl OperatorConsole {
     }
 
     /// Handles an index server's status report.
-    fn on_status_report(
-        &mut self,
-        from: ActorId,
-        is_serving: bool,
-        command_number: u64,
-        context: &mut Context<'_>,
-    ) {
-        match self.last_restart_command {
+    fn on_status(&mut self, from: ActorId, is_serving: bool, command_number: u64, context: &mut Context<'_>) {
+        match self.last_command {
             // The report predates the restart command.
-            Some(command) if command.to == from && command_number < command.order => return,
-            Some(command) if command.to == from && is_serving => self.is_last_restart_done = true,
+            Some(command) if command.target_server == from && command_number < command.command_number => {
+                return;
+            }
+            Some(command) if command.target_server == from && is_serving => self.is_last_restart_done = true,
             _ => {}
         }
         if is_serving {
@@ -118,7 +114,7 @@ impl OperatorConsole {
 
     /// Resends the last restart command if it has not completed, and tries to start the next restart.
     fn on_status_timer(&mut self, context: &mut Context<'_>) {
-        if let Some(command) = self.last_restart_command.filter(|_| !self.is_last_restart_done) {
+        if let Some(command) = self.last_command.filter(|_| !self.is_last_restart_done) {
             self.send_restart_command(command, context);
         }
         self.try_next_restart(context);
@@ -152,22 +148,24 @@ impl OperatorConsole {
         self.issue_restart(next, context);
     }
 
-    fn issue_restart(&mut self, to: ActorId, context: &mut Context<'_>) {
-        let command =
-            RestartCommand { order: self.last_restart_command.map_or(0, |command| command.order) + 1, to };
-        self.last_restart_command = Some(command);
+    fn issue_restart(&mut self, target_server: ActorId, context: &mut Context<'_>) {
+        let command = RestartCommand {
+            command_number: self.last_command.map_or(0, |command| command.command_number) + 1,
+            target_server,
+        };
+        self.last_command = Some(command);
         self.is_last_restart_done = false;
         // Only reports received after this command count.
         self.last_serving_report_at.clear();
         self.unsynced_writes.write_and_sync(command, context);
-        context.report_fact(Fact::Orders { node: to, order: command.order });
+        context.report_fact(Fact::Orders { node: target_server, order: command.command_number });
         self.send_restart_command(command, context);
     }
 
     fn send_restart_command(&self, command: RestartCommand, context: &mut Context<'_>) {
-        self.unsynced_writes.send_when_durable(
-            command.to,
-            Message::Restart { order: command.order },
+        self.unsynced_writes.send_after_sync(
+            command.target_server,
+            Message::Restart { order: command.command_number },
             context,
         );
     }

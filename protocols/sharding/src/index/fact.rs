@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::timeline_data::{Role, RoleCategory};
 
 pub(super) const CONSOLE_ROLE: Role = Role::new(RoleCategory::Learner, "console", 0);
@@ -18,7 +18,7 @@ pub enum Fact {
     #[values()]
     #[role(CONSOLE_ROLE)]
     Watches { unsure: bool },
-    #[says("operator console {me} delays the restart of index server {node} ({} queued)", count_with_noun(*waiting, "restart"))]
+    #[says("operator console {me} delays the restart of index server {node} ({} queued)", pluralize(*waiting, "restart"))]
     #[matters]
     Waits { node: ActorId, waiting: u64 },
     #[says("operator console {me} tells index server {node} to restart")]
@@ -33,7 +33,7 @@ pub enum Fact {
     #[role(INDEX_SERVER_ROLE)]
     #[named("serves")]
     IndexLoaded,
-    #[says("index server {me} has {} in its queue", count_with_noun(*length, "lookup"))]
+    #[says("index server {me} has {} in its queue", pluralize(*length, "lookup"))]
     Queue { length: u64 },
     #[says("index server {me} drops a lookup from storage server {node} because its queue is full")]
     #[matters]
@@ -80,7 +80,7 @@ pub enum Fact {
 fn timeout_count_suffix(timeout_count: u64) -> String {
     match timeout_count {
         0 => String::new(),
-        _ => format!(" after {}", count_with_noun(timeout_count, "timeout")),
+        _ => format!(" after {}", pluralize(timeout_count, "timeout")),
     }
 }
 

@@ -18,7 +18,7 @@ pub enum Invariant {
     DelayedRestartObserved,
     /// The operator console restarts and finds its last restart command on its disk.
     #[sometimes("an order survives a crash", when = Fact::Watches { unsure: true })]
-    RestartCommandRecoveryObserved,
+    RestartRecoveryObserved,
     /// A storage server has no valid lease and stops serving clients.
     #[sometimes("a storage server is out of service")]
     StorageOutageObserved,

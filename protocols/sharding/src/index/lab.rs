@@ -23,9 +23,9 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request("get", "get c1", "The client sends a request to a random storage server."),
-    LabCommandSpec::operator_command(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request("get", "get c1", "The client sends a request to a random storage server."),
+    CommandSpec::operator(
         "refresh",
         "planned-restart n2",
         "The operator console restarts the given index server. Use n1, the console itself, to restart \
@@ -34,12 +34,12 @@ pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
 ];
 
 /// Clients call storage servers, which call the index servers, which the console restarts.
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (index, storage) = (node_ids(2, settings.index), node_ids(2 + settings.index, settings.storage));
-    ActorRoster::default()
-        .with_actor_kind("operator console", ActorIcon::Controller, &[Settings::CONSOLE_NODE])
-        .with_actor_kind("index server", ActorIcon::Index, &index)
-        .with_actor_kind("storage server", ActorIcon::Database, &storage)
+    Roster::default()
+        .with_kind("operator console", ActorIcon::Controller, &[Settings::CONSOLE_NODE])
+        .with_kind("index server", ActorIcon::Index, &index)
+        .with_kind("storage server", ActorIcon::Database, &storage)
         .with_group("metadata service", &index)
         .with_connections(&client_ids(settings.clients), &storage)
         .with_connections(&storage, &index)
@@ -72,11 +72,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(always(Invariant::ServesOnlyWithValidLease));
     }
     if settings.can_guarantee_progress() {
-        claims.push(GuaranteeClaim::progress_after_healing(
-            settings.max_client_recovery_time(),
-            false,
-            faults,
-        ));
+        claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, faults));
     }
     claims
 }

@@ -7,7 +7,7 @@ use sim::kit::{ResponseStats, percent};
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::of_successes(trace, end);
+    let answers = ResponseStats::from_successes(trace, end);
     let late = count_facts!(trace, Fact::Late { .. });
     let leased = count_facts!(trace, Fact::Leased { .. });
     // A response is useful if it renews a lease or, with `on_path`, lets a client be served.

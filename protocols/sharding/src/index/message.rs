@@ -45,8 +45,8 @@ pub enum Message {
 /// A restart command: its sequence number and its target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct RestartCommand {
-    pub order: u64,
-    pub to: ActorId,
+    pub command_number: u64,
+    pub target_server: ActorId,
 }
 
 /// A node's durable state: the last restart command that the console issued or that an index server accepted. The index itself
@@ -54,5 +54,5 @@ pub struct RestartCommand {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct DurableRestartState {
     /// `None` until the first restart command.
-    pub ordered: Option<RestartCommand>,
+    pub last_command: Option<RestartCommand>,
 }

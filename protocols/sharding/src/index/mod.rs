@@ -110,7 +110,7 @@ impl Protocol for MetadataOutageLab {
     }
 
     fn apply_write(durable: &mut DurableRestartState, write: &RestartCommand) {
-        durable.ordered = Some(*write);
+        durable.last_command = Some(*write);
     }
 
     fn start(durable: &DurableRestartState, recovery: RecoveryInfo, context: &mut Context<'_>) -> Actor {
@@ -128,7 +128,7 @@ impl Protocol for MetadataOutageLab {
 
     fn handle(actor: &mut Actor, event: Event, context: &mut Context<'_>) {
         if let Event::DiskFailed { .. } = event {
-            context.assert_or_abort_node(false, || {
+            context.assert_or_abort(false, || {
                 "the disk failed, so the last restart command may not be durable".to_owned()
             });
         } else {

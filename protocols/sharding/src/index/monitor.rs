@@ -47,13 +47,13 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
             Fact::Loads { ordered } => {
                 self.restarting_index_servers.retain(|restarting| *restarting != actor);
                 if *ordered {
-                    report.report_goal_reached(Invariant::PlannedRestartObserved);
+                    report.goal_reached(Invariant::PlannedRestartObserved);
                     if let Some(other) = self.restarting_index_servers.first() {
                         let sentence = format!(
                             "index server {actor} began a planned restart while index server {other} \
                              was still restarting"
                         );
-                        report.report_violation(Invariant::OneRestartAtATime, sentence);
+                        report.violation(Invariant::OneRestartAtATime, sentence);
                     }
                     self.restarting_index_servers.push(actor);
                 }
@@ -61,13 +61,13 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
             Fact::IndexLoaded => self.restarting_index_servers.retain(|restarting| *restarting != actor),
             Fact::InService => self.storage_servers_in_service.push(actor),
             Fact::Leased { back: true, .. } => {
-                report.report_goal_reached(Invariant::StorageRecoveryObserved);
+                report.goal_reached(Invariant::StorageRecoveryObserved);
                 self.storage_servers_in_service.push(actor);
             }
             Fact::OutOfService => {
-                report.report_goal_reached(Invariant::StorageOutageObserved);
+                report.goal_reached(Invariant::StorageOutageObserved);
                 self.storage_servers_in_service.retain(|serving| *serving != actor);
-                report.report_goal_reached_if(
+                report.goal_reached_if(
                     self.storage_servers_in_service.is_empty(),
                     Invariant::TotalStorageOutageObserved,
                 );
@@ -86,7 +86,7 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
 impl Monitor {
     /// Tracks leases and checks that a storage server serves only under a valid one. A lease runs from when its lookup was sent.
     fn check_lease(&mut self, actor: ActorId, fact: &Fact, report: &mut MonitorReport) {
-        let (Some(duration), now) = (self.lease_duration, report.actor_clock()) else { return };
+        let (Some(duration), now) = (self.lease_duration, report.actor_monotonic_time()) else { return };
         let lease = self.leases.entry(actor).or_default();
         match fact {
             Fact::InService => lease.expires_at = now + duration,
@@ -100,7 +100,7 @@ impl Monitor {
                     "storage server {actor} served client {client} although its lease had expired \
                          {over} earlier"
                 );
-                report.report_violation(Invariant::ServesOnlyWithValidLease, sentence);
+                report.violation(Invariant::ServesOnlyWithValidLease, sentence);
             }
             _ => {}
         }
@@ -109,13 +109,13 @@ impl Monitor {
 
 /// Returns the violations that are visible in the nodes' current states.
 pub(super) fn find_violations(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<(Invariant, String)> {
-    let servers = cluster.running_actors(Actor::index);
+    let servers = cluster.running(Actor::index);
     let restarting = servers.filter(|(_, server)| server.is_in_planned_restart()).map(|(id, _)| id);
     let restarting: Vec<ActorId> = restarting.collect();
     if restarting.len() <= 1 {
         return Vec::new();
     }
-    let servers = sim::kit::join_with_and(&restarting);
+    let servers = sim::kit::join_and(&restarting);
     vec![(
         Invariant::OneRestartAtATime,
         format!("index servers {servers} are in planned restarts at the same time"),

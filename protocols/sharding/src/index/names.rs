@@ -8,13 +8,13 @@ pub(super) const NAMES: &[Name] = &[
     Name::setting("load", "Index load time").with_alias("load_time"),
     Name::setting("cost", "Lookup processing time").with_alias("lookup_time"),
     Name::setting("queue", "Queue limit").with_alias("queue_limit"),
-    Name::switch_setting("shed", "Load shedding", "Without load shedding", "With load shedding")
+    Name::switch("shed", "Load shedding", "Without load shedding", "With load shedding")
         .with_alias("load_shedding"),
-    Name::switch_setting("on_path", "Index on the request path", "With leases", "With a lookup per request"),
+    Name::switch("on_path", "Index on the request path", "With leases", "With a lookup per request"),
     Name::setting("lease", "Lease duration"),
     Name::setting("timeout", "Lookup timeout"),
     Name::setting("backoff", "Maximum backoff"),
-    Name::switch_setting("requests", "Background load", "Without background load", "With background load"),
+    Name::switch("requests", "Background load", "Without background load", "With background load"),
     Name::pothole("all_at_once", "Rolling restart", "Restarting all at once")
         .with_alias("restart_all_at_once"),
     Name::pothole("no_backoff", "With backoff", "Without backoff"),
@@ -31,19 +31,17 @@ pub(super) const NAMES: &[Name] = &[
         "Request served with an expired lease",
     )
     .with_alias("valid-lease"),
-    Name::coverage_goal("an index server restarts by order", "A planned restart begins")
-        .with_alias("planned-restart"),
-    Name::coverage_goal("an order waits", "A planned restart is delayed").with_alias("restart-delayed"),
-    Name::coverage_goal("an order survives a crash", "A restart command survives a crash")
+    Name::goal("an index server restarts by order", "A planned restart begins").with_alias("planned-restart"),
+    Name::goal("an order waits", "A planned restart is delayed").with_alias("restart-delayed"),
+    Name::goal("an order survives a crash", "A restart command survives a crash")
         .with_alias("console-recovery"),
-    Name::coverage_goal("a storage server is out of service", "A storage server goes out of service"),
-    Name::coverage_goal("a storage server is back", "A storage server returns to service")
+    Name::goal("a storage server is out of service", "A storage server goes out of service"),
+    Name::goal("a storage server is back", "A storage server returns to service")
         .with_alias("back-in-service"),
-    Name::coverage_goal("nobody is in service", "No storage server is in service").with_alias("total-outage"),
-    Name::coverage_goal("an answer comes too late", "A lookup response arrives too late")
-        .with_alias("late-response"),
-    Name::coverage_goal("a line is full", "An index server's queue is full").with_alias("queue-full"),
-    Name::coverage_goal("a client fails", "A client request fails").with_alias("request-failed"),
+    Name::goal("nobody is in service", "No storage server is in service").with_alias("total-outage"),
+    Name::goal("an answer comes too late", "A lookup response arrives too late").with_alias("late-response"),
+    Name::goal("a line is full", "An index server's queue is full").with_alias("queue-full"),
+    Name::goal("a client fails", "A client request fails").with_alias("request-failed"),
     Name::measure("availability", "Availability"),
     Name::measure("outage", "Longest outage"),
     Name::measure("questions", "Lookup rate").with_alias("lookups"),
@@ -92,8 +90,8 @@ pub(super) const NAMES: &[Name] = &[
     Name::timer("ask", "lease-renewal").with_alias("renew"),
     Name::timer("patience", "lookup-timeout").with_alias("lookup-timeout"),
     Name::timer("expire", "lease-expiry"),
-    Name::lab_command("get", "Send a request", "{who} sends a request"),
-    Name::lab_command("refresh", "Planned restart", "an operator requests a planned restart of {who}")
+    Name::command("get", "Send a request", "{who} sends a request"),
+    Name::command("refresh", "Planned restart", "an operator requests a planned restart of {who}")
         .with_alias("planned-restart"),
-    Name::reworded_text("nobody", "none"),
+    Name::reworded("nobody", "none"),
 ];

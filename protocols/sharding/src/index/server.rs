@@ -18,7 +18,7 @@ use std::collections::VecDeque;
 /// A queued lookup.
 #[derive(Clone, Copy, Debug, Serialize)]
 struct QueuedLookup {
-    from: ActorId,
+    requester: ActorId,
     lookup_id: u64,
     /// The arrival time, on this server's clock.
     arrived_at: Time,
@@ -31,9 +31,9 @@ pub struct IndexServer {
     /// Whether the latest reload was a planned restart, as opposed to crash recovery.
     is_reload_planned: bool,
     /// The number of the last restart command executed.
-    last_restart_command_number: u64,
+    last_command_number: u64,
     /// A restart command that is waiting for its fsync.
-    pending_sync_and_command_number: Option<(SyncId, u64)>,
+    pending_restart_sync: Option<(SyncId, u64)>,
     /// The queue of lookups. The first is being processed.
     lookup_queue: VecDeque<QueuedLookup>,
 }
@@ -42,10 +42,10 @@ impl IndexServer {
     /// Starts the server. The index is already loaded at the start of a run, and must be reloaded after a crash.
     pub fn start(durable: &DurableRestartState, incarnation: u32, context: &mut Context<'_>) -> Self {
         context.set_timer(Timer::StatusTick, STATUS_REPORT_INTERVAL);
-        let command_number = durable.ordered.map_or(0, |ordered| ordered.order);
+        let command_number = durable.last_command.map_or(0, |ordered| ordered.command_number);
         let mut server = Self {
             is_index_loaded: incarnation == 0,
-            last_restart_command_number: command_number,
+            last_command_number: command_number,
             ..Self::default()
         };
         if server.is_index_loaded {
@@ -108,25 +108,23 @@ impl IndexServer {
 
     /// Persists a new restart command, and ignores duplicates.
     fn on_restart_command(&mut self, command_number: u64, context: &mut Context<'_>) {
-        let last = self
-            .pending_sync_and_command_number
-            .map_or(self.last_restart_command_number, |(_, command_number)| command_number);
+        let last =
+            self.pending_restart_sync.map_or(self.last_command_number, |(_, command_number)| command_number);
         if command_number <= last {
             return context
                 .rule("restart", || format!("ignores a duplicate of restart command {command_number}"));
         }
-        context.write(RestartCommand { order: command_number, to: context.me() });
-        self.pending_sync_and_command_number = Some((context.sync(), command_number));
+        context.write(RestartCommand { command_number, target_server: context.me() });
+        self.pending_restart_sync = Some((context.sync(), command_number));
     }
 
     /// Executes the restart command once it is durable.
     fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
-        let Some((_, command_number)) =
-            self.pending_sync_and_command_number.take_if(|(pending, _)| *pending == sync)
+        let Some((_, command_number)) = self.pending_restart_sync.take_if(|(pending, _)| *pending == sync)
         else {
             return;
         };
-        self.last_restart_command_number = command_number;
+        self.last_command_number = command_number;
         self.start_loading(true, context);
         self.send_status_report(context);
     }
@@ -134,28 +132,35 @@ impl IndexServer {
     fn send_status_report(&self, context: &mut Context<'_>) {
         context.send(
             Settings::CONSOLE_NODE,
-            Message::Report { serving: self.is_index_loaded, order: self.last_restart_command_number },
+            Message::Report { serving: self.is_index_loaded, order: self.last_command_number },
         );
     }
 
     /// Queues a lookup, or drops it if the index is loading or the queue is full.
-    fn on_lookup(&mut self, from: ActorId, lookup_id: u64, context: &mut Context<'_>) {
+    fn on_lookup(&mut self, requester: ActorId, lookup_id: u64, context: &mut Context<'_>) {
         if !self.is_index_loaded {
             return context.rule("enqueue", || {
-                format!("drops a lookup from storage server {from} because the index is still loading")
+                format!("drops a lookup from storage server {requester} because the index is still loading")
             });
         }
         let limit = context.settings().queue;
         if self.lookup_queue.len() >= usize::from(limit) {
             context.rule("enqueue", || {
-                format!("drops {from}'s lookup, because its queue has reached the limit of {limit}")
+                format!("drops {requester}'s lookup, because its queue has reached the limit of {limit}")
             });
-            return context.report_fact(Fact::Full { node: from });
+            return context.report_fact(Fact::Full { node: requester });
         }
         context.rule("enqueue", || {
-            format!("queues {from}'s lookup at position {} (the limit is {limit})", self.queue_length() + 1)
+            format!(
+                "queues {requester}'s lookup at position {} (the limit is {limit})",
+                self.queue_length() + 1
+            )
         });
-        self.lookup_queue.push_back(QueuedLookup { from, lookup_id, arrived_at: context.monotonic_time() });
+        self.lookup_queue.push_back(QueuedLookup {
+            requester,
+            lookup_id,
+            arrived_at: context.monotonic_time(),
+        });
         context.report_fact(Fact::Queue { length: self.queue_length() });
         if self.lookup_queue.len() == 1 {
             context.set_timer(Timer::LookupProcessed, context.settings().cost);
@@ -163,15 +168,15 @@ impl IndexServer {
     }
 
     fn finish_lookup(&mut self, context: &mut Context<'_>) {
-        if let Some(QueuedLookup { from, lookup_id, arrived_at }) = self.lookup_queue.pop_front() {
+        if let Some(QueuedLookup { requester, lookup_id, arrived_at }) = self.lookup_queue.pop_front() {
             let (age, timeout) = (context.monotonic_time().since(arrived_at), context.settings().timeout);
             context.rule("respond", || {
                 format!(
-                    "responds to {from}'s lookup {} after it arrived (the lookup timeout is {timeout})",
+                    "responds to {requester}'s lookup {} after it arrived (the lookup timeout is {timeout})",
                     age.rounded()
                 )
             });
-            context.send(from, Message::Answer { number: lookup_id });
+            context.send(requester, Message::Answer { number: lookup_id });
         }
         if context.settings().shed {
             self.shed_expired_lookups(context);
@@ -189,9 +194,9 @@ impl IndexServer {
         while let Some(first) = self.lookup_queue.front()
             && now.since(first.arrived_at) + cost + context.settings().latency_max * 2 > timeout
         {
-            context.report_fact(Fact::Sheds { node: first.from });
+            context.report_fact(Fact::Sheds { node: first.requester });
             context.rule("shed", || {
-                let (from, waited) = (first.from, now.since(first.arrived_at).rounded());
+                let (from, waited) = (first.requester, now.since(first.arrived_at).rounded());
                 format!(
                     "drops {from}'s lookup, which has waited {waited} and would miss its timeout of {timeout}"
                 )

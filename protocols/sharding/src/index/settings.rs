@@ -123,7 +123,7 @@ impl Settings {
 
     /// The time within which a client must get a response after all faults heal. It covers loading the index, draining its queue,
     /// two lookups per storage server and the client's next request.
-    pub fn max_client_recovery_time(&self) -> Span {
+    pub fn max_recovery_time(&self) -> Span {
         self.load
             + self.backoff * 2
             + self.cost * u64::from(self.queue)
@@ -150,9 +150,9 @@ mod tests {
     fn an_undersized_index_does_not_guarantee_progress() {
         let plain = settings(&[]);
         assert!(
-            plain.can_guarantee_progress() && plain.max_client_recovery_time() < Span::secs(6),
+            plain.can_guarantee_progress() && plain.max_recovery_time() < Span::secs(6),
             "{}",
-            plain.max_client_recovery_time()
+            plain.max_recovery_time()
         );
         for set in [&["storage=24"][..], &["cost=1s"], &["timeout=100ms"], &["backoff=0s"], &["index=1"]] {
             assert!(!settings(set).can_guarantee_progress(), "{set:?}");

@@ -15,17 +15,17 @@ use super::fact::Fact;
 use super::message::Message;
 use super::{Context, Event, Timer};
 use serde::Serialize;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::rand::RngExt;
 use sim::{ActorId, Span, Time};
 use std::collections::VecDeque;
 
 /// The maximum number of client requests that may wait for a lookup. Beyond that, the oldest is dropped.
-const MAX_REQUESTS_AWAITING_LOOKUP: usize = 100;
+const MAX_HELD_REQUESTS: usize = 100;
 
 /// A client's request that is waiting for a lookup.
 #[derive(Clone, Copy, Debug, Serialize)]
-struct RequestAwaitingLookup {
+struct HeldRequest {
     /// The ID of that lookup.
     lookup_id: u64,
     client: ActorId,
@@ -48,7 +48,7 @@ pub struct StorageServer {
     /// Whether the server does a lookup per request instead of holding a lease.
     looks_up_per_request: bool,
     /// The client requests that are waiting for a lookup.
-    requests_awaiting_lookup: VecDeque<RequestAwaitingLookup>,
+    held_requests: VecDeque<HeldRequest>,
 }
 
 impl StorageServer {
@@ -132,7 +132,7 @@ impl StorageServer {
         self.consecutive_timeouts = self.consecutive_timeouts.saturating_add(1);
         if context.settings().potholes.no_backoff {
             context.rule("retry", || {
-                let timeouts = count_with_noun(self.consecutive_timeouts.into(), "timeout");
+                let timeouts = pluralize(self.consecutive_timeouts.into(), "timeout");
                 format!("retries immediately at every index server after {timeouts}")
             });
             return self.request_lease(context);
@@ -211,21 +211,17 @@ impl StorageServer {
             format!("holds {client}'s request until index server {node} responds to a lookup")
         });
         context.send(node, Message::Ask { number: self.last_lookup_id });
-        if self.requests_awaiting_lookup.len() >= MAX_REQUESTS_AWAITING_LOOKUP {
-            self.requests_awaiting_lookup.pop_front();
+        if self.held_requests.len() >= MAX_HELD_REQUESTS {
+            self.held_requests.pop_front();
         }
-        self.requests_awaiting_lookup.push_back(RequestAwaitingLookup {
-            lookup_id: self.last_lookup_id,
-            client,
-            request_id,
-        });
+        self.held_requests.push_back(HeldRequest { lookup_id: self.last_lookup_id, client, request_id });
     }
 
     /// Serves the request that was waiting for this lookup. The server cannot tell whether the client is still waiting.
     fn serve_held_request(&mut self, from: ActorId, lookup_id: u64, context: &mut Context<'_>) {
-        let index = self.requests_awaiting_lookup.iter().position(|held| held.lookup_id == lookup_id);
-        match index.and_then(|index| self.requests_awaiting_lookup.remove(index)) {
-            Some(RequestAwaitingLookup { client, request_id, .. }) => {
+        let index = self.held_requests.iter().position(|held| held.lookup_id == lookup_id);
+        match index.and_then(|index| self.held_requests.remove(index)) {
+            Some(HeldRequest { client, request_id, .. }) => {
                 context.report_fact(Fact::Served { client });
                 context.send(client, Message::Here { number: request_id });
             }

@@ -10,8 +10,8 @@ use super::server::IndexServer;
 use super::storage::StorageServer;
 use super::{Actor, MetadataOutageLab, Settings, fact};
 use sim::client::Client;
-use sim::kit::count_with_noun;
 use sim::kit::inspector::*;
+use sim::kit::pluralize;
 use sim::view::{Bar, BarChart, Gauge};
 use smallvec::SmallVec;
 
@@ -50,7 +50,7 @@ fn fill_index_server_view(server: &IndexServer, view: &mut ActorView) {
         false => (fact::LOADING_ROLE, "Index server, loading", "loading".to_owned()),
     };
     (view.role, view.headline, view.badge) = (Some(role), headline.to_owned(), badge);
-    view.subline = format!("{} queued", count_with_noun(waiting, "lookup"));
+    view.subline = format!("{} queued", pluralize(waiting, "lookup"));
     view.add_field("serving", "serving", u8::from(server.is_loaded()), "serves");
     view.add_field("line", "queued lookups", waiting, "queue");
 }
@@ -65,7 +65,7 @@ fn fill_storage_server_view(storage: &StorageServer, view: &mut ActorView) {
     (view.role, view.badge) = (Some(role), badge.to_owned());
     view.subline = match storage.consecutive_timeouts() {
         0 => String::new(),
-        tries => format!("{lookups} timed out", lookups = count_with_noun(tries.into(), "lookup")),
+        tries => format!("{lookups} timed out", lookups = pluralize(tries.into(), "lookup")),
     };
     view.add_field("in_service", "in service", u8::from(storage.is_in_service()), "leased");
     view.add_field("tries", "consecutive timeouts", storage.consecutive_timeouts(), "asks");
@@ -85,15 +85,16 @@ fn fill_client_view(client: &Client<StatelessClient>, view: &mut ActorView) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<StatePanel> {
     let legend = "Lookups queued at each index server. Lookups beyond the line will time out before they \
                   are answered.";
-    let queues = Strip { title: "Lines", legend, body: StripBody::Bars(lookup_queue_bars(cluster)) };
+    let queues =
+        StatePanel { title: "Lines", legend, body: StatePanelBody::Bars(lookup_queue_bars(cluster)) };
     let legend = "How many servers are able to serve requests.";
     vec![
         queues,
         storage_status_strip(cluster),
-        Strip::gauges("In service", legend, in_service_gauges(cluster)),
+        StatePanel::gauges("In service", legend, in_service_gauges(cluster)),
     ]
 }
 
@@ -111,7 +112,7 @@ fn lookup_queue_bars(cluster: &Cluster<'_, MetadataOutageLab>) -> BarChart {
         let detail = match server {
             None => "down".to_owned(),
             Some(server) if !server.is_loaded() => "loading the index, not serving lookups".to_owned(),
-            Some(server) => format!("{} queued", count_with_noun(server.queue_length(), "lookup")),
+            Some(server) => format!("{} queued", pluralize(server.queue_length(), "lookup")),
         };
         let (in_time, too_late) = (waiting.min(useful), (waiting - useful).max(0.0));
         let parts = SmallVec::from_slice(&[(in_time, Emphasis::Leader), (too_late, Emphasis::InTransition)]);
@@ -122,32 +123,29 @@ fn lookup_queue_bars(cluster: &Cluster<'_, MetadataOutageLab>) -> BarChart {
     BarChart { unit: "lookups", bars, line: Some((useful, "timeout")) }
 }
 
-fn storage_status_strip(cluster: &Cluster<'_, MetadataOutageLab>) -> Strip {
+fn storage_status_strip(cluster: &Cluster<'_, MetadataOutageLab>) -> StatePanel {
     let cell = |id: ActorId| {
         let Some(storage) = cluster.actor_state(id).and_then(Actor::storage) else {
-            return TableEntry::new("down").with_emphasis(Emphasis::Faint);
+            return TableEntry::new("down").emphasised(Emphasis::Faint);
         };
-        let timeouts = count_with_noun(storage.consecutive_timeouts().into(), "timeout");
+        let timeouts = pluralize(storage.consecutive_timeouts().into(), "timeout");
         match (storage.is_in_service(), storage.consecutive_timeouts()) {
             _ if cluster.settings.on_path => TableEntry::new("uses the index"),
             (true, 0) => TableEntry::new("serving"),
-            (true, _) => TableEntry::new(format!("serving, {timeouts}")).with_emphasis(Emphasis::Leader),
-            (false, _) => {
-                TableEntry::new(format!("no lease, {timeouts}")).with_emphasis(Emphasis::InTransition)
-            }
+            (true, _) => TableEntry::new(format!("serving, {timeouts}")).emphasised(Emphasis::Leader),
+            (false, _) => TableEntry::new(format!("no lease, {timeouts}")).emphasised(Emphasis::InTransition),
         }
     };
     let legend = "The state of each storage server, and how many of its lookups in a row have timed out.";
-    let row = TableRow::named(None, "storage", cluster.settings.storage_server_ids().map(cell));
-    Strip::table("Storage", legend, cluster.settings.storage_server_ids(), [row])
+    let row = TableRow::with_label(None, "storage", cluster.settings.storage_server_ids().map(cell));
+    StatePanel::table("Storage", legend, cluster.settings.storage_server_ids(), [row])
 }
 
 fn in_service_gauges(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<Gauge> {
-    let stores_up =
-        cluster.running_actors(Actor::storage).filter(|(_, it)| it.is_in_service()).count() as f64;
-    let index_up = cluster.running_actors(Actor::index).filter(|(_, it)| it.is_loaded()).count() as f64;
+    let stores_up = cluster.running(Actor::storage).filter(|(_, it)| it.is_in_service()).count() as f64;
+    let index_up = cluster.running(Actor::index).filter(|(_, it)| it.is_loaded()).count() as f64;
     let gauge = |name: &str, value: f64, expected: u16| {
-        Gauge::new(name, value, "servers", &format!("{value} of {expected}")).expecting(expected.into())
+        Gauge::new(name, value, "servers", &format!("{value} of {expected}")).with_expected(expected.into())
     };
     let mut gauges = vec![gauge("index servers in service", index_up, cluster.settings.index)];
     // With a lookup per request, a storage server has no service state of its own.

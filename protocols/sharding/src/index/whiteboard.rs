@@ -2,9 +2,9 @@
 
 use super::invariants::Invariant;
 use super::{Actor, Fact, MetadataOutageLab, Settings, fact};
-use sim::kit::{count_with_noun, join_with_and};
+use sim::kit::{join_and, pluralize};
 use sim::prelude::drawing::*;
-use sim::timeline_data::ActorTimelineState;
+use sim::timeline_data::TimelineState;
 
 /// How much of the run the chart and the lanes cover.
 const TIMELINE_SPAN: Span = Span::secs(16);
@@ -14,11 +14,8 @@ const LOAD_SERIES_STYLE: ItemStyle = ItemStyle::SeriesColour(0);
 pub(super) fn draw(cluster: &Cluster<'_, MetadataOutageLab>, past: &TraceSoFar<'_>) -> Whiteboard {
     let violated_guarantee = past.shown_violation().map_or("", |it| it.id);
     // Early in a run, a shorter period keeps the events from crowding at the left edge.
-    let period = past.time_window(if past.violation_time_or_now() < Time::millis(7_000) {
-        Span::secs(8)
-    } else {
-        TIMELINE_SPAN
-    });
+    let period =
+        past.time_window(if past.focus_time() < Time::millis(7_000) { Span::secs(8) } else { TIMELINE_SPAN });
     let panels = vec![
         draw_load_chart(cluster.settings, past, period, violated_guarantee),
         draw_server_meters(cluster),
@@ -50,7 +47,7 @@ fn draw_load_chart(
         }
         sent.push((end as f64, counts.0.into()));
         useful.push((end as f64, counts.1.into()));
-        if Time(end * second) <= past.violation_time_or_now() {
+        if Time(end * second) <= past.focus_time() {
             latest = counts;
         }
     }
@@ -71,7 +68,7 @@ fn draw_load_chart(
     if is_overloaded {
         let text = format!(
             "Retry storm: storage servers send {} per second, against a capacity of {capacity:.0}. Goodput has fallen to {} per second.",
-            count_with_noun(latest.0.into(), "lookup"),
+            pluralize(latest.0.into(), "lookup"),
             latest.1
         );
         panel.add_note(&text, ItemStyle::Violation);
@@ -92,8 +89,8 @@ fn draw_server_meters(cluster: &Cluster<'_, MetadataOutageLab>) -> Panel {
         (f64::from(settings.queue), super::view::max_answerable_queue_length(settings).floor());
     let mut meters = Vec::new();
     for id in settings.index_server_ids() {
-        let heading = DiagramItem::new(&format!("index server {id}\nlookup queue"), ItemStyle::Plain)
-            .select_on_click(id);
+        let heading =
+            DiagramItem::new(&format!("index server {id}\nlookup queue"), ItemStyle::Plain).selecting(id);
         meters.push(match cluster.actor_state(id) {
             Some(Actor::Index(server)) if server.is_loaded() => {
                 let queued = server.queue_length() as f64;
@@ -138,13 +135,13 @@ fn draw_outage_timeline(
     period: (Time, Time),
     violated_guarantee: &str,
 ) -> Panel {
-    let focus = past.violation_time_or_now();
-    let mut lanes = LaneDiagram::new(period);
+    let focus = past.focus_time();
+    let mut lanes = Swimlanes::new(period);
     let (mut restarting, mut note) = (Vec::new(), None);
     for id in settings.index_server_ids() {
         let mut lane = past.lane_with_downtime(&format!("index server {id}"), id, period);
         for (from, to, state) in past.actor_states(id, period) {
-            if state == ActorTimelineState::Role(fact::LOADING_ROLE) {
+            if state == TimelineState::Role(fact::LOADING_ROLE) {
                 let overlaps = violated_guarantee == Invariant::OneRestartAtATime.name()
                     && from <= focus + Span::millis(50)
                     && focus <= to;
@@ -156,7 +153,7 @@ fn draw_outage_timeline(
         lanes.lanes.push(lane);
     }
     if !restarting.is_empty() {
-        let servers = join_with_and(&restarting);
+        let servers = join_and(&restarting);
         note = Some(format!("The operator console restarted {servers} together, instead of one at a time."));
     }
     let mut at_focus = past

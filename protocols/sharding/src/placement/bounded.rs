@@ -15,8 +15,8 @@ pub fn bin_capacity(balls: u32, bins: u32, load_factor_percent: u32) -> u32 {
 
 /// Inserts balls at the given ring positions, in order. Returns each ball's bin and the number of full bins that it skipped. A
 /// ball that fits nowhere is assigned to bin 0.
-pub fn assign_balls_to_bins(ring: &HashRing, positions: &[u64], capacity: u32) -> Vec<(u32, u32)> {
-    let bins = ring.virtual_node_positions_and_owners().iter().map(|(_, bin)| *bin + 1).max().unwrap_or(0);
+pub fn assign_balls(ring: &HashRing, positions: &[u64], capacity: u32) -> Vec<(u32, u32)> {
+    let bins = ring.virtual_nodes().iter().map(|(_, bin)| *bin + 1).max().unwrap_or(0);
     let mut load = vec![0u32; bins as usize];
     let mut put = |position: &u64| {
         for (skipped, bin) in ring.owners_clockwise_from(*position).enumerate() {
@@ -46,7 +46,7 @@ mod tests {
             assert_eq!(most, percent);
             let mut load = [0u32; 200];
             let mut skipped = 0;
-            for (bin, hops) in assign_balls_to_bins(&HashRing::new(0..200, 1), &positions, most) {
+            for (bin, hops) in assign_balls(&HashRing::new(0..200, 1), &positions, most) {
                 load[bin as usize] += 1;
                 skipped += hops;
             }
@@ -61,6 +61,6 @@ mod tests {
     fn capacity_is_rounded_up() {
         assert_eq!((bin_capacity(10, 4, 100), bin_capacity(10, 4, 125), bin_capacity(0, 3, 200)), (3, 4, 0));
         assert_eq!(bin_capacity(7, 0, 100), 7);
-        assert_eq!(assign_balls_to_bins(&HashRing::default(), &[1, 2], 3), [(0, 0), (0, 0)]);
+        assert_eq!(assign_balls(&HashRing::default(), &[1, 2], 3), [(0, 0), (0, 0)]);
     }
 }

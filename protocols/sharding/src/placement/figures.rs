@@ -4,9 +4,9 @@ use super::hash::{hash_pair, splitmix};
 use super::maglev::{self, PreferenceList};
 use super::rendezvous::rendezvous_owner;
 use super::ring::HashRing;
-use super::{PlacementParameters, PlacementScheme, assign_shards, bounded};
+use super::{PlacementScheme, PlacementTuning, assign_shards, bounded};
 use sim::bars;
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 
 const SCHEME_NAMES: [&str; 7] = {
     let [a, b, c, d, e, f, g] = PlacementScheme::DISPLAY_ORDER;
@@ -35,7 +35,7 @@ sim::figures! {
                 points: &[(1.0, 0.999), (10.0, 0.3161), (100.0, 0.0999), (1_000.0, 0.0316)],
             },
         ],
-        ours: FigureComputationMethod::Computed { names: &["ring"], parts: 4, part: measure_ring_load_deviation },
+        ours: FigureMethod::Computed { names: &["ring"], parts: 4, part: measure_ring_load_deviation },
         tolerance: "within 8 %",
     }
 
@@ -50,7 +50,7 @@ sim::figures! {
         x: Axis::categories("scheme", &SCHEME_NAMES),
         y: Axis::linear("keys", "%"),
         published: &[bars!("moved" => 50.0, 90.91, 9.09, 9.09, 9.09, 9.09)],
-        ours: FigureComputationMethod::Computed { names: &["moved", "moved needlessly"], parts: 7, part: measure_keys_moved_on_join },
+        ours: FigureMethod::Computed { names: &["moved", "moved needlessly"], parts: 7, part: measure_keys_moved_on_join },
         tolerance: "within 1 percentage point for the ring, whose virtual nodes are placed at random, and \
              within 0.5 for the other schemes",
     }
@@ -65,7 +65,7 @@ sim::figures! {
         x: Axis::categories("scheme", &["maglev", "rendezvous"]),
         y: Axis::linear("load above the average", "%"),
         published: &[ReferenceCurve { name: "fullest", points: &[(1.0, 49.5)] }],
-        ours: FigureComputationMethod::Computed { names: &["fullest"], parts: 2, part: measure_overprovisioning },
+        ours: FigureMethod::Computed { names: &["fullest"], parts: 2, part: measure_overprovisioning },
         tolerance: "rendezvous between 36 % and 51 %; Maglev, for which the paper gives no number, between 0.5 % and 1 %",
     }
 
@@ -78,7 +78,7 @@ sim::figures! {
         x: Axis::linear("failed nodes", "%"),
         y: Axis::linear("slots that change", "%"),
         published: &[],
-        ours: FigureComputationMethod::Computed { names: &["65,537 slots", "what must change"], parts: 7, part: measure_maglev_slot_changes },
+        ours: FigureMethod::Computed { names: &["65,537 slots", "what must change"], parts: 7, part: measure_maglev_slot_changes },
         tolerance: "",
     }
 
@@ -92,22 +92,22 @@ sim::figures! {
         x: Axis::logarithmic("spare capacity ε", "× mean load"),
         y: Axis::linear("keys moved", "× mean load"),
         published: &[],
-        ours: FigureComputationMethod::Computed { names: &["moved"], parts: 5, part: measure_bounded_load_moves },
+        ours: FigureMethod::Computed { names: &["moved"], parts: 5, part: measure_bounded_load_moves },
         tolerance: "",
     }
 }
 
-fn measure_ring_load_deviation(point_index: u32) -> Vec<CurveIndexAndPoint> {
+fn measure_ring_load_deviation(point_index: u32) -> Vec<CurvePoint> {
     let (nodes, points) = (1_000, 10u32.pow(point_index));
     let shares = HashRing::new(0..nodes, points).ownership_fractions(nodes);
     let squares: f64 = shares.iter().map(|share| (share * 1_000.0 - 1.0) * (share * 1_000.0 - 1.0)).sum();
     vec![(0, f64::from(points), (squares / 1_000.0).sqrt())]
 }
 
-fn measure_keys_moved_on_join(point_index: u32) -> Vec<CurveIndexAndPoint> {
+fn measure_keys_moved_on_join(point_index: u32) -> Vec<CurvePoint> {
     const KEY_COUNT: u32 = 40_000;
     let scheme = PlacementScheme::DISPLAY_ORDER[point_index as usize];
-    let tuning = PlacementParameters { points: 200, percent: 105, slots: MAGLEV_SLOT_COUNT };
+    let tuning = PlacementTuning { points: 200, percent: 105, slots: MAGLEV_SLOT_COUNT };
     let (ten, eleven): (Vec<u32>, Vec<u32>) = ((1..=10).collect(), (1..=11).collect());
     let (before, after) =
         (assign_shards(scheme, KEY_COUNT, &ten, tuning), assign_shards(scheme, KEY_COUNT, &eleven, tuning));
@@ -121,23 +121,23 @@ fn measure_keys_moved_on_join(point_index: u32) -> Vec<CurveIndexAndPoint> {
     vec![(0, f64::from(point_index), percent(all)), (1, f64::from(point_index), percent(needless))]
 }
 
-fn measure_overprovisioning(point_index: u32) -> Vec<CurveIndexAndPoint> {
-    const NODE_COUNT: u32 = 1_000;
-    let nodes: Vec<u32> = (0..NODE_COUNT).collect();
+fn measure_overprovisioning(point_index: u32) -> Vec<CurvePoint> {
+    const CLUSTER_NODE_COUNT: u32 = 1_000;
+    let nodes: Vec<u32> = (0..CLUSTER_NODE_COUNT).collect();
     let owners = match point_index {
         0 => maglev::build_lookup_table(&nodes, MAGLEV_SLOT_COUNT),
         _ => (0..MAGLEV_SLOT_COUNT)
-            .filter_map(|slot| rendezvous_owner(u64::from(slot), 0..NODE_COUNT))
+            .filter_map(|slot| rendezvous_owner(u64::from(slot), 0..CLUSTER_NODE_COUNT))
             .collect(),
     };
-    let mut counts = [0u32; NODE_COUNT as usize];
+    let mut counts = [0u32; CLUSTER_NODE_COUNT as usize];
     owners.iter().for_each(|owner| counts[*owner as usize] += 1);
-    let average = f64::from(MAGLEV_SLOT_COUNT) / f64::from(NODE_COUNT);
+    let average = f64::from(MAGLEV_SLOT_COUNT) / f64::from(CLUSTER_NODE_COUNT);
     let max_load = counts.iter().copied().max().unwrap_or_default();
     vec![(0, f64::from(point_index), 100.0 * (f64::from(max_load) / average - 1.0))]
 }
 
-fn measure_maglev_slot_changes(point_index: u32) -> Vec<CurveIndexAndPoint> {
+fn measure_maglev_slot_changes(point_index: u32) -> Vec<CurvePoint> {
     const MAGLEV_TABLE_SAMPLES: u32 = 4;
     let failed = FAILED_NODE_COUNTS[point_index as usize];
     let share = |table: u32| {
@@ -156,18 +156,19 @@ fn measure_maglev_slot_changes(point_index: u32) -> Vec<CurveIndexAndPoint> {
     vec![(0, x, 100.0 * mean), (1, x, x)]
 }
 
-fn measure_bounded_load_moves(point_index: u32) -> Vec<CurveIndexAndPoint> {
+fn measure_bounded_load_moves(point_index: u32) -> Vec<CurvePoint> {
     const BOUNDED_LOAD_TRIAL_COUNT: u64 = 120;
-    const BALL_COUNT: u64 = 20_000;
+    const BOUNDED_LOAD_KEY_COUNT: u64 = 20_000;
     let spare = SPARE_CAPACITY_FRACTIONS[point_index as usize];
     let max_load = (100.0 * (1.0 + spare)) as u32;
     let one = |run: u64| {
-        let positions: Vec<u64> = (0..BALL_COUNT).map(|ball| hash_pair(ball, splitmix(run))).collect();
+        let positions: Vec<u64> =
+            (0..BOUNDED_LOAD_KEY_COUNT).map(|ball| hash_pair(ball, splitmix(run))).collect();
         let first = run as u32 * 200;
         let (all, fewer) = (HashRing::new(first..first + 200, 1), HashRing::new(first + 1..first + 200, 1));
         let (before, after) = (
-            bounded::assign_balls_to_bins(&all, &positions, max_load),
-            bounded::assign_balls_to_bins(&fewer, &positions, max_load),
+            bounded::assign_balls(&all, &positions, max_load),
+            bounded::assign_balls(&fewer, &positions, max_load),
         );
         before.iter().zip(&after).filter(|((old, _), (new, _))| old != new).count() as f64 / 100.0
     };
@@ -179,11 +180,9 @@ mod tests {
     use super::*;
 
     /// Computes a figure's values as (curve index, x, y).
-    fn ours(id: &str) -> Vec<CurveIndexAndPoint> {
+    fn ours(id: &str) -> Vec<CurvePoint> {
         let figure = FIGURES.iter().find(|figure| figure.id == id).unwrap();
-        let FigureComputationMethod::Computed { parts, part, .. } = figure.ours else {
-            panic!("{id} is not computed")
-        };
+        let FigureMethod::Computed { parts, part, .. } = figure.ours else { panic!("{id} is not computed") };
         (0..parts).flat_map(part).collect()
     }
 

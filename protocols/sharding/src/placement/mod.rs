@@ -71,7 +71,7 @@ impl PlacementScheme {
 
 /// The parameters of the placement schemes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct PlacementParameters {
+pub struct PlacementTuning {
     /// The number of virtual nodes per node on a ring.
     pub points: u32,
     /// The maximum load under bounded loads, as a percentage of the average (the paper's c).
@@ -88,7 +88,7 @@ pub fn assign_shards(
     scheme: PlacementScheme,
     shard_count: u32,
     nodes: &[u32],
-    tuning: PlacementParameters,
+    tuning: PlacementTuning,
 ) -> Vec<u32> {
     let count = nodes.len() as u64;
     if count == 0 {
@@ -120,10 +120,7 @@ pub fn assign_shards(
             let ring = HashRing::new(nodes.iter().copied(), tuning.points);
             let positions: Vec<u64> = keys.collect();
             let capacity = bounded::bin_capacity(shard_count, count as u32, tuning.percent);
-            bounded::assign_balls_to_bins(&ring, &positions, capacity)
-                .into_iter()
-                .map(|(node, _)| node)
-                .collect()
+            bounded::assign_balls(&ring, &positions, capacity).into_iter().map(|(node, _)| node).collect()
         }
     }
 }
@@ -135,7 +132,7 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    const TUNING: PlacementParameters = PlacementParameters { points: 16, percent: 125, slots: 2_039 };
+    const TUNING: PlacementTuning = PlacementTuning { points: 16, percent: 125, slots: 2_039 };
 
     proptest! {
         /// Every shard has a member as its owner, and joins and leaves move only the minimum where the scheme guarantees that.

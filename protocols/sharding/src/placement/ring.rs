@@ -9,7 +9,7 @@ use super::hash::{hash_pair, splitmix};
 /// A hash ring with 2⁶⁴ positions, stored as a sorted list of the nodes' points.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HashRing {
-    virtual_node_positions_and_owners: Vec<(u64, u32)>,
+    virtual_nodes: Vec<(u64, u32)>,
 }
 
 impl HashRing {
@@ -20,40 +20,36 @@ impl HashRing {
         };
         let mut virtual_nodes_per_node: Vec<(u64, u32)> = nodes.into_iter().flat_map(of).collect();
         virtual_nodes_per_node.sort_unstable();
-        Self { virtual_node_positions_and_owners: virtual_nodes_per_node }
+        Self { virtual_nodes: virtual_nodes_per_node }
     }
 
     /// The points in ascending order, as (position, node).
-    pub fn virtual_node_positions_and_owners(&self) -> &[(u64, u32)] {
-        &self.virtual_node_positions_and_owners
+    pub fn virtual_nodes(&self) -> &[(u64, u32)] {
+        &self.virtual_nodes
     }
 
-    /// The index in [`HashRing::virtual_node_positions_and_owners`] of the first point clockwise at or after `position`, or `None` if the ring is empty.
+    /// The index in [`HashRing::virtual_nodes`] of the first point clockwise at or after `position`, or `None` if the ring is empty.
     pub fn successor_index(&self, position: u64) -> Option<usize> {
-        let index = self.virtual_node_positions_and_owners.partition_point(|(point, _)| *point < position);
-        (!self.virtual_node_positions_and_owners.is_empty())
-            .then_some(if index == self.virtual_node_positions_and_owners.len() { 0 } else { index })
+        let index = self.virtual_nodes.partition_point(|(point, _)| *point < position);
+        (!self.virtual_nodes.is_empty()).then_some(if index == self.virtual_nodes.len() { 0 } else { index })
     }
 
     /// The node that owns `position`, or `None` if the ring is empty.
     pub fn owner(&self, position: u64) -> Option<u32> {
-        self.successor_index(position).map(|index| self.virtual_node_positions_and_owners[index].1)
+        self.successor_index(position).map(|index| self.virtual_nodes[index].1)
     }
 
     /// The owners of all points, once around the ring clockwise from `position`.
     pub fn owners_clockwise_from(&self, position: u64) -> impl Iterator<Item = u32> {
         let from = self.successor_index(position).unwrap_or_default();
-        self.virtual_node_positions_and_owners[from..]
-            .iter()
-            .chain(&self.virtual_node_positions_and_owners[..from])
-            .map(|(_, node)| *node)
+        self.virtual_nodes[from..].iter().chain(&self.virtual_nodes[..from]).map(|(_, node)| *node)
     }
 
     /// The fraction of the ring that each node in `0..nodes` owns, computed from its arcs rather than by sampling.
     pub fn ownership_fractions(&self, node_count: u32) -> Vec<f64> {
         let mut shares = vec![0.0; node_count as usize];
-        let mut before = self.virtual_node_positions_and_owners.last().map_or(0, |(position, _)| *position);
-        for (position, node) in &self.virtual_node_positions_and_owners {
+        let mut before = self.virtual_nodes.last().map_or(0, |(position, _)| *position);
+        for (position, node) in &self.virtual_nodes {
             if let Some(share) = shares.get_mut(*node as usize) {
                 *share += position.wrapping_sub(before) as f64 / 18_446_744_073_709_551_616.0;
             }
@@ -76,7 +72,7 @@ mod tests {
 
     #[test]
     fn a_key_belongs_to_the_next_point_clockwise() {
-        let ring = HashRing { virtual_node_positions_and_owners: vec![(10, 1), (20, 2), (30, 1)] };
+        let ring = HashRing { virtual_nodes: vec![(10, 1), (20, 2), (30, 1)] };
         for (place, owner) in [(0, 1), (10, 1), (11, 2), (20, 2), (21, 1), (30, 1), (31, 1), (u64::MAX, 1)] {
             assert_eq!(ring.owner(place), Some(owner), "{place}");
         }

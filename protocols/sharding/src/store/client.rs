@@ -9,9 +9,7 @@ use super::settings::{KeyDistribution, Settings};
 use super::shard_map::ShardMap;
 use super::{Context, ShardingLab, Timer};
 use serde::Serialize;
-use sim::client::{
-    Client, OpenRequest, Requests, UniqueValueGenerator, split_target_node, truncate_for_error, unique_value,
-};
+use sim::client::{Client, OpenRequest, Requests, UniqueValues, excerpt, split_target_node, unique_value};
 use sim::rand::RngExt;
 use sim::random::KeyedRng;
 use sim::timeline_data::{OperationOutcome, ToValue};
@@ -25,7 +23,7 @@ const MAX_VALUE_BYTES: usize = 200;
 
 /// A client operation and an optional target server. Without a target, the shard map decides.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Request {
+pub struct ClientRequest {
     pub ask: KeyOperation,
     pub node: Option<ActorId>,
 }
@@ -34,7 +32,7 @@ pub struct Request {
 #[derive(Clone, Debug, Serialize)]
 pub struct ClientState {
     cached_shard_map: Arc<ShardMap>,
-    value_generator: UniqueValueGenerator,
+    value_generator: UniqueValues,
     /// Whether the current request has been sent at least once.
     has_sent_request: bool,
     /// Whether the current request got “wrong server”, in which case a newer map triggers an immediate retry.
@@ -47,7 +45,7 @@ impl ClientState {
         let cached_shard_map = settings.initial_map().into();
         Self {
             cached_shard_map,
-            value_generator: UniqueValueGenerator::default(),
+            value_generator: UniqueValues::default(),
             has_sent_request: false,
             got_wrong_server_response: false,
         }
@@ -60,13 +58,13 @@ impl ClientState {
 
 impl Requests for ClientState {
     type Protocol = ShardingLab;
-    type Request = Request;
+    type Request = ClientRequest;
 
     sim::default_pacing!(Timer, Settings, |settings| settings.load != KeyDistribution::NoRequests);
 
-    fn read(verb: &str, arguments: &[Arc<str>]) -> Result<Request, String> {
+    fn read(verb: &str, arguments: &[Arc<str>]) -> Result<ClientRequest, String> {
         let (arguments, node) = split_target_node(arguments)?;
-        let (key, put) = match (verb, arguments) {
+        let (key, value_to_put) = match (verb, arguments) {
             ("get", [key]) => (&**key, None),
             ("put", [pair]) => match pair.split_once('=').ok_or("use “put c1 k3=milk”")? {
                 (key, value) if (1..=MAX_VALUE_BYTES).contains(&value.len()) => (key, Some(value.into())),
@@ -75,28 +73,28 @@ impl Requests for ClientState {
             ("put", _) => return Err("use “put c1 k3=milk” or “put c1 k3=milk to n2”".to_owned()),
             _ => return Err("use “get c1 k3” or “get c1 k3 to n2”".to_owned()),
         };
-        Ok(Request { ask: KeyOperation { key: parse_key(key)?, put }, node })
+        Ok(ClientRequest { ask: KeyOperation { key: parse_key(key)?, value_to_put }, node })
     }
 
     /// Generates a random request. Every written value is unique, which makes histories easy to check.
-    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<Request> {
+    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<ClientRequest> {
         let mut draw = context.new_rng();
         let settings = context.settings();
         let key = settings.pick_random_key(&mut draw)?;
         let writes = draw.random_range(0..100) >= settings.reads_share;
-        let put = writes.then(|| {
+        let value_to_put = writes.then(|| {
             let number = client.memory.value_generator.next_number(context.me(), settings.clients);
             // Use only the first 16 of `unique_value`'s 24 words, so that runs that people have shared stay the same.
             unique_value(number / 16 * 24 + number % 16)
         });
-        Some(Request { ask: KeyOperation { key, put }, node: None })
+        Some(ClientRequest { ask: KeyOperation { key, value_to_put }, node: None })
     }
 
-    fn begin(&mut self, request: &Request, context: &mut Context<'_>) -> (OperationId, ActorId) {
-        let Request { ask, node } = request;
+    fn begin(&mut self, request: &ClientRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
+        let ClientRequest { ask, node } = request;
         (self.has_sent_request, self.got_wrong_server_response) = (false, false);
-        let function = if ask.put.is_some() { "put" } else { "get" };
-        let input = ask.put.as_ref().map(ToValue::to_value);
+        let function = if ask.value_to_put.is_some() { "put" } else { "get" };
+        let input = ask.value_to_put.as_ref().map(ToValue::to_value);
         let id = context.invoke_operation(function, &format!("k{}", ask.key), input, ask.to_string());
         (id, node.unwrap_or(Settings::METADATA_SERVICE))
     }
@@ -104,14 +102,14 @@ impl Requests for ClientState {
     /// Routes the request by the cached map. After a timeout it also fetches the map, without waiting for it.
     fn send(
         &mut self,
-        pending: &mut OpenRequest<Request>,
+        pending: &mut OpenRequest<ClientRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
         if is_retry {
             context.send(Settings::METADATA_SERVICE, Message::Fetch);
         }
-        let Request { ask, node } = pending.request.clone();
+        let ClientRequest { ask, node } = pending.request.clone();
         let shard = self.cached_shard_map.shard_at_position(context.settings().key_position(ask.key))?;
         let (text, node) = (ask.to_string().into(), node.unwrap_or(shard.owner));
         context.report_fact(if self.has_sent_request {
@@ -131,14 +129,14 @@ impl Requests for ClientState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, pending: &OpenRequest<Request>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &OpenRequest<ClientRequest>, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.ask.to_string().into() });
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Map(map) => on_shard_map(client, map, context),
-            Message::Reply { number, answer: ServerResponse::NotHere { .. } } => {
+            Message::Reply { number, answer: ServerResponse::WrongServer { .. } } => {
                 // This attempt had no effect, but an earlier one may have, so retry with a newer map instead of failing.
                 let Some(pending) = client.open_request_if_current(number, context) else { return };
                 context
@@ -157,13 +155,7 @@ impl Requests for ClientState {
                 context.report_fact(Fact::Answered { text, answer: answer_label.into(), node: from });
                 let output =
                     if let ServerResponse::Found(value) = answer { Some(value.to_value()) } else { None };
-                client.record_response_and_finish_request(
-                    pending.id,
-                    OperationOutcome::Ok,
-                    output,
-                    from,
-                    context,
-                );
+                client.complete_request(pending.id, OperationOutcome::Ok, output, from, context);
             }
             _ => {}
         }
@@ -215,7 +207,7 @@ impl Settings {
 /// Returns a message that gives the valid range.
 pub fn parse_key(word: &str) -> Result<u16, String> {
     let number = word.strip_prefix('k').and_then(|number| number.parse::<u16>().ok());
-    let wrong = || format!("“{}” is not a valid key. Use a key from k0 to k511", truncate_for_error(word));
+    let wrong = || format!("“{}” is not a valid key. Use a key from k0 to k511", excerpt(word));
     number.filter(|key| *key < 512).ok_or_else(wrong)
 }
 
@@ -227,15 +219,15 @@ mod tests {
     use super::*;
     use sim::random::RandomPurpose;
 
-    fn read(verb: &str, words: &str) -> Result<Request, String> {
+    fn read(verb: &str, words: &str) -> Result<ClientRequest, String> {
         ClientState::read(verb, &words.split_whitespace().map(Into::into).collect::<Vec<_>>())
     }
 
     #[test]
     fn commands_are_parsed() {
-        let ask = KeyOperation { key: 3, put: Some("milk".into()) };
-        assert_eq!(read("put", "k3=milk"), Ok(Request { ask: ask.clone(), node: None }));
-        assert_eq!(read("put", "k3=milk to n2"), Ok(Request { ask, node: Some(ActorId::node(2)) }));
+        let ask = KeyOperation { key: 3, value_to_put: Some("milk".into()) };
+        assert_eq!(read("put", "k3=milk"), Ok(ClientRequest { ask: ask.clone(), node: None }));
+        assert_eq!(read("put", "k3=milk to n2"), Ok(ClientRequest { ask, node: Some(ActorId::node(2)) }));
         assert_eq!(read("get", "k0").map(|request| request.ask.to_string()), Ok("get k0".to_owned()));
         for (verb, words) in [
             ("put", "k3"),

@@ -4,7 +4,7 @@ use super::names::NAMES;
 use super::shard_map::ShardId;
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::{count_with_noun, quote_client_result};
+use sim::kit::{pluralize, quote_result};
 use sim::names::DisplayNames;
 use sim::timeline_data::{Role, RoleCategory};
 use std::sync::Arc;
@@ -13,7 +13,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Display, sim::ToValue)]
 #[display("{range}")]
 #[value(self.range)]
-pub struct ShardWithRangeName {
+pub struct NamedShard {
     pub id: ShardId,
     pub range: Arc<str>,
 }
@@ -29,7 +29,7 @@ pub(super) const fn server_role(epoch: u64) -> Role {
 /// Describes the moves that a membership change causes. `needless_move_count` of them do not involve the server that joined or
 /// left.
 fn describe_shard_moves(move_count: u64, needless_move_count: u64, is_join: bool) -> String {
-    let shards = count_with_noun(move_count, "shard");
+    let shards = pluralize(move_count, "shard");
     match (move_count, needless_move_count) {
         (0, _) => "no shards need to move".to_owned(),
         (_, 0) if is_join => format!("{shards} will move to the new server"),
@@ -55,7 +55,7 @@ fn describe_served_request(me: ActorId, client: ActorId, text: &str, is_retry: b
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
     /// The metadata service adopted the map for this epoch, which may not be durable yet.
-    #[says("metadata service {me} adopts a map of {} for epoch {epoch}", count_with_noun(*shards, "shard"))]
+    #[says("metadata service {me} adopts a map of {} for epoch {epoch}", pluralize(*shards, "shard"))]
     #[role(metadata_service_role(*epoch))]
     #[minor]
     Epoch { epoch: u64, shards: u64 },
@@ -66,22 +66,22 @@ pub enum Fact {
     #[matters]
     Left { node: ActorId, moves: u64, needless: u64 },
     /// The metadata service rejected a user command.
-    #[says("metadata service {me} rejects the command because {}", DisplayNames::new(NAMES).modernize_legacy_wording(reason))]
+    #[says("metadata service {me} rejects the command because {}", DisplayNames::new(NAMES).current_wording(reason))]
     #[matters]
     Declined { reason: Arc<str> },
     #[says("metadata service {me} starts moving shard {shard} to server {to} in epoch {epoch}")]
     #[matters]
-    Moving { shard: ShardWithRangeName, to: ActorId, epoch: u64 },
+    Moving { shard: NamedShard, to: ActorId, epoch: u64 },
     #[says("metadata service {me} records that server {to} owns shard {shard} as of epoch {epoch}")]
     #[matters]
-    Moved { shard: ShardWithRangeName, to: ActorId, epoch: u64 },
+    Moved { shard: NamedShard, to: ActorId, epoch: u64 },
     /// A range receives `share` percent of all requests, which exceeds the threshold. `room` is false if the map already has the
     /// maximum number of shards.
     #[says("metadata service {me} detects that shard {shard} is hot, with {share} % of all requests")]
     #[values(shard, share)]
     #[matters]
     Hot {
-        shard: ShardWithRangeName,
+        shard: NamedShard,
         share: u64,
         #[serde(skip)]
         room: bool,
@@ -91,29 +91,29 @@ pub enum Fact {
          server {to}"
     )]
     #[matters]
-    Split { lower: ShardWithRangeName, upper: ShardWithRangeName, to: ActorId },
+    Split { lower: NamedShard, upper: NamedShard, to: ActorId },
     /// A server started. `epoch` is the highest among its shards, and `handing` is true if it recovered an unfinished handoff.
     #[says(
         "server {me} starts with {shard_count}{and_unfinished_handoff}",
-        shard_count = count_with_noun(*shards, "shard"),
+        shard_count = pluralize(*shards, "shard"),
         and_unfinished_handoff = if *handing { " and an unfinished handoff" } else { "" }
     )]
     #[values(shards, epoch)]
     #[role(server_role(*epoch))]
     #[minor]
     Serves { shards: u64, epoch: u64, handing: bool },
-    #[says("server {me} takes over shard {shard} ({}) from server {from} in epoch {epoch}", count_with_noun(*values, "value"))]
+    #[says("server {me} takes over shard {shard} ({}) from server {from} in epoch {epoch}", pluralize(*values, "value"))]
     #[role(server_role(*epoch))]
-    Took { shard: ShardWithRangeName, from: ActorId, epoch: u64, values: u64 },
+    Took { shard: NamedShard, from: ActorId, epoch: u64, values: u64 },
     #[says("server {me} stops serving shard {shard} and hands it off to server {to} in epoch {epoch}")]
     #[matters]
-    HandsOver { shard: ShardWithRangeName, to: ActorId, epoch: u64 },
+    HandsOver { shard: NamedShard, to: ActorId, epoch: u64 },
     /// A server deleted its copy of a shard that now has another owner.
     #[says("server {me} deletes its old copy of shard {shard}")]
-    Dropped { shard: ShardWithRangeName },
+    Dropped { shard: NamedShard },
     #[says("server {me} splits a shard into {lower} and {upper}")]
     #[matters]
-    Cut { lower: ShardWithRangeName, upper: ShardWithRangeName },
+    Cut { lower: NamedShard, upper: NamedShard },
     /// A server received a late or duplicate shard transfer.
     #[says(
         "server {me} receives a redundant handoff of shard {shard} for epoch {epoch} when it already \
@@ -127,11 +127,11 @@ pub enum Fact {
     Serving { client: ActorId, text: Arc<str>, position: u16, again: bool },
     /// A server rejected a request because it does not serve the shard in the epoch `asked`. `mine` is its own epoch for the
     /// shard, or 0 if it has never held it.
-    #[says("server {me} rejects the request “{}” from client {client} because {}", expand_request_label(text), describe_wrong_server_rejection(*asked, *mine))]
+    #[says("server {me} rejects the request “{}” from client {client} because {}", expand_request_label(text), describe_wrong_server(*asked, *mine))]
     #[matters]
     NotHere { client: ActorId, text: Arc<str>, asked: u64, mine: u64 },
     /// A server's request rate in its last reporting interval.
-    #[says("server {me} receives {} per second", count_with_noun(*rate, "request"))]
+    #[says("server {me} receives {} per second", pluralize(*rate, "request"))]
     Load { rate: u64 },
     #[says("client {me} sends the request “{}” to server {node}", expand_request_label(text))]
     Asked { text: Arc<str>, node: ActorId },
@@ -148,7 +148,7 @@ pub enum Fact {
     Learned { epoch: u64 },
     #[says(
         "client {me} receives {} from server {node} in response to “{}”",
-        quote_client_result(answer),
+        quote_result(answer),
         expand_request_label(text)
     )]
     #[matters]
@@ -161,7 +161,7 @@ pub enum Fact {
     GaveUp { text: Arc<str> },
 }
 
-pub(super) fn describe_wrong_server_rejection(requested_epoch: u64, own_epoch: u64) -> String {
+pub(super) fn describe_wrong_server(requested_epoch: u64, own_epoch: u64) -> String {
     match own_epoch {
         0 => "it does not have that shard".to_owned(),
         _ if requested_epoch == own_epoch => format!("it does not serve that shard in epoch {own_epoch}"),

@@ -43,7 +43,7 @@ pub enum Invariant {
     DuplicateHandoffObserved,
     /// A server restarts and finds an unfinished handoff on its disk.
     #[sometimes("a hand-over survives a crash", when = Fact::Serves { handing: true, .. })]
-    HandoffCrashRecoveryObserved,
+    HandoffRecoveryObserved,
     /// The metadata service restarts and finds unfinished shard moves on its disk.
     #[sometimes("the plan survives a crash")]
     ShardMoveCrashRecoveryObserved,

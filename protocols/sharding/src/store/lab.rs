@@ -27,25 +27,17 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "epoch",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request(
         "put",
         "put c1 k3=milk [to n2]",
         "The client writes a value. Add “to n2” to bypass the shard map and send the request to that \
          server.",
     ),
-    LabCommandSpec::client_request("get", "get c1 k3 [to n2]", "The client reads a key."),
-    LabCommandSpec::operator_command(
-        "join",
-        "join n6",
-        "The server joins the cluster and takes over some shards.",
-    ),
-    LabCommandSpec::operator_command(
-        "leave",
-        "leave n3",
-        "The server leaves the cluster and hands off its shards.",
-    ),
-    LabCommandSpec::operator_command(
+    CommandSpec::request("get", "get c1 k3 [to n2]", "The client reads a key."),
+    CommandSpec::operator("join", "join n6", "The server joins the cluster and takes over some shards."),
+    CommandSpec::operator("leave", "leave n3", "The server leaves the cluster and hands off its shards."),
+    CommandSpec::operator(
         "split",
         "split n1 k2",
         "The metadata service splits a range in two, so that the second half starts at the given key.",
@@ -53,13 +45,10 @@ pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
 ];
 
 /// The metadata service and the servers, including the spare ones.
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
-    let cast = ActorRoster::default().with_actor_kind(
-        "metadata service",
-        ActorIcon::Index,
-        &[Settings::METADATA_SERVICE],
-    );
-    cast.with_actor_kind("server", ActorIcon::Database, &node_ids(2, settings.servers + settings.spares))
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
+    let cast =
+        Roster::default().with_kind("metadata service", ActorIcon::Index, &[Settings::METADATA_SERVICE]);
+    cast.with_kind("server", ActorIcon::Database, &node_ids(2, settings.servers + settings.spares))
 }
 
 /// The fault classes that the lab tolerates and that chaos mode injects.
@@ -90,11 +79,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let mut claims: Vec<GuaranteeClaim> =
         guarantees.into_iter().map(|name| GuaranteeClaim::always(name, faults)).collect();
     if settings.can_guarantee_progress() {
-        claims.push(GuaranteeClaim::progress_after_healing(
-            settings.max_client_recovery_time(),
-            false,
-            faults,
-        ));
+        claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, faults));
     }
     claims
 }

@@ -8,7 +8,7 @@ use sim::{ActorId, Trace, count_facts, sample_facts};
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::of_successes(trace, end);
+    let answers = ResponseStats::from_successes(trace, end);
     let served = requests_per_server(trace);
 
     /// Successful operations per second.

@@ -4,20 +4,20 @@ use super::durable::StoredShard;
 use super::shard_map::{ShardId, ShardMap};
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use std::fmt;
 use std::sync::Arc;
 
-/// A key-value operation: a write if `put` has a value, and otherwise a read.
+/// A key-value operation: a write if `value_to_put` has a value, and otherwise a read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct KeyOperation {
     pub key: u16,
-    pub put: Option<Arc<str>>,
+    pub value_to_put: Option<Arc<str>>,
 }
 
 impl fmt::Display for KeyOperation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.put {
+        match &self.value_to_put {
             None => write!(f, "get k{}", self.key),
             Some(value) => write!(f, "k{}={value}", self.key),
         }
@@ -39,16 +39,17 @@ pub enum ServerResponse {
         "wrong server ({})",
         if *epoch == 0 { "unknown shard".to_owned() } else { format!("the shard is at epoch {epoch}") }
     )]
-    NotHere { epoch: u64 },
+    #[named("not-here")]
+    WrongServer { epoch: u64 },
 }
 
 /// A command from the metadata service to a shard's owner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum ShardCommand {
-    /// Stop serving the shard and send it to `to`.
-    HandOver { to: ActorId },
-    /// Split the shard at position `at`, giving the upper half the ID `upper`.
-    Split { at: u16, upper: ShardId },
+    /// Stop serving the shard and send it to `new_owner`.
+    HandOver { new_owner: ActorId },
+    /// Split the shard at position `split_position`, giving the upper half the ID `upper_shard`.
+    Split { split_position: u16, upper_shard: ShardId },
 }
 
 impl ShardCommand {
@@ -61,16 +62,16 @@ impl ShardCommand {
 
     fn label(&self, shard: ShardId) -> String {
         match self {
-            ShardCommand::HandOver { to } => format!("move {shard} to {to}"),
+            ShardCommand::HandOver { new_owner } => format!("move {shard} to {new_owner}"),
             ShardCommand::Split { .. } => format!("split {shard}"),
         }
     }
 
     fn describe_in_detail(&self, shard: ShardId) -> String {
         match self {
-            ShardCommand::HandOver { to } => format!("hand off shard {shard} to server {to}"),
-            ShardCommand::Split { at, upper } => {
-                format!("split shard {shard} at key k{at} to create shard {upper}")
+            ShardCommand::HandOver { new_owner } => format!("hand off shard {shard} to server {new_owner}"),
+            ShardCommand::Split { split_position, upper_shard } => {
+                format!("split shard {shard} at key k{split_position} to create shard {upper_shard}")
             }
         }
     }
@@ -91,7 +92,7 @@ pub enum Message {
     #[asks]
     Fetch,
     #[says("map, epoch {}", it.epoch)]
-    #[detail("shard map for epoch {}, with {}", it.epoch, count_with_noun(it.shards.len() as u64, "shard"))]
+    #[detail("shard map for epoch {}, with {}", it.epoch, pluralize(it.shards.len() as u64, "shard"))]
     #[bytes(60 + 16 * it.shards.len() as u32)]
     Map(Arc<ShardMap>),
     /// The metadata service's command to a shard's owner. The shard will have `epoch` once the command completes.
@@ -102,9 +103,9 @@ pub enum Message {
     Order { shard: ShardId, epoch: u64, order: ShardCommand },
     /// Transfers a whole shard from its old owner to its new owner, under its new epoch.
     #[says("shard {shard} data")]
-    #[detail("the data of shard {shard} for epoch {} ({})", held.epoch, count_with_noun(held.data.len() as u64, "value"))]
+    #[detail("the data of shard {shard} for epoch {} ({})", held.epoch, pluralize(held.values_by_key.len() as u64, "value"))]
     #[asks]
-    #[bytes(100 + 40 * (held.data.len() + held.done.len()) as u32)]
+    #[bytes(100 + 40 * (held.values_by_key.len() + held.last_request_by_client.len()) as u32)]
     Install { shard: ShardId, held: Arc<StoredShard> },
     /// Confirms to the metadata service that a move or split has completed.
     #[says("ack for shard {shard}")]
@@ -112,7 +113,7 @@ pub enum Message {
     Done { shard: ShardId, epoch: u64 },
     /// A server's load report to the metadata service: the requests per position in its last interval.
     #[says("load report")]
-    #[detail("{} in the last load window", count_with_noun(counts.iter().map(|(_, count)| u64::from(*count)).sum(), "request"))]
+    #[detail("{} in the last load window", pluralize(counts.iter().map(|(_, count)| u64::from(*count)).sum(), "request"))]
     #[bytes(60 + 6 * counts.len() as u32)]
     #[routine]
     Report { counts: Arc<[(u16, u32)]> },

@@ -8,15 +8,15 @@
 //! load divides most evenly, and the upper half goes to the least loaded server.
 
 use super::client::parse_key;
-use super::durable::{DiskRecord, DurableShardState};
-use super::fact::{Fact, ShardWithRangeName};
+use super::durable::{DiskRecord, DurableShards};
+use super::fact::{Fact, NamedShard};
 use super::message::{Message, ShardCommand};
 use super::settings::{MAX_SHARDS, Settings};
-use super::shard_map::{Shard, ShardId, ShardMap, ShardReconfiguration};
+use super::shard_map::{Reconfiguration, Shard, ShardId, ShardMap};
 use super::{Context, Event, Timer, plan};
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::{UnsyncedWrites, count_with_noun};
+use sim::kit::{UnsyncedWrites, pluralize};
 use sim::ordered::SortedMap;
 use std::sync::Arc;
 
@@ -30,30 +30,21 @@ pub struct MetadataService {
     shard_map: Arc<ShardMap>,
     unsynced_writes: UnsyncedWrites,
     /// Each server's latest report of requests per position.
-    request_counts_reported_by_server: SortedMap<ActorId, Arc<[(u16, u32)]>>,
+    load_reports: SortedMap<ActorId, Arc<[(u16, u32)]>>,
     /// The number of requests for each position in the last reporting interval.
-    request_count_by_key_position: SortedMap<u16, u32>,
+    load_by_position: SortedMap<u16, u32>,
     /// The number of requests for each server in the last reporting interval.
     request_count_by_server: SortedMap<ActorId, u32>,
 }
 
 impl MetadataService {
     /// Starts with the shard map on disk, or with the initial map if there is none.
-    pub fn start(durable: &DurableShardState, context: &mut Context<'_>) -> Self {
-        let shard_map = durable.map.clone().unwrap_or_else(|| Arc::new(context.settings().initial_map()));
-        let (
-            unsynced_writes,
-            request_counts_reported_by_server,
-            request_count_by_key_position,
-            request_count_by_server,
-        ) = Default::default();
-        let keeper = Self {
-            shard_map,
-            unsynced_writes,
-            request_counts_reported_by_server,
-            request_count_by_key_position,
-            request_count_by_server,
-        };
+    pub fn start(durable: &DurableShards, context: &mut Context<'_>) -> Self {
+        let shard_map =
+            durable.shard_map.clone().unwrap_or_else(|| Arc::new(context.settings().initial_map()));
+        let (unsynced_writes, load_reports, load_by_position, request_count_by_server) = Default::default();
+        let keeper =
+            Self { shard_map, unsynced_writes, load_reports, load_by_position, request_count_by_server };
         keeper.report_epoch(context);
         context.set_timer(Timer::AdvanceReconfigurations, context.settings().drive);
         context.set_timer(Timer::LoadWindowEnd, context.settings().window);
@@ -65,18 +56,18 @@ impl MetadataService {
     }
 
     /// The number of requests for each position in the last interval.
-    pub fn request_count_by_key_position(&self) -> &SortedMap<u16, u32> {
-        &self.request_count_by_key_position
+    pub fn load_by_position(&self) -> &SortedMap<u16, u32> {
+        &self.load_by_position
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message: Message::Fetch } => self.send_map(from, context),
             Event::Message { from, message: Message::Done { shard, epoch } } => {
-                self.on_reconfiguration_confirmed(from, shard, epoch, context);
+                self.on_confirmation(from, shard, epoch, context);
             }
             Event::Message { from, message: Message::Report { counts } } => {
-                self.request_counts_reported_by_server.insert(from, counts);
+                self.load_reports.insert(from, counts);
             }
             Event::Timer(Timer::AdvanceReconfigurations) => {
                 self.advance_moves_and_splits(context);
@@ -123,13 +114,13 @@ impl MetadataService {
     /// Makes `map` the current shard map, and publishes it once it is durable.
     fn persist_and_publish_map(&mut self, map: ShardMap, context: &mut Context<'_>) {
         self.shard_map = Arc::new(map);
-        self.unsynced_writes.write_and_sync(DiskRecord::Map(Arc::clone(&self.shard_map)), context);
+        self.unsynced_writes.write_and_sync(DiskRecord::SetShardMap(Arc::clone(&self.shard_map)), context);
         self.report_epoch(context);
         self.broadcast_map(context);
     }
 
     fn send_map(&self, to: ActorId, context: &mut Context<'_>) {
-        self.unsynced_writes.send_when_durable(to, Message::Map(Arc::clone(&self.shard_map)), context);
+        self.unsynced_writes.send_after_sync(to, Message::Map(Arc::clone(&self.shard_map)), context);
     }
 
     /// Sends the map to all servers, so that former owners can delete their copies.
@@ -138,15 +129,15 @@ impl MetadataService {
     }
 
     /// Sends the shard's owner the command for its unfinished move or split, if there is one.
-    fn send_reconfiguration_command(&self, shard: &Shard, context: &mut Context<'_>) {
+    fn send_shard_command(&self, shard: &Shard, context: &mut Context<'_>) {
         let (epoch, order) = match shard.task {
-            ShardReconfiguration::None => return,
-            ShardReconfiguration::Moving { to, epoch } => (epoch, ShardCommand::HandOver { to }),
-            ShardReconfiguration::Splitting { at: split_position, upper, epoch } => {
-                (epoch, ShardCommand::Split { at: split_position, upper })
+            Reconfiguration::Idle => return,
+            Reconfiguration::Moving { to: new_owner, epoch } => (epoch, ShardCommand::HandOver { new_owner }),
+            Reconfiguration::Splitting { at: split_position, upper: upper_shard, epoch } => {
+                (epoch, ShardCommand::Split { split_position, upper_shard })
             }
         };
-        self.unsynced_writes.send_when_durable(
+        self.unsynced_writes.send_after_sync(
             shard.owner,
             Message::Order { shard: shard.id, epoch, order },
             context,
@@ -158,11 +149,11 @@ impl MetadataService {
         let mut map = ShardMap::clone(&self.shard_map);
         if map.begin_moves(usize::from(context.settings().moves)) > 0 {
             for shard in &map.shards {
-                if let ShardReconfiguration::Moving { to, epoch } = shard.task
+                if let Reconfiguration::Moving { to, epoch } = shard.task
                     && epoch == map.epoch
                 {
                     context.report_fact(Fact::Moving {
-                        shard: context.settings().shard_with_range_name(shard),
+                        shard: context.settings().named_shard(shard),
                         to,
                         epoch,
                     });
@@ -177,33 +168,23 @@ impl MetadataService {
             self.persist_and_publish_map(map, context);
         }
         let map = Arc::clone(&self.shard_map);
-        map.shards.iter().for_each(|shard| self.send_reconfiguration_command(shard, context));
+        map.shards.iter().for_each(|shard| self.send_shard_command(shard, context));
     }
 
-    fn on_reconfiguration_confirmed(
-        &mut self,
-        from: ActorId,
-        id: ShardId,
-        epoch: u64,
-        context: &mut Context<'_>,
-    ) {
+    fn on_confirmation(&mut self, from: ActorId, id: ShardId, epoch: u64, context: &mut Context<'_>) {
         let Some(shard) = self.shard_map.shard(id).copied() else { return };
         let mut map = ShardMap::clone(&self.shard_map);
         match shard.task {
-            ShardReconfiguration::Moving { to, .. } if map.complete_move(id, from, epoch) => {
-                context.report_fact(Fact::Moved {
-                    shard: context.settings().shard_with_range_name(&shard),
-                    to,
-                    epoch,
-                });
+            Reconfiguration::Moving { to, .. } if map.complete_move(id, from, epoch) => {
+                context.report_fact(Fact::Moved { shard: context.settings().named_shard(&shard), to, epoch });
                 context.rule("commit", || format!("makes {to} the owner of shard {id}, because {to} has confirmed the move for epoch {epoch}"));
             }
-            ShardReconfiguration::Splitting { at: split_position, upper, .. } => {
+            Reconfiguration::Splitting { at: split_position, upper, .. } => {
                 let to = self.least_loaded_server(&map, &shard, split_position);
                 if !map.complete_split(id, epoch, to) {
                     return;
                 }
-                let named = |id| map.shard(id).map(|shard| context.settings().shard_with_range_name(shard));
+                let named = |id| map.shard(id).map(|shard| context.settings().named_shard(shard));
                 if let (Some(lower), Some(upper)) = (named(id), named(upper)) {
                     context.report_fact(Fact::Split { lower, upper, to });
                     context.rule("commit", || format!("records the split of shard {id}, and assigns the upper half to the least loaded server, {to}"));
@@ -254,9 +235,9 @@ impl MetadataService {
             true => Fact::Joined { node, moves, needless },
             false => Fact::Left { node, moves, needless },
         });
-        let scheme = context.settings().effective_placement_scheme();
+        let scheme = context.settings().effective_scheme();
         context.rule("rebalance", || {
-            let (shards, placement) = (count_with_noun(moves, "shard"), scheme.name());
+            let (shards, placement) = (pluralize(moves, "shard"), scheme.name());
             let others = if needless > 0 {
                 format!(", including {needless} between other servers")
             } else {
@@ -279,39 +260,38 @@ impl MetadataService {
     // --- load ---
 
     fn aggregate_load_reports(&mut self) {
-        self.request_count_by_key_position.clear();
+        self.load_by_position.clear();
         self.request_count_by_server.clear();
-        for (server, counts) in std::mem::take(&mut self.request_counts_reported_by_server) {
+        for (server, counts) in std::mem::take(&mut self.load_reports) {
             for (position, count) in counts.iter() {
-                *self.request_count_by_key_position.entry(*position).or_default() += count;
+                *self.load_by_position.entry(*position).or_default() += count;
                 *self.request_count_by_server.entry(server).or_default() += count;
             }
         }
     }
 
     /// The number of requests for a shard in the last interval.
-    pub fn request_count_for(&self, shard: &Shard) -> u32 {
-        self.request_count_by_key_position.range(shard.low..shard.high).map(|(_, count)| count).sum()
+    pub fn shard_load(&self, shard: &Shard) -> u32 {
+        self.load_by_position.range(shard.low..shard.high).map(|(_, count)| count).sum()
     }
 
     /// Splits the hottest range with more than one key, if its share of the load exceeds the threshold.
     fn split_hottest_range(&mut self, context: &mut Context<'_>) {
-        let total: u32 = self.request_count_by_key_position.values().sum();
+        let total: u32 = self.load_by_position.values().sum();
         if total < MIN_REQUESTS_FOR_HOT_RANGE {
             return;
         }
         let wide = self.shard_map.shards.iter().filter(|shard| shard.high - shard.low > 1);
-        let Some(hottest) = wide.max_by_key(|shard| (self.request_count_for(shard), shard.low)).copied()
-        else {
+        let Some(hottest) = wide.max_by_key(|shard| (self.shard_load(shard), shard.low)).copied() else {
             return;
         };
-        let share = self.request_count_for(&hottest) * 100 / total;
+        let share = self.shard_load(&hottest) * 100 / total;
         let threshold = context.settings().hot;
         if share <= threshold {
             context.rule("hot", || format!("splits no range, because the hottest one that can be split receives {share} % of all requests (the threshold is {threshold} %)"));
             return;
         }
-        let shard = context.settings().shard_with_range_name(&hottest);
+        let shard = context.settings().named_shard(&hottest);
         let has_room = self.shard_map.shards.len() < MAX_SHARDS;
         context.report_fact(Fact::Hot { shard, share: u64::from(share), room: has_room });
         if context.settings().potholes.no_split || !has_room {
@@ -324,13 +304,10 @@ impl MetadataService {
 
     /// The split position that minimises the load of the hotter half.
     fn best_split_point(&self, shard: &Shard) -> u16 {
-        let all = self.request_count_for(shard);
+        let all = self.shard_load(shard);
         let hotter = |split_position: &u16| {
-            let below: u32 = self
-                .request_count_by_key_position
-                .range(shard.low..*split_position)
-                .map(|(_, count)| count)
-                .sum();
+            let below: u32 =
+                self.load_by_position.range(shard.low..*split_position).map(|(_, count)| count).sum();
             below.max(all - below)
         };
         (shard.low + 1..shard.high).min_by_key(hotter).unwrap_or(shard.low)
@@ -361,11 +338,8 @@ impl MetadataService {
     /// The least loaded server, not counting the load of the half being split off. A tie goes to the server with fewer shards,
     /// and then to the current owner.
     fn least_loaded_server(&self, map: &ShardMap, shard: &Shard, split_position: u16) -> ActorId {
-        let upper: u32 = self
-            .request_count_by_key_position
-            .range(split_position..shard.high)
-            .map(|(_, count)| count)
-            .sum();
+        let upper: u32 =
+            self.load_by_position.range(split_position..shard.high).map(|(_, count)| count).sum();
         let load = |node: &ActorId| {
             let load = self.request_count_by_server.get(node).copied().unwrap_or(0);
             if *node == shard.owner { load.saturating_sub(upper) } else { load }
@@ -377,8 +351,8 @@ impl MetadataService {
 }
 
 impl Settings {
-    fn shard_with_range_name(&self, shard: &Shard) -> ShardWithRangeName {
-        ShardWithRangeName { id: shard.id, range: self.range_name(shard.low, shard.high) }
+    fn named_shard(&self, shard: &Shard) -> NamedShard {
+        NamedShard { id: shard.id, range: self.range_name(shard.low, shard.high) }
     }
 }
 

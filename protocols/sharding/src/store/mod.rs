@@ -47,7 +47,7 @@ mod view;
 mod whiteboard;
 
 use client::ClientState;
-use durable::{DiskRecord, DurableShardState};
+use durable::{DiskRecord, DurableShards};
 use fact::Fact;
 use message::Message;
 use metadata_service::MetadataService;
@@ -93,10 +93,10 @@ pub enum Timer {
     parse_verb = lab::validate_command_arguments
 )]
 impl Protocol for ShardingLab {
-    type Durable = DurableShardState;
+    type Durable = DurableShards;
     type Write = DiskRecord;
 
-    fn start(durable: &DurableShardState, _: RecoveryInfo, context: &mut Context<'_>) -> Actor {
+    fn start(durable: &DurableShards, _: RecoveryInfo, context: &mut Context<'_>) -> Actor {
         let me = context.me();
         if me.is_client() {
             let memory = ClientState::new(context.settings());
@@ -113,9 +113,8 @@ impl Protocol for ShardingLab {
         if role == "map" {
             return Some(Settings::METADATA_SERVICE);
         }
-        let rates = cluster
-            .running_actors(Actor::server)
-            .map(|(id, server)| (server.requests_per_second(), Reverse(id)));
+        let rates =
+            cluster.running(Actor::server).map(|(id, server)| (server.requests_per_second(), Reverse(id)));
         rates.max().map(|(_, id)| id.0)
     }
 

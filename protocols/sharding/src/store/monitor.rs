@@ -3,14 +3,14 @@
 //! [`Monitor`] tracks the ranges that each server owns (read from its state whenever a fact signals a change), the planned
 //! placement, and how long a range has been hot. A crashed server's ranges are unknown until it restarts.
 
-use super::durable::DurableShardState;
+use super::durable::DurableShards;
 use super::fact::Fact;
 use super::invariants::Invariant;
 use super::settings::Settings;
-use super::shard_map::{Shard, ShardId, ShardMap, ShardReconfiguration};
+use super::shard_map::{Reconfiguration, Shard, ShardId, ShardMap};
 use super::{Actor, ShardingLab};
-use sim::kit::count_with_noun;
 use sim::kit::monitor::ClusterHealth;
+use sim::kit::pluralize;
 use sim::ordered::SortedMap;
 use sim::protocol::MonitorReport;
 use sim::{ActorId, Parameters, Span, Time};
@@ -40,12 +40,12 @@ pub struct Monitor {
     /// Whether a position is a key rather than a hash bucket.
     is_range_partitioned: bool,
     /// Whether the placement scheme guarantees that a join moves shards only to the new server.
-    expects_minimal_join_movement: bool,
+    expects_minimal_join: bool,
     /// Whether the placement scheme guarantees that a leave moves only the departing server's shards.
-    expects_minimal_leave_movement: bool,
+    expects_minimal_leave: bool,
     /// If splits are guaranteed: the time limit for splitting a hot range, and the longest gap between two reports that still
     /// counts as staying hot.
-    split_deadline_and_gap: Option<(Span, Span)>,
+    hot_range_time_limits: Option<(Span, Span)>,
     hot_range: Option<HotRange>,
     cluster_health: ClusterHealth,
 }
@@ -55,9 +55,9 @@ impl sim::Monitor<ShardingLab> for Monitor {
         Self {
             key_position_count: settings.key_position_count(),
             is_range_partitioned: settings.is_range_partitioned(),
-            expects_minimal_join_movement: settings.placement.has_minimal_join_movement(),
-            expects_minimal_leave_movement: settings.placement.has_minimal_leave_movement(),
-            split_deadline_and_gap: settings
+            expects_minimal_join: settings.placement.has_minimal_join_movement(),
+            expects_minimal_leave: settings.placement.has_minimal_leave_movement(),
+            hot_range_time_limits: settings
                 .can_guarantee_splits()
                 .then(|| (settings.max_split_delay(), settings.window * 2)),
             ..Self::default()
@@ -74,18 +74,14 @@ impl sim::Monitor<ShardingLab> for Monitor {
     ) {
         Invariant::report_coverage(fact, report);
         match state {
-            Some(Actor::Keeper(keeper)) => {
-                self.on_metadata_service_fact(at, fact, keeper.shard_map(), report)
-            }
+            Some(Actor::Keeper(keeper)) => self.on_metadata_fact(at, fact, keeper.shard_map(), report),
             Some(Actor::Server(server)) => {
                 self.on_server_fact(actor, fact, report);
                 if changes_ownership(fact) {
-                    self.update_ownership(actor, owned_ranges(server.state_with_unsynced_writes()), report);
+                    self.update_ownership(actor, owned_ranges(server.working_state()), report);
                 }
             }
-            _ if matches!(fact, Fact::GaveUp { .. }) => {
-                report.report_goal_reached(Invariant::ClientGiveUpObserved)
-            }
+            _ if matches!(fact, Fact::GaveUp { .. }) => report.goal_reached(Invariant::ClientGiveUpObserved),
             _ => {}
         }
     }
@@ -93,13 +89,13 @@ impl sim::Monitor<ShardingLab> for Monitor {
     fn on_start(&mut self, _: Time, actor: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         match state {
             Some(Actor::Server(server)) => {
-                self.update_ownership(actor, owned_ranges(server.state_with_unsynced_writes()), report)
+                self.update_ownership(actor, owned_ranges(server.working_state()), report)
             }
             Some(Actor::Keeper(keeper)) => {
                 self.planned_owners = Arc::new(planned_owners(keeper.shard_map()));
                 self.hot_range = None;
-                let moving = |shard: &Shard| matches!(shard.task, ShardReconfiguration::Moving { .. });
-                report.report_goal_reached_if(
+                let moving = |shard: &Shard| matches!(shard.task, Reconfiguration::Moving { .. });
+                report.goal_reached_if(
                     keeper.shard_map().shards.iter().any(moving),
                     Invariant::ShardMoveCrashRecoveryObserved,
                 );
@@ -125,8 +121,8 @@ fn changes_ownership(fact: &Fact) -> bool {
     matches!(fact, Fact::Took { .. } | Fact::HandsOver { .. } | Fact::Dropped { .. } | Fact::Cut { .. })
 }
 
-fn owned_ranges(written: &DurableShardState) -> OwnedRanges {
-    written.serving_shards().map(|held| (held.low, held.high)).collect()
+fn owned_ranges(written: &DurableShards) -> OwnedRanges {
+    written.serving_shards().map(|held| (held.low_position, held.high_position)).collect()
 }
 
 fn planned_owners(map: &ShardMap) -> SortedMap<ShardId, ActorId> {
@@ -149,7 +145,7 @@ impl Monitor {
             if let Some(position) = both {
                 let sentence =
                     format!("servers {actor} and {other} both own {}", self.describe_position(position));
-                report.report_violation(Invariant::SingleOwnerPerKey, sentence);
+                report.violation(Invariant::SingleOwnerPerKey, sentence);
             }
         }
         Arc::make_mut(&mut self.owned_ranges_by_server).insert(actor, owned);
@@ -158,11 +154,11 @@ impl Monitor {
     fn on_server_fact(&mut self, actor: ActorId, fact: &Fact, report: &mut MonitorReport) {
         match fact {
             Fact::Serving { client, text, position, again } => {
-                report.report_goal_reached_if(*again, Invariant::WriteDeduplicationObserved);
+                report.goal_reached_if(*again, Invariant::WriteDeduplicationObserved);
                 let mine = self.owned_ranges_by_server.get(&actor);
                 let owns =
                     mine.is_some_and(|owned| owned.iter().any(|(low, high)| (low..high).contains(&position)));
-                report.report_violation_if(!owns, Invariant::ServesOnlyOwnedShards, || {
+                report.violation_if(!owns, Invariant::ServesOnlyOwnedShards, || {
                     format!(
                         "server {actor} served the request “{text}” from client {client}, although it \
                          does not own that key"
@@ -170,37 +166,31 @@ impl Monitor {
                 });
             }
             Fact::NotHere { asked, mine, .. } if asked < mine => {
-                report.report_goal_reached(Invariant::StaleMapRejectionObserved)
+                report.goal_reached(Invariant::StaleMapRejectionObserved)
             }
             _ => {}
         }
     }
 
-    fn on_metadata_service_fact(
-        &mut self,
-        at: Time,
-        fact: &Fact,
-        map: &ShardMap,
-        report: &mut MonitorReport,
-    ) {
+    fn on_metadata_fact(&mut self, at: Time, fact: &Fact, map: &ShardMap, report: &mut MonitorReport) {
         match fact {
             Fact::Joined { node, .. } => {
-                report.report_goal_reached(Invariant::ServerJoinObserved);
+                report.goal_reached(Invariant::ServerJoinObserved);
                 let needless = self.count_planned_moves(map, |_, new| new != *node);
-                report.report_violation_if(self.expects_minimal_join_movement && needless > 0, Invariant::MinimalMovementOnJoin, || {
+                report.violation_if(self.expects_minimal_join && needless > 0, Invariant::MinimalMovementOnJoin, || {
                     format!(
                         "when server {node} joined, rebalancing needlessly moved {} between existing servers",
-                        count_with_noun(needless as u64, "shard")
+                        pluralize(needless as u64, "shard")
                     )
                 });
             }
             Fact::Left { node, .. } => {
-                report.report_goal_reached(Invariant::ServerLeaveObserved);
+                report.goal_reached(Invariant::ServerLeaveObserved);
                 let needless = self.count_planned_moves(map, |old, _| old != *node);
-                report.report_violation_if(self.expects_minimal_leave_movement && needless > 0, Invariant::MinimalMovementOnLeave, || {
+                report.violation_if(self.expects_minimal_leave && needless > 0, Invariant::MinimalMovementOnLeave, || {
 format!(
                         "when server {node} left, rebalancing needlessly moved {} between the remaining servers",
-                        count_with_noun(needless as u64, "shard")
+                        pluralize(needless as u64, "shard")
                     )
                 });
             }
@@ -208,13 +198,13 @@ format!(
                 self.on_hot_range(at, shard.id, *share, &shard.range, map, report)
             }
             Fact::Epoch { .. } => {
-                if let Some(position) = map.first_gap_or_overlap_position(self.key_position_count) {
+                if let Some(position) = map.first_gap_or_overlap(self.key_position_count) {
                     let sentence = format!(
                         "the shard map for epoch {} does not cover {} exactly once",
                         map.epoch,
                         self.describe_position(position)
                     );
-                    report.report_violation(Invariant::MapCoversAllKeys, sentence);
+                    report.violation(Invariant::MapCoversAllKeys, sentence);
                 }
                 self.planned_owners = Arc::new(planned_owners(map));
             }
@@ -239,7 +229,7 @@ format!(
         map: &ShardMap,
         report: &mut MonitorReport,
     ) {
-        let Some((within, gap)) = self.split_deadline_and_gap.filter(|_| !self.cluster_health.is_faulty())
+        let Some((within, gap)) = self.hot_range_time_limits.filter(|_| !self.cluster_health.is_faulty())
         else {
             return;
         };
@@ -249,7 +239,7 @@ format!(
             .filter(|hot| hot.shard == id && hot.epoch == epoch && at.since(hot.last_reported_at) <= gap);
         let hot_since = same.map_or(at, |hot| hot.hot_since);
         self.hot_range = Some(HotRange { shard: id, epoch, hot_since, last_reported_at: at });
-        report.report_violation_if(at.since(hot_since) > within, Invariant::HotRangeEventuallySplit, || {
+        report.violation_if(at.since(hot_since) > within, Invariant::HotRangeEventuallySplit, || {
             format!(
                 "shard {range} receives {load_percent} % of all requests and has been hot since {hot_since} \
                  without being split"
@@ -272,12 +262,7 @@ mod tests {
         let mut map = settings.initial_map();
         let mut violations = |map: &ShardMap| {
             let mut report = MonitorReport::default();
-            monitor.on_metadata_service_fact(
-                Time::ZERO,
-                &Fact::Epoch { epoch: 1, shards: 12 },
-                map,
-                &mut report,
-            );
+            monitor.on_metadata_fact(Time::ZERO, &Fact::Epoch { epoch: 1, shards: 12 }, map, &mut report);
             report.all_violations().map(|(_, sentence)| sentence.to_owned()).collect::<Vec<_>>()
         };
         assert!(violations(&map).is_empty());

@@ -33,20 +33,15 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     if settings.is_range_partitioned() && shards > keys {
         notes.push(format!(
             "shards={shards} exceeds keys={keys}, so the run starts with {}.",
-            sim::kit::count_with_noun(keys.into(), "shard")
+            sim::kit::pluralize(keys.into(), "shard")
         ));
     }
     let defaults = Settings::read(&Parameters::defaults(Settings::PARAMETERS));
-    if settings.bound != defaults.bound
-        && settings.effective_placement_scheme() != PlacementScheme::BoundedLoads
-    {
+    if settings.bound != defaults.bound && settings.effective_scheme() != PlacementScheme::BoundedLoads {
         notes.push(format!("load_bound={} has no effect without placement=bounded.", settings.bound));
     }
     if settings.points != defaults.points
-        && !matches!(
-            settings.effective_placement_scheme(),
-            PlacementScheme::Ring | PlacementScheme::BoundedLoads
-        )
+        && !matches!(settings.effective_scheme(), PlacementScheme::Ring | PlacementScheme::BoundedLoads)
     {
         notes.push(format!(
             "virtual_nodes={} has no effect without placement=ring or placement=bounded.",

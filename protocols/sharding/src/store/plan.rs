@@ -14,14 +14,14 @@ pub(super) fn replan_owners(map: &mut ShardMap, node: ActorId, is_join: bool, se
         map.shards.iter_mut().zip(owners).for_each(|(shard, owner)| shard.wanted = owner);
     } else if is_join {
         let share = map.shards.len() / map.members.len().max(1);
-        (0..share).for_each(|_| take_shard_from_fullest_server(map, node));
+        (0..share).for_each(|_| steal_shard_for(map, node));
     } else {
         reassign_shards_of(map, node);
     }
 }
 
 /// Reassigns to `node` the last shard of the server that has the most.
-fn take_shard_from_fullest_server(map: &mut ShardMap, node: ActorId) {
+fn steal_shard_for(map: &mut ShardMap, node: ActorId) {
     let others = map.members.iter().filter(|member| **member != node);
     let Some(fullest) =
         others.max_by_key(|member| (map.planned_shard_count(**member), std::cmp::Reverse(**member))).copied()

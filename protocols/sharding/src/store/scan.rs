@@ -12,30 +12,26 @@ use sim::protocol::Cluster;
 pub(super) fn find_violations(cluster: &Cluster<'_, ShardingLab>) -> Vec<(Invariant, String)> {
     let mut violations = Vec::new();
     for position in 0..cluster.settings.key_position_count() {
-        let owners = cluster.running_actors(Actor::server).filter(|(_, server)| {
-            server.state_with_unsynced_writes().shards.values().any(|held| held.serves_key_position(position))
+        let owners = cluster.running(Actor::server).filter(|(_, server)| {
+            server.working_state().shards.values().any(|held| held.serves_key_position(position))
         });
         let servers: Vec<ActorId> = owners.map(|(id, _)| id).collect();
         if servers.len() > 1 {
             let sentence = format!(
                 "servers {} own the same keys (position {position} of the key space)",
-                sim::kit::join_with_and(&servers)
+                sim::kit::join_and(&servers)
             );
             violations.push((Invariant::SingleOwnerPerKey, sentence));
         }
     }
     if let Some(Actor::Keeper(keeper)) = cluster.actor_state(Settings::METADATA_SERVICE) {
-        violations
-            .extend(find_map_coverage_errors(keeper.shard_map(), cluster.settings.key_position_count()));
+        violations.extend(find_coverage_errors(keeper.shard_map(), cluster.settings.key_position_count()));
     }
     violations
 }
 
 /// Finds the positions below `position_count` that are not in exactly one shard.
-fn find_map_coverage_errors(
-    map: &ShardMap,
-    position_count: u16,
-) -> impl Iterator<Item = (Invariant, String)> {
+fn find_coverage_errors(map: &ShardMap, position_count: u16) -> impl Iterator<Item = (Invariant, String)> {
     (0..position_count).filter_map(|position| {
         let shards = map.shards.iter().filter(|shard| shard.contains_key_position(position)).count();
         let sentence =
@@ -55,9 +51,7 @@ mod tests {
         let found = |end_of_first_shard| -> Vec<String> {
             let mut map = settings.initial_map();
             map.shards[0].high = end_of_first_shard;
-            find_map_coverage_errors(&map, settings.key_position_count())
-                .map(|(_, sentence)| sentence)
-                .collect()
+            find_coverage_errors(&map, settings.key_position_count()).map(|(_, sentence)| sentence).collect()
         };
         assert_eq!(found(3), ["position 3 of the key space is in 0 shards instead of exactly one"]);
         assert!(found(4).is_empty());

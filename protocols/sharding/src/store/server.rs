@@ -10,8 +10,8 @@
 //! metadata service once that is durable. In between nobody serves the shard, which is the price of never having two owners. The
 //! old owner deletes its copy when the shard map shows the new owner.
 
-use super::durable::{DiskRecord, DurableShardState, ShardStatus, StoredShard};
-use super::fact::{Fact, ShardWithRangeName, describe_wrong_server_rejection};
+use super::durable::{DiskRecord, DurableShards, ShardStatus, StoredShard};
+use super::fact::{Fact, NamedShard, describe_wrong_server};
 use super::message::{Message, ServerResponse, ShardCommand};
 use super::settings::Settings;
 use super::shard_map::{ShardId, ShardMap};
@@ -25,10 +25,10 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Server {
     /// The stored state, including writes that are not durable yet.
-    state_with_unsynced_writes: DurableShardState,
+    working_state: DurableShards,
     unsynced_writes: UnsyncedWrites,
     /// The requests per position in the current reporting interval.
-    request_count_by_key_position: SortedMap<u16, u32>,
+    load_by_position: SortedMap<u16, u32>,
     /// The requests per second in the last interval.
     requests_per_second: u64,
 }
@@ -36,31 +36,32 @@ pub struct Server {
 impl Server {
     /// Recovers from the disk. An initially assigned shard that the disk does not mention is created empty, because any change to
     /// it would have left a record.
-    pub fn start(durable: &DurableShardState, context: &mut Context<'_>) -> Self {
-        let mut server = Self { state_with_unsynced_writes: durable.clone(), ..Self::default() };
+    pub fn start(durable: &DurableShards, context: &mut Context<'_>) -> Self {
+        let mut server = Self { working_state: durable.clone(), ..Self::default() };
         let me = context.me();
         for shard in context.settings().initial_map().shards.iter().filter(|shard| shard.owner == me) {
-            if server.state_with_unsynced_writes.stored_shard(shard.id).is_none() {
+            if server.working_state.stored_shard(shard.id).is_none() {
                 let stored = StoredShard::new(shard.low, shard.high, shard.epoch).into();
-                server.apply_and_persist(DiskRecord::Took { shard: shard.id, held: stored }, context);
+                server.apply_and_persist(
+                    DiskRecord::InstallShard { shard: shard.id, contents: stored },
+                    context,
+                );
             }
         }
-        let (shards, epoch) = (
-            server.state_with_unsynced_writes.serving_shards().count() as u64,
-            server.state_with_unsynced_writes.max_served_epoch(),
-        );
+        let (shards, epoch) =
+            (server.working_state.serving_shards().count() as u64, server.working_state.max_served_epoch());
         context.report_fact(Fact::Serves {
             shards,
             epoch,
-            handing: server.state_with_unsynced_writes.pending_handoff_count() > 0,
+            handing: server.working_state.pending_handoff_count() > 0,
         });
         context.set_timer(Timer::LoadWindowEnd, context.settings().window);
         server
     }
 
     /// The stored state, including writes that are not durable yet.
-    pub fn state_with_unsynced_writes(&self) -> &DurableShardState {
-        &self.state_with_unsynced_writes
+    pub fn working_state(&self) -> &DurableShards {
+        &self.working_state
     }
 
     /// The requests per second in the last reporting interval.
@@ -80,11 +81,11 @@ impl Server {
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Request { .. } => self.on_request(from, message, context),
-            Message::Order { shard, epoch, order: ShardCommand::HandOver { to } } => {
-                self.on_handoff_command(shard, epoch, to, context);
+            Message::Order { shard, epoch, order: ShardCommand::HandOver { new_owner } } => {
+                self.on_handoff_command(shard, epoch, new_owner, context);
             }
-            Message::Order { shard, epoch, order: ShardCommand::Split { at: split_position, upper } } => {
-                self.on_split_command(shard, epoch, split_position, upper, context);
+            Message::Order { shard, epoch, order: ShardCommand::Split { split_position, upper_shard } } => {
+                self.on_split_command(shard, epoch, split_position, upper_shard, context);
             }
             Message::Install { shard, held: stored } => self.on_shard_transfer(from, shard, stored, context),
             Message::Map(map) => self.on_shard_map(&map, context),
@@ -95,28 +96,28 @@ impl Server {
     /// Sends the metadata service the load report for the interval that just ended.
     fn on_load_window_end(&mut self, context: &mut Context<'_>) {
         let window = context.settings().window;
-        let total: u64 = self.request_count_by_key_position.values().map(|count| u64::from(*count)).sum();
+        let total: u64 = self.load_by_position.values().map(|count| u64::from(*count)).sum();
         let rate = total * 1_000_000_000 / window.0.max(1);
         if rate != self.requests_per_second {
             self.requests_per_second = rate;
             context.report_fact(Fact::Load { rate });
         }
-        let counts = std::mem::take(&mut self.request_count_by_key_position).into_iter().collect();
+        let counts = std::mem::take(&mut self.load_by_position).into_iter().collect();
         context.send(Settings::METADATA_SERVICE, Message::Report { counts });
         context.set_timer(Timer::LoadWindowEnd, window);
     }
 
     fn apply_and_persist(&mut self, write: DiskRecord, context: &mut Context<'_>) {
-        self.state_with_unsynced_writes.apply(&write);
+        self.working_state.apply(&write);
         self.unsynced_writes.write_and_sync(write, context);
     }
 
-    fn shard_with_range_name(&self, shard: ShardId, context: &Context<'_>) -> ShardWithRangeName {
+    fn named_shard(&self, shard: ShardId, context: &Context<'_>) -> NamedShard {
         let range = self
-            .state_with_unsynced_writes
+            .working_state
             .stored_shard(shard)
-            .map(|stored| context.settings().range_name(stored.low, stored.high));
-        ShardWithRangeName { id: shard, range: range.unwrap_or_default() }
+            .map(|stored| context.settings().range_name(stored.low_position, stored.high_position));
+        NamedShard { id: shard, range: range.unwrap_or_default() }
     }
 
     fn on_request(&mut self, client: ActorId, message: Message, context: &mut Context<'_>) {
@@ -124,8 +125,8 @@ impl Server {
         context.simulate_processing_time(context.settings().serve);
         let (key, position, text) =
             (ask.key, context.settings().key_position(ask.key), ask.to_string().into());
-        *self.request_count_by_key_position.entry(position).or_default() += 1;
-        let stored = self.state_with_unsynced_writes.stored_shard(shard);
+        *self.load_by_position.entry(position).or_default() += 1;
+        let stored = self.working_state.stored_shard(shard);
         let mine = stored.map_or(0, |stored| stored.epoch);
         let unchecked = context.settings().potholes.epoch_unchecked;
         let answers = |stored: &&StoredShard| {
@@ -134,19 +135,19 @@ impl Server {
         let Some(stored) = stored.filter(answers) else {
             context.report_fact(Fact::NotHere { client, text, asked: epoch, mine });
             context.rule("serve", || {
-                format!(
-                    "rejects {client}'s request, because {}",
-                    describe_wrong_server_rejection(epoch, mine)
-                )
+                format!("rejects {client}'s request, because {}", describe_wrong_server(epoch, mine))
             });
             return context.send(
                 client,
-                Message::Reply { number: request_id, answer: ServerResponse::NotHere { epoch: mine } },
+                Message::Reply { number: request_id, answer: ServerResponse::WrongServer { epoch: mine } },
             );
         };
-        let (answer, last) = match &ask.put {
-            None => (ServerResponse::Found(stored.data.get(&key).cloned()), 0),
-            Some(_) => (ServerResponse::WriteStored, stored.done.get(&client).copied().unwrap_or(0)),
+        let (answer, last) = match &ask.value_to_put {
+            None => (ServerResponse::Found(stored.values_by_key.get(&key).cloned()), 0),
+            Some(_) => (
+                ServerResponse::WriteStored,
+                stored.last_request_by_client.get(&client).copied().unwrap_or(0),
+            ),
         };
         if last > request_id {
             return context.rule("serve", || {
@@ -161,57 +162,56 @@ impl Server {
             (_, true) => format!("acknowledges “{ask}” without applying it again, because it is a retry"),
             _ => format!("serves “{ask}”, because it owns shard {shard} in the request's epoch, {epoch}"),
         });
-        if let Some(value) = ask.put.filter(|_| last < request_id) {
-            self.apply_and_persist(
-                DiskRecord::Put { shard, key, value, client, number: request_id },
-                context,
-            );
+        if let Some(value) = ask.value_to_put.filter(|_| last < request_id) {
+            self.apply_and_persist(DiskRecord::Put { shard, key, value, client, request_id }, context);
         }
-        self.unsynced_writes.send_when_durable(
-            client,
-            Message::Reply { number: request_id, answer },
-            context,
-        );
+        self.unsynced_writes.send_after_sync(client, Message::Reply { number: request_id, answer }, context);
     }
 
     // --- handoffs and splits ---
 
-    fn on_handoff_command(&mut self, shard: ShardId, epoch: u64, to: ActorId, context: &mut Context<'_>) {
-        let Some(stored) = self.state_with_unsynced_writes.stored_shard(shard) else {
+    fn on_handoff_command(
+        &mut self,
+        shard: ShardId,
+        new_epoch: u64,
+        new_owner: ActorId,
+        context: &mut Context<'_>,
+    ) {
+        let Some(stored) = self.working_state.stored_shard(shard) else {
             return context.rule("handoff", || {
                 format!("ignores the handoff command because it does not have shard {shard}")
             });
         };
-        let gives_up = stored.standing == ShardStatus::Serving && stored.epoch < epoch;
-        let sends_again = stored.standing == ShardStatus::Handing { to } && stored.epoch == epoch;
+        let gives_up = stored.status == ShardStatus::Serving && stored.epoch < new_epoch;
+        let sends_again = stored.status == ShardStatus::HandingOff { new_owner } && stored.epoch == new_epoch;
         if !gives_up && !sends_again {
             let known = stored.epoch;
             return context.rule("handoff", || {
                 format!(
-                    "ignores a stale handoff command for shard {shard} in epoch {epoch} because it already \
+                    "ignores a stale handoff command for shard {shard} in epoch {new_epoch} because it already \
                  has epoch {known}"
                 )
             });
         }
         let mut copy = stored.clone();
-        (copy.standing, copy.epoch) = (ShardStatus::Serving, epoch);
+        (copy.status, copy.epoch) = (ShardStatus::Serving, new_epoch);
         if gives_up && !context.settings().potholes.serve_while_moving {
             context.report_fact(Fact::HandsOver {
-                shard: self.shard_with_range_name(shard, context),
-                to,
-                epoch,
+                shard: self.named_shard(shard, context),
+                to: new_owner,
+                epoch: new_epoch,
             });
-            self.apply_and_persist(DiskRecord::Hands { shard, to, epoch }, context);
+            self.apply_and_persist(DiskRecord::BeginHandoff { shard, new_owner, new_epoch }, context);
         }
         let potholes = context.settings().potholes;
         context.rule("handoff", || match () {
-() if potholes.serve_while_moving => format!("sends a copy of shard {shard} to {to}, but keeps serving it"),
-() if sends_again => format!("resends shard {shard} to {to}, because the move has not been confirmed"),
-() if potholes.handover_before_fsync => format!("stops serving shard {shard} and sends it to {to} before its record of the handoff is durable"),
-() => format!("stops serving shard {shard}, and will send it to {to} once its record of the handoff is durable"),
+() if potholes.serve_while_moving => format!("sends a copy of shard {shard} to {new_owner}, but keeps serving it"),
+() if sends_again => format!("resends shard {shard} to {new_owner}, because the move has not been confirmed"),
+() if potholes.handover_before_fsync => format!("stops serving shard {shard} and sends it to {new_owner} before its record of the handoff is durable"),
+() => format!("stops serving shard {shard}, and will send it to {new_owner} once its record of the handoff is durable"),
 });
         let pending_sync = self.unsynced_writes.pending_sync().filter(|_| !potholes.handover_before_fsync);
-        context.send_when_synced(pending_sync, to, Message::Install { shard, held: copy.into() });
+        context.send_when_synced(pending_sync, new_owner, Message::Install { shard, held: copy.into() });
     }
 
     fn on_shard_transfer(
@@ -222,8 +222,7 @@ impl Server {
         context: &mut Context<'_>,
     ) {
         let epoch = stored.epoch;
-        let mine =
-            self.state_with_unsynced_writes.stored_shard(shard).map(|mine| (mine.epoch, mine.standing));
+        let mine = self.working_state.stored_shard(shard).map(|mine| (mine.epoch, mine.status));
         match mine {
             Some((known, standing)) if known >= epoch => {
                 context.report_fact(Fact::Late { shard, epoch, mine: known });
@@ -233,11 +232,11 @@ impl Server {
                 }
             }
             _ => {
-                let values = stored.data.len() as u64;
-                let range = context.settings().range_name(stored.low, stored.high);
-                self.apply_and_persist(DiskRecord::Took { shard, held: stored }, context);
+                let values = stored.values_by_key.len() as u64;
+                let range = context.settings().range_name(stored.low_position, stored.high_position);
+                self.apply_and_persist(DiskRecord::InstallShard { shard, contents: stored }, context);
                 context.report_fact(Fact::Took {
-                    shard: ShardWithRangeName { id: shard, range },
+                    shard: NamedShard { id: shard, range },
                     from,
                     epoch,
                     values,
@@ -245,7 +244,7 @@ impl Server {
                 context.rule("install", || format!("starts serving shard {shard} from {from}, because epoch {epoch} is newer than any that it has seen for that shard"));
             }
         }
-        self.unsynced_writes.send_when_durable(
+        self.unsynced_writes.send_after_sync(
             Settings::METADATA_SERVICE,
             Message::Done { shard, epoch },
             context,
@@ -255,36 +254,38 @@ impl Server {
     fn on_split_command(
         &mut self,
         shard: ShardId,
-        epoch: u64,
+        new_epoch: u64,
         split_position: u16,
-        upper: ShardId,
+        upper_shard: ShardId,
         context: &mut Context<'_>,
     ) {
-        let Some(stored) = self
-            .state_with_unsynced_writes
-            .stored_shard(shard)
-            .filter(|stored| stored.standing == ShardStatus::Serving)
+        let Some(stored) =
+            self.working_state.stored_shard(shard).filter(|stored| stored.status == ShardStatus::Serving)
         else {
             return context.rule("split", || {
                 format!("ignores the split command because it does not own shard {shard}")
             });
         };
-        if stored.epoch > epoch {
+        if stored.epoch > new_epoch {
             return context.rule("split", || {
-                format!("ignores a stale split command for shard {shard} in epoch {epoch}")
+                format!("ignores a stale split command for shard {shard} in epoch {new_epoch}")
             });
         }
-        if stored.epoch < epoch {
-            self.apply_and_persist(DiskRecord::Split { shard, at: split_position, upper, epoch }, context);
-            let (lower, upper) =
-                (self.shard_with_range_name(shard, context), self.shard_with_range_name(upper, context));
-            context.report_fact(Fact::Cut { lower, upper });
-            context
-                .rule("split", || format!("splits shard {shard} at key k{split_position} in epoch {epoch}"));
+        if stored.epoch < new_epoch {
+            self.apply_and_persist(
+                DiskRecord::SplitShard { shard, split_position, upper_shard, new_epoch },
+                context,
+            );
+            let (lower, upper_shard) =
+                (self.named_shard(shard, context), self.named_shard(upper_shard, context));
+            context.report_fact(Fact::Cut { lower, upper: upper_shard });
+            context.rule("split", || {
+                format!("splits shard {shard} at key k{split_position} in epoch {new_epoch}")
+            });
         }
-        self.unsynced_writes.send_when_durable(
+        self.unsynced_writes.send_after_sync(
             Settings::METADATA_SERVICE,
-            Message::Done { shard, epoch },
+            Message::Done { shard, epoch: new_epoch },
             context,
         );
     }
@@ -294,9 +295,9 @@ impl Server {
         let me = context.me();
         for shard in map.shards.iter().filter(|shard| shard.owner != me) {
             let drops =
-                |stored: &StoredShard| stored.standing != ShardStatus::Deleted && stored.epoch <= shard.epoch;
-            if self.state_with_unsynced_writes.stored_shard(shard.id).is_some_and(drops) {
-                let named = self.shard_with_range_name(shard.id, context);
+                |stored: &StoredShard| stored.status != ShardStatus::Deleted && stored.epoch <= shard.epoch;
+            if self.working_state.stored_shard(shard.id).is_some_and(drops) {
+                let named = self.named_shard(shard.id, context);
                 context.report_fact(Fact::Dropped { shard: named });
                 context.rule("drop", || {
                     format!(
@@ -304,7 +305,10 @@ impl Server {
                         shard.id, shard.owner, shard.epoch
                     )
                 });
-                self.apply_and_persist(DiskRecord::Gone { shard: shard.id, epoch: shard.epoch }, context);
+                self.apply_and_persist(
+                    DiskRecord::DeleteShard { shard: shard.id, epoch: shard.epoch },
+                    context,
+                );
             }
         }
     }

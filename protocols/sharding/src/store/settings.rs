@@ -3,7 +3,7 @@
 use super::invariants::Invariant;
 use super::shard_map::{Shard, ShardId, ShardMap};
 use crate::placement::hash::splitmix;
-use crate::placement::{PlacementParameters, PlacementScheme, assign_shards};
+use crate::placement::{PlacementScheme, PlacementTuning, assign_shards};
 use sim::{ActorId, Parameters, Span};
 use std::sync::Arc;
 
@@ -152,12 +152,12 @@ impl Settings {
     }
 
     /// The placement scheme in effect. The `modulo_placement` pothole overrides `placement`, whose guarantees are still checked.
-    pub fn effective_placement_scheme(&self) -> PlacementScheme {
+    pub fn effective_scheme(&self) -> PlacementScheme {
         if self.potholes.modulo_placement { PlacementScheme::Modulo } else { self.placement }
     }
 
-    pub fn placement_parameters(&self) -> PlacementParameters {
-        PlacementParameters { points: self.points, percent: self.bound, slots: MAGLEV_SLOTS }
+    pub fn placement_parameters(&self) -> PlacementTuning {
+        PlacementTuning { points: self.points, percent: self.bound, slots: MAGLEV_SLOTS }
     }
 
     /// Returns true if `who` is a storage server, including a spare.
@@ -172,7 +172,7 @@ impl Settings {
 
     /// Returns true if keys are partitioned by range. Only then can shards be split.
     pub fn is_range_partitioned(&self) -> bool {
-        self.effective_placement_scheme() == PlacementScheme::Range
+        self.effective_scheme() == PlacementScheme::Range
     }
 
     /// The number of positions in the key space: keys with range placement, and otherwise hash buckets.
@@ -207,7 +207,7 @@ impl Settings {
     pub fn owners_by_scheme(&self, shard_count: u16, members: &[ActorId]) -> Vec<ActorId> {
         let numbers: Vec<u32> = members.iter().map(|node| u32::from(node.number())).collect();
         let owners = assign_shards(
-            self.effective_placement_scheme(),
+            self.effective_scheme(),
             u32::from(shard_count),
             &numbers,
             self.placement_parameters(),
@@ -227,7 +227,7 @@ impl Settings {
     }
 
     /// Returns true if the timeouts are long enough for a fault-free response.
-    pub fn timeouts_exceed_fault_free_latency(&self) -> bool {
+    pub fn timeouts_exceed_latency(&self) -> bool {
         self.timeout >= self.max_message_exchange_time()
             && self.give_up > self.timeout * 2
             && self.drive >= self.latency_max
@@ -236,20 +236,20 @@ impl Settings {
     }
 
     /// The time within which a client must get a response after all faults heal.
-    pub fn max_client_recovery_time(&self) -> Span {
+    pub fn max_recovery_time(&self) -> Span {
         self.timeout * 5 + self.drive * 4 + self.max_message_exchange_time() * 3 + self.think * 2
     }
 
     /// Returns true if progress is guaranteed. Clients must give up early enough that one server cannot stall them all, because a
     /// server stays down if it notices its failing disk only after the faults have healed.
     pub fn can_guarantee_progress(&self) -> bool {
-        self.timeouts_exceed_fault_free_latency() && self.give_up * 2 <= self.max_client_recovery_time()
+        self.timeouts_exceed_latency() && self.give_up * 2 <= self.max_recovery_time()
     }
 
     /// Returns true if hot ranges are guaranteed to be split, which needs range placement and adequate timeouts and intervals.
     pub fn can_guarantee_splits(&self) -> bool {
         self.is_range_partitioned()
-            && self.timeouts_exceed_fault_free_latency()
+            && self.timeouts_exceed_latency()
             && self.window >= self.max_message_exchange_time()
     }
 
@@ -275,13 +275,13 @@ pub(super) mod tests {
     fn a_pothole_enables_the_guarantee_that_it_breaks() {
         let plain = settings(&[]);
         assert!(
-            plain.timeouts_exceed_fault_free_latency()
+            plain.timeouts_exceed_latency()
                 && plain.can_guarantee_splits()
-                && plain.placement == plain.effective_placement_scheme()
+                && plain.placement == plain.effective_scheme()
         );
         let modulo = settings(&["modulo_placement=on"]);
         assert_eq!(
-            (modulo.placement, modulo.effective_placement_scheme()),
+            (modulo.placement, modulo.effective_scheme()),
             (PlacementScheme::Ring, PlacementScheme::Modulo)
         );
         assert_eq!(settings(&["placement=modulo"]).placement, PlacementScheme::Modulo);
@@ -304,7 +304,7 @@ pub(super) mod tests {
         {
             let settings = settings(set);
             let map = settings.initial_map();
-            assert_eq!(map.first_gap_or_overlap_position(settings.key_position_count()), None, "{set:?}");
+            assert_eq!(map.first_gap_or_overlap(settings.key_position_count()), None, "{set:?}");
             for key in 0..settings.keys {
                 assert!(map.shard_at_position(settings.key_position(key)).is_some(), "{set:?}: k{key}");
             }

@@ -15,8 +15,8 @@ pub struct ShardId(pub u16);
 /// An unfinished operation on a shard: a move to another server, or a split at position `at` that creates the shard `upper`.
 /// `epoch` is the epoch that the shard, or both halves, will have afterwards.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub enum ShardReconfiguration {
-    None,
+pub enum Reconfiguration {
+    Idle,
     Moving { to: ActorId, epoch: u64 },
     Splitting { at: u16, upper: ShardId, epoch: u64 },
 }
@@ -35,13 +35,13 @@ pub struct Shard {
     /// The planned owner.
     pub wanted: ActorId,
     /// The move or split that is in progress, if any.
-    pub task: ShardReconfiguration,
+    pub task: Reconfiguration,
 }
 
 impl Shard {
     /// Creates a shard that is already on its planned owner.
     pub fn new(id: ShardId, low: u16, high: u16, epoch: u64, owner: ActorId) -> Self {
-        Self { id, low, high, epoch, owner, wanted: owner, task: ShardReconfiguration::None }
+        Self { id, low, high, epoch, owner, wanted: owner, task: Reconfiguration::Idle }
     }
 
     pub fn contains_key_position(&self, position: u16) -> bool {
@@ -50,7 +50,7 @@ impl Shard {
 
     /// Returns true if the shard is on its planned owner and no move or split is in progress.
     pub fn is_at_planned_placement(&self) -> bool {
-        self.owner == self.wanted && self.task == ShardReconfiguration::None
+        self.owner == self.wanted && self.task == Reconfiguration::Idle
     }
 }
 
@@ -89,12 +89,12 @@ impl ShardMap {
     }
 
     /// The number of shards that are being moved or split.
-    pub fn active_reconfiguration_count(&self) -> usize {
-        self.shards.iter().filter(|shard| shard.task != ShardReconfiguration::None).count()
+    pub fn reconfiguring_count(&self) -> usize {
+        self.shards.iter().filter(|shard| shard.task != Reconfiguration::Idle).count()
     }
 
     /// The first position in `0..space` that is not in exactly one shard, if any.
-    pub fn first_gap_or_overlap_position(&self, position_count: u16) -> Option<u16> {
+    pub fn first_gap_or_overlap(&self, position_count: u16) -> Option<u16> {
         let mut expected_start = 0;
         for shard in &self.shards {
             if shard.low != expected_start || shard.high < shard.low {
@@ -108,15 +108,15 @@ impl ShardMap {
     /// Starts planned moves until `max_tasks` moves and splits are in progress, and returns how many it started. Starting any
     /// increases the map's epoch.
     pub fn begin_moves(&mut self, max_tasks: usize) -> usize {
-        let free_slots = max_tasks.saturating_sub(self.active_reconfiguration_count());
+        let free_slots = max_tasks.saturating_sub(self.reconfiguring_count());
         let epoch = self.epoch + 1;
         let due = self
             .shards
             .iter_mut()
-            .filter(|shard| shard.task == ShardReconfiguration::None && shard.owner != shard.wanted);
+            .filter(|shard| shard.task == Reconfiguration::Idle && shard.owner != shard.wanted);
         let mut begun = 0;
         for shard in due.take(free_slots) {
-            shard.task = ShardReconfiguration::Moving { to: shard.wanted, epoch };
+            shard.task = Reconfiguration::Moving { to: shard.wanted, epoch };
             begun += 1;
         }
         if begun > 0 {
@@ -128,10 +128,10 @@ impl ShardMap {
     /// Completes the move of a shard to server `new_owner`. Returns false if no such move is in progress.
     pub fn complete_move(&mut self, id: ShardId, new_owner: ActorId, epoch: u64) -> bool {
         let Some(shard) = self.shard_mut(id) else { return false };
-        if shard.task != (ShardReconfiguration::Moving { to: new_owner, epoch }) {
+        if shard.task != (Reconfiguration::Moving { to: new_owner, epoch }) {
             return false;
         }
-        (shard.owner, shard.epoch, shard.task) = (new_owner, epoch, ShardReconfiguration::None);
+        (shard.owner, shard.epoch, shard.task) = (new_owner, epoch, Reconfiguration::Idle);
         self.epoch += 1;
         true
     }
@@ -140,13 +140,11 @@ impl ShardMap {
     pub fn begin_split(&mut self, id: ShardId, split_position: u16) -> bool {
         let (upper, epoch) = (self.next, self.epoch + 1);
         let Some(shard) = self.shard_mut(id) else { return false };
-        if shard.task != ShardReconfiguration::None
-            || split_position <= shard.low
-            || split_position >= shard.high
+        if shard.task != Reconfiguration::Idle || split_position <= shard.low || split_position >= shard.high
         {
             return false;
         }
-        shard.task = ShardReconfiguration::Splitting { at: split_position, upper, epoch };
+        shard.task = Reconfiguration::Splitting { at: split_position, upper, epoch };
         (self.epoch, self.next) = (epoch, ShardId(upper.0 + 1));
         true
     }
@@ -156,13 +154,13 @@ impl ShardMap {
     pub fn complete_split(&mut self, id: ShardId, split_epoch: u64, upper_owner: ActorId) -> bool {
         let Some(index) = self.shards.iter().position(|shard| shard.id == id) else { return false };
         let shard = &mut self.shards[index];
-        let ShardReconfiguration::Splitting { at, upper, epoch } = shard.task else { return false };
+        let Reconfiguration::Splitting { at, upper, epoch } = shard.task else { return false };
         if epoch != split_epoch {
             return false;
         }
         let mut above = Shard::new(upper, at, shard.high, epoch, shard.owner);
         above.wanted = upper_owner;
-        (shard.high, shard.epoch, shard.task) = (at, epoch, ShardReconfiguration::None);
+        (shard.high, shard.epoch, shard.task) = (at, epoch, Reconfiguration::Idle);
         self.shards.insert(index + 1, above);
         self.epoch += 1;
         true
@@ -186,7 +184,7 @@ mod tests {
         let mut map = map();
         let to = ActorId::node(3);
         map.shards[0].wanted = to;
-        assert_eq!((map.begin_moves(2), map.epoch, map.active_reconfiguration_count()), (1, 2, 1));
+        assert_eq!((map.begin_moves(2), map.epoch, map.reconfiguring_count()), (1, 2, 1));
         assert_eq!(map.begin_moves(2), 0);
         assert!(!map.complete_move(ShardId(1), to, 1) && !map.complete_move(ShardId(1), ActorId::node(2), 2));
         assert!(map.complete_move(ShardId(1), to, 2) && !map.complete_move(ShardId(1), to, 2));
@@ -207,8 +205,8 @@ mod tests {
         assert_eq!(bounds, [(1, 0, 1), (3, 1, 4), (2, 4, 9)]);
         assert_eq!(
             (
-                map.first_gap_or_overlap_position(9),
-                map.first_gap_or_overlap_position(10),
+                map.first_gap_or_overlap(9),
+                map.first_gap_or_overlap(10),
                 map.shard_at_position(1).unwrap().wanted
             ),
             (None, Some(9), ActorId::node(3))
@@ -219,7 +217,7 @@ mod tests {
     fn a_gap_in_the_map_is_found() {
         let mut map = map();
         map.shards[1].low = 5;
-        assert_eq!(map.first_gap_or_overlap_position(9), Some(4));
+        assert_eq!(map.first_gap_or_overlap(9), Some(4));
         assert!(
             map.shard_at_position(4).is_none()
                 && map.shard_at_position(5).is_some()

@@ -1,35 +1,35 @@
 //! The lab-specific fields and strips that the inspector shows.
 //!
 //! Conditions refer to fields by ID. The metadata service has `epoch`, `members`, `shards`, `moving` and `hottest`. A server has
-//! `keeps`, `pending_handoff_count`, `requests_per_second` and `values`. A client has `map` (its map's epoch), `asks`, `waits` and `queue`.
+//! `keeps`, `pending_handoff_count`, `requests_per_second` and `values`. A client has `shard_map` (its map's epoch), `asks`, `waits` and `queue`.
 
 use super::client::ClientState;
-use super::durable::{DurableShardState, ShardStatus, StoredShard};
+use super::durable::{DurableShards, ShardStatus, StoredShard};
 use super::metadata_service::MetadataService;
 use super::server::Server;
 use super::settings::Settings;
-use super::shard_map::{Shard, ShardMap, ShardReconfiguration};
+use super::shard_map::{Reconfiguration, Shard, ShardMap};
 use super::{Actor, ShardingLab, fact};
 use crate::placement::hash::splitmix;
 use crate::placement::ring::HashRing;
 use crate::placement::{PlacementScheme, assign_shards};
 use sim::client::Client;
 use sim::kit::inspector::*;
-use sim::kit::{count_with_noun, join_or, join_with};
-use sim::view::{Bar, BarChart, HashRingView, RingKey, RingToken};
+use sim::kit::{join_or, join_with, pluralize};
+use sim::view::{Bar, BarChart, HashRingKey, HashRingToken, HashRingView};
 use std::sync::Arc;
 
 pub(super) fn describe_actor(
     _: ActorId,
     state: Option<&Actor>,
-    durable: &DurableShardState,
+    durable: &DurableShards,
     view: &mut ActorView,
 ) {
     match state {
         Some(Actor::Keeper(keeper)) => fill_metadata_service_view(keeper, view),
         Some(Actor::Server(server)) => fill_server_view(server, view),
         Some(Actor::Client(client)) => fill_client_view(client, view),
-        None => match &durable.map {
+        None => match &durable.shard_map {
             Some(map) => view.add_field("epoch", "epoch on disk", map.epoch, ""),
             None => view.add_field("keeps", "shards on disk", durable.serving_shards().count(), ""),
         },
@@ -43,35 +43,35 @@ fn fill_metadata_service_view(keeper: &MetadataService, view: &mut ActorView) {
     let unsettled = map.shards.iter().filter(|shard| !shard.is_at_planned_placement()).count();
     view.subline = match unsettled {
         0 => "All shards are in place".to_owned(),
-        _ => format!("Rebalancing {}", count_with_noun(unsettled as u64, "shard")),
+        _ => format!("Rebalancing {}", pluralize(unsettled as u64, "shard")),
     };
     view.badge = format!("epoch {}", map.epoch);
     view.add_field("epoch", "shard map epoch", map.epoch, "epoch");
     view.add_field("members", "members", join_with(&map.members, " "), "joined");
     view.add_field("shards", "shards", map.shards.len(), "epoch");
     view.add_field("moving", "shards to move or split", unsettled, "moving");
-    let total: u32 = keeper.request_count_by_key_position().values().sum();
+    let total: u32 = keeper.load_by_position().values().sum();
     if let Some(hottest) =
-        map.shards.iter().max_by_key(|shard| keeper.request_count_for(shard)).filter(|_| total > 0)
+        map.shards.iter().max_by_key(|shard| keeper.shard_load(shard)).filter(|_| total > 0)
     {
-        let share = keeper.request_count_for(hottest) * 100 / total;
+        let share = keeper.shard_load(hottest) * 100 / total;
         view.add_field("hottest", "hottest shard", format!("{} % of all requests", share), "hot");
     }
 }
 
 fn fill_server_view(server: &Server, view: &mut ActorView) {
-    let (written, rate) = (server.state_with_unsynced_writes(), server.requests_per_second());
+    let (written, rate) = (server.working_state(), server.requests_per_second());
     let (keeps, handing) = (written.serving_shards().count(), written.pending_handoff_count());
     view.role = Some(fact::server_role(written.max_served_epoch()));
-    view.badge = count_with_noun(keeps as u64, "shard");
+    view.badge = pluralize(keeps as u64, "shard");
     view.headline = format!("Server with {}", view.badge);
     view.subline = match handing {
-        0 => format!("{} per second", count_with_noun(rate, "request")),
-        _ => format!("Handing off {}", count_with_noun(handing as u64, "shard")),
+        0 => format!("{} per second", pluralize(rate, "request")),
+        _ => format!("Handing off {}", pluralize(handing as u64, "shard")),
     };
     view.add_field("keeps", "shards", keeps, "took");
     view.add_field("handing", "shards being handed off", handing, "hands-over");
-    let value_count: usize = written.serving_shards().map(|held| held.data.len()).sum();
+    let value_count: usize = written.serving_shards().map(|held| held.values_by_key.len()).sum();
     view.add_field("values", "stored values", value_count, "serving");
     view.add_field("rate", "requests per second", rate, "load");
 }
@@ -87,32 +87,33 @@ fn fill_client_view(client: &Client<ClientState>, view: &mut ActorView) {
 
 /// The authoritative shard map, read from disk while the metadata service is down.
 pub(super) fn authoritative_map(cluster: &Cluster<'_, ShardingLab>) -> ShardMap {
-    let on_disk = || cluster.actors.iter().find_map(|(_, _, durable)| durable.map.as_deref().cloned());
+    let on_disk = || cluster.actors.iter().find_map(|(_, _, durable)| durable.shard_map.as_deref().cloned());
     match cluster.actor_state(Settings::METADATA_SERVICE) {
         Some(Actor::Keeper(keeper)) => keeper.shard_map().clone(),
         _ => on_disk().unwrap_or_else(|| cluster.settings.initial_map()),
     }
 }
 
-pub(super) fn state_strips(cluster: &Cluster<'_, ShardingLab>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, ShardingLab>) -> Vec<StatePanel> {
     let map = authoritative_map(cluster);
     let mut strips = vec![
         shards_strip(cluster, &map),
         load_strip(cluster, &map),
         placement_comparison_strip(cluster.settings, &map),
     ];
-    if matches!(
-        cluster.settings.effective_placement_scheme(),
-        PlacementScheme::Ring | PlacementScheme::BoundedLoads
-    ) {
+    if matches!(cluster.settings.effective_scheme(), PlacementScheme::Ring | PlacementScheme::BoundedLoads) {
         let legend = "Each virtual node owns the arc that ends at it. A shard drawn apart has not reached its \
                   new owner yet.";
-        strips.push(Strip { title: "Ring", legend, body: StripBody::Ring(hash_ring_view(cluster, &map)) });
+        strips.push(StatePanel {
+            title: "Ring",
+            legend,
+            body: StatePanelBody::Ring(hash_ring_view(cluster, &map)),
+        });
     }
     strips
 }
 
-fn shards_strip(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> Strip {
+fn shards_strip(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePanel {
     let columns = map.shards.iter().map(|shard| cluster.settings.range_name(shard.low, shard.high));
     let rows = cluster.actors.iter().filter_map(|(id, state, durable)| {
         let entries: Vec<TableEntry> = match state {
@@ -120,14 +121,14 @@ fn shards_strip(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> Strip {
             Some(Actor::Client(client)) => {
                 map.shards.iter().map(|shard| client_routing_cell(client, shard)).collect()
             }
-            Some(Actor::Server(server)) => server_row(*id, server.state_with_unsynced_writes(), map),
+            Some(Actor::Server(server)) => server_row(*id, server.working_state(), map),
             None if *id == Settings::METADATA_SERVICE => {
-                map.shards.iter().map(|s| shard_map_cell(s).with_emphasis(Emphasis::Faint)).collect()
+                map.shards.iter().map(|s| shard_map_cell(s).emphasised(Emphasis::Faint)).collect()
             }
             None if durable.shards.is_empty() => return None,
             None => server_row(*id, durable, map)
                 .into_iter()
-                .map(|entry| entry.with_emphasis(Emphasis::Faint))
+                .map(|entry| entry.emphasised(Emphasis::Faint))
                 .collect(),
         };
         Some(TableRow::for_actor(*id, entries))
@@ -135,27 +136,19 @@ fn shards_strip(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> Strip {
     let legend = "Each column is a shard. The rows show the shard map (n1), what each server stores (@ gives the \
                   epoch) and where each client routes. Outlined cells disagree with the map; coloured shards are \
                   moving.";
-    Strip::table("Shards", legend, columns, rows)
+    StatePanel::table("Shards", legend, columns, rows)
 }
 
 /// A table cell for a shard's entry in the authoritative map.
 fn shard_map_cell(shard: &Shard) -> TableEntry {
     let (text, tone) = match shard.task {
-        ShardReconfiguration::None if shard.owner == shard.wanted => {
-            (shard.owner.to_string(), Emphasis::Plain)
-        }
-        ShardReconfiguration::None => {
-            (format!("{}, next {}", shard.owner, shard.wanted), Emphasis::InTransition)
-        }
-        ShardReconfiguration::Moving { to, .. } => {
-            (format!("{} → {to}", shard.owner), Emphasis::InTransition)
-        }
-        ShardReconfiguration::Splitting { .. } => {
-            (format!("{}, splitting", shard.owner), Emphasis::InTransition)
-        }
+        Reconfiguration::Idle if shard.owner == shard.wanted => (shard.owner.to_string(), Emphasis::Plain),
+        Reconfiguration::Idle => (format!("{}, next {}", shard.owner, shard.wanted), Emphasis::InTransition),
+        Reconfiguration::Moving { to, .. } => (format!("{} → {to}", shard.owner), Emphasis::InTransition),
+        Reconfiguration::Splitting { .. } => (format!("{}, splitting", shard.owner), Emphasis::InTransition),
     };
     let detail = format!("shard {} is on server {} as of epoch {}", shard.id, shard.owner, shard.epoch);
-    TableEntry::new(text).with_emphasis(tone).with_version(shard.epoch).with_tooltip(detail)
+    TableEntry::new(text).emphasised(tone).with_version(shard.epoch).with_tooltip(detail)
 }
 
 /// A table cell for where a client would route requests for a shard. It is pale if the client's entry is current.
@@ -168,48 +161,47 @@ fn client_routing_cell(client: &Client<ClientState>, shard: &Shard) -> TableEntr
         mine.id, mine.epoch, map.epoch
     );
     let tone = if stale { Emphasis::Divergent } else { Emphasis::Faint };
-    TableEntry::new(mine.owner.to_string()).with_emphasis(tone).with_version(mine.epoch).with_tooltip(detail)
+    TableEntry::new(mine.owner.to_string()).emphasised(tone).with_version(mine.epoch).with_tooltip(detail)
 }
 
-fn server_row(id: ActorId, durable: &DurableShardState, map: &ShardMap) -> Vec<TableEntry> {
+fn server_row(id: ActorId, durable: &DurableShards, map: &ShardMap) -> Vec<TableEntry> {
     map.shards.iter().map(|shard| server_cell(id, durable, shard)).collect()
 }
 
-fn server_cell(id: ActorId, durable: &DurableShardState, shard: &Shard) -> TableEntry {
+fn server_cell(id: ActorId, durable: &DurableShards, shard: &Shard) -> TableEntry {
     let (low, high) = (shard.low, shard.high);
     let here = |held: &&Arc<StoredShard>| {
-        held.low < high && low < held.high && held.standing != ShardStatus::Deleted
+        held.low_position < high && low < held.high_position && held.status != ShardStatus::Deleted
     };
     let Some(held) = durable.shards.values().filter(here).max_by_key(|held| held.epoch) else {
         let Some(gone) = durable.stored_shard(shard.id) else { return TableEntry::default() };
         return TableEntry::new("gone")
-            .with_emphasis(Emphasis::Faint)
+            .emphasised(Emphasis::Faint)
             .with_tooltip(format!("handed off in epoch {}", gone.epoch));
     };
-    let values = held.data.range(low..high).map(|(key, value)| format!("k{key}={value}"));
+    let values = held.values_by_key.range(low..high).map(|(key, value)| format!("k{key}={value}"));
     let detail = format!("epoch {}: {}", held.epoch, join_or(values, " ", "empty"));
-    let (text, tone) = match (held.standing, format!("@{}", held.epoch)) {
-        (ShardStatus::Handing { to }, _) => (format!("→ {to}"), Emphasis::InTransition),
+    let (text, tone) = match (held.status, format!("@{}", held.epoch)) {
+        (ShardStatus::HandingOff { new_owner }, _) => (format!("→ {new_owner}"), Emphasis::InTransition),
         (_, epoch) if shard.owner == id => (epoch, Emphasis::Leader),
-        (_, epoch) if matches!(shard.task, ShardReconfiguration::Moving { to, .. } if to == id) => {
+        (_, epoch) if matches!(shard.task, Reconfiguration::Moving { to: new_owner, .. } if new_owner == id) => {
             (epoch, Emphasis::InTransition)
         }
         (_, epoch) => (epoch, Emphasis::Divergent),
     };
-    TableEntry::new(text).with_emphasis(tone).with_version(held.epoch).with_tooltip(detail)
+    TableEntry::new(text).emphasised(tone).with_version(held.epoch).with_tooltip(detail)
 }
 
-fn load_strip(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> Strip {
+fn load_strip(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePanel {
     let keeper = cluster.actor_state(Settings::METADATA_SERVICE).and_then(Actor::keeper);
     let window = cluster.settings.window.seconds();
     let bar = |(id, server): (ActorId, &Server)| {
         let rate = server.requests_per_second() as f64;
         let mine = map.shards.iter().filter(|shard| shard.owner == id);
-        let hottest = mine
-            .filter_map(|shard| Some((keeper?.request_count_for(shard), shard)))
-            .max_by_key(|(count, _)| *count);
+        let hottest =
+            mine.filter_map(|shard| Some((keeper?.shard_load(shard), shard))).max_by_key(|(count, _)| *count);
         let hot = hottest.map_or(0.0, |(count, _)| f64::from(count) / window).min(rate);
-        let mut detail = format!("{} per second", count_with_noun(server.requests_per_second(), "request"));
+        let mut detail = format!("{} per second", pluralize(server.requests_per_second(), "request"));
         if let Some((1.., shard)) = hottest {
             let name = cluster.settings.range_name(shard.low, shard.high);
             detail += &format!(", including about {hot:.0} for shard {name}");
@@ -221,16 +213,16 @@ fn load_strip(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> Strip {
             &detail,
         )
     };
-    let bars: Vec<Bar> = cluster.running_actors(Actor::server).map(bar).collect();
+    let bars: Vec<Bar> = cluster.running(Actor::server).map(bar).collect();
     let members = map.members.len().max(1) as f64;
     let average = bars.iter().flat_map(|bar| &bar.parts).map(|(amount, _)| amount).sum::<f64>() / members;
     let bars = BarChart { unit: "requests per second", bars, line: Some((average, "average")) };
     let legend = "Requests per second at each server. The highlighted part is the load on its hottest shard.";
-    Strip { title: "Load", legend, body: StripBody::Bars(bars) }
+    StatePanel { title: "Load", legend, body: StatePanelBody::Bars(bars) }
 }
 
 /// A table of each scheme's placement of the same shards, and of what it moved at the last membership change.
-fn placement_comparison_strip(settings: &Settings, map: &ShardMap) -> Strip {
+fn placement_comparison_strip(settings: &Settings, map: &ShardMap) -> StatePanel {
     let shards = u32::from(settings.shards);
     let numbers = |nodes: &[ActorId]| nodes.iter().map(|node| u32::from(node.number())).collect::<Vec<u32>>();
     let (before, after) = (numbers(&map.before), numbers(&map.members));
@@ -242,7 +234,7 @@ fn placement_comparison_strip(settings: &Settings, map: &ShardMap) -> Strip {
         // This row splits the ranges again evenly, whereas the lab's own range placement moves only what it must.
         let chosen = match () {
             () if scheme == PlacementScheme::Range => " (re-split)",
-            () if scheme == settings.effective_placement_scheme() => " ←",
+            () if scheme == settings.effective_scheme() => " ←",
             () => "",
         };
         let entry = |(old, new): &(u32, u32)| {
@@ -253,13 +245,17 @@ fn placement_comparison_strip(settings: &Settings, map: &ShardMap) -> Strip {
                 () => Emphasis::InTransition,
             };
             let detail = if old == new { String::new() } else { format!("moved from n{old}") };
-            TableEntry::new(format!("n{new}")).with_emphasis(tone).with_tooltip(detail)
+            TableEntry::new(format!("n{new}")).emphasised(tone).with_tooltip(detail)
         };
-        TableRow::named(None, format!("{}{chosen}: {moved} moved", scheme.name()), pairs.iter().map(entry))
+        TableRow::with_label(
+            None,
+            format!("{}{chosen}: {moved} moved", scheme.name()),
+            pairs.iter().map(entry),
+        )
     });
     let legend = "Seven placement schemes for the same shards and servers. Coloured shards moved at the last join \
                   or leave; outlined shards moved unnecessarily.";
-    Strip::table("Placements", legend, (0..shards).map(|at| format!("s{at}")), rows)
+    StatePanel::table("Placements", legend, (0..shards).map(|at| format!("s{at}")), rows)
 }
 
 pub(super) fn hash_ring_view(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> HashRingView {
@@ -269,15 +265,15 @@ pub(super) fn hash_ring_view(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap)
     let shown = |place: u64| (place >> 32) as u32;
     let point = |(at, node): &(u64, u32)| {
         let actor = ActorId::node(*node as u16);
-        RingToken { at: shown(*at), actor, up: up(actor) }
+        HashRingToken { at: shown(*at), actor, up: up(actor) }
     };
-    let key = |shard: &Shard| RingKey {
+    let key = |shard: &Shard| HashRingKey {
         at: shown(splitmix(u64::from(shard.low))),
         name: cluster.settings.range_name(shard.low, shard.high),
         owners: vec![shard.wanted],
         strays: if shard.owner == shard.wanted { Vec::new() } else { vec![shard.owner] },
     };
-    let mut keys: Vec<RingKey> = map.shards.iter().map(key).collect();
+    let mut keys: Vec<HashRingKey> = map.shards.iter().map(key).collect();
     keys.sort_by_key(|key| key.at);
-    HashRingView { points: circle.virtual_node_positions_and_owners().iter().map(point).collect(), keys }
+    HashRingView { points: circle.virtual_nodes().iter().map(point).collect(), keys }
 }

@@ -1,12 +1,12 @@
 //! The lab's picture: which server holds which shard, beside the hash ring or the history of one shard's ownership.
 
-use super::durable::{DurableShardState, ShardStatus};
+use super::durable::{DurableShards, ShardStatus};
 use super::invariants::Invariant;
 use super::settings::Settings;
-use super::shard_map::{Shard, ShardMap, ShardReconfiguration};
+use super::shard_map::{Reconfiguration, Shard, ShardMap};
 use super::{Actor, Fact, ShardingLab, client, view};
 use crate::placement::PlacementScheme;
-use sim::kit::{count_with_noun, join_with_and};
+use sim::kit::{join_and, pluralize};
 use sim::prelude::drawing::*;
 
 /// How much of the run the history of a shard covers.
@@ -16,7 +16,7 @@ const MAX_SHARD_COLUMNS: usize = 22;
 const MAX_COLUMNS_BESIDE_TIMELINE: usize = 13;
 
 /// The inputs that every part of the whiteboard shares.
-struct WhiteboardInputs<'a> {
+struct WhiteboardScene<'a> {
     cluster: &'a Cluster<'a, ShardingLab>,
     trace_so_far: &'a TraceSoFar<'a>,
     map: ShardMap,
@@ -27,13 +27,11 @@ struct WhiteboardInputs<'a> {
 pub(super) fn draw(cluster: &Cluster<'_, ShardingLab>, trace_so_far: &TraceSoFar<'_>) -> Whiteboard {
     let violated_guarantee = trace_so_far.shown_violation().map_or("", |it| it.id);
     let scene =
-        WhiteboardInputs { cluster, trace_so_far, map: view::authoritative_map(cluster), violated_guarantee };
+        WhiteboardScene { cluster, trace_so_far, map: view::authoritative_map(cluster), violated_guarantee };
     let focus = scene.focused_shard_index().unwrap_or(0);
     let mut panels = vec![scene.draw_shards_panel(focus)];
-    if matches!(
-        cluster.settings.effective_placement_scheme(),
-        PlacementScheme::Ring | PlacementScheme::BoundedLoads
-    ) && violated_guarantee.is_empty()
+    if matches!(cluster.settings.effective_scheme(), PlacementScheme::Ring | PlacementScheme::BoundedLoads)
+        && violated_guarantee.is_empty()
     {
         panels.push(Panel::new("Hash ring", Diagram::Ring(view::hash_ring_view(cluster, &scene.map))));
     } else {
@@ -51,7 +49,7 @@ fn labelled_row(heading: &str, cells: impl Iterator<Item = Option<DiagramItem>>)
     GridRow { cells: cells.collect(), ..GridRow::new(DiagramItem::new(heading, ItemStyle::Plain)) }
 }
 
-impl WhiteboardInputs<'_> {
+impl WhiteboardScene<'_> {
     fn is_violated(&self, invariant: Invariant) -> bool {
         self.violated_guarantee == invariant.name()
     }
@@ -61,8 +59,8 @@ impl WhiteboardInputs<'_> {
     }
 
     /// What a server holds in memory, or on its disk while it is down.
-    fn stored_state_of(&self, server: ActorId) -> Option<&DurableShardState> {
-        self.cluster.memory_or_disk(server, |actor| Some(actor.server()?.state_with_unsynced_writes()))
+    fn stored_state_of(&self, server: ActorId) -> Option<&DurableShards> {
+        self.cluster.memory_or_disk(server, |actor| Some(actor.server()?.working_state()))
     }
 
     fn is_serving(&self, server: ActorId, shard: &Shard) -> bool {
@@ -72,7 +70,7 @@ impl WhiteboardInputs<'_> {
 
     /// The index of the shard that the violation concerns, or else of the one that moved or split last.
     fn focused_shard_index(&self) -> Option<usize> {
-        let (shards, time) = (&self.map.shards, self.trace_so_far.violation_time_or_now());
+        let (shards, time) = (&self.map.shards, self.trace_so_far.focus_time());
         let containing = |position| shards.iter().position(|shard| shard.contains_key_position(position));
         if let Some(operation) = self
             .trace_so_far
@@ -101,12 +99,12 @@ impl WhiteboardInputs<'_> {
                 };
                 shards.iter().position(|shard| shard.id == named.id)
             })
-            .or_else(|| self.previous_owners_and_needless_flags().iter().position(|(_, needless)| *needless))
+            .or_else(|| self.owners_before_rebalance().iter().position(|(_, needless)| *needless))
     }
 
     /// Returns each shard's owner before the last join or leave, and whether the shard moves needlessly between two servers that
     /// both stay. The list is empty with range placement.
-    fn previous_owners_and_needless_flags(&self) -> Vec<(ActorId, bool)> {
+    fn owners_before_rebalance(&self) -> Vec<(ActorId, bool)> {
         let (map, settings) = (&self.map, self.cluster.settings);
         if settings.is_range_partitioned() || map.before == map.members {
             return Vec::new();
@@ -126,9 +124,9 @@ impl WhiteboardInputs<'_> {
         let (mut rows, mut notes) = (Vec::new(), Vec::new());
         self.add_shard_map_rows(&mut rows, &mut notes);
         if let Some(Actor::Keeper(keeper)) = self.cluster.actor_state(Settings::METADATA_SERVICE) {
-            let total = keeper.request_count_by_key_position().values().sum::<u32>().max(1);
+            let total = keeper.load_by_position().values().sum::<u32>().max(1);
             let mut cell = |(index, shard): (usize, &Shard)| {
-                let share = keeper.request_count_for(shard) * 100 / total;
+                let share = keeper.shard_load(shard) * 100 / total;
                 let mut style = if share > settings.hot { ItemStyle::Leader } else { ItemStyle::Faint };
                 if index == focused_index && self.is_violated(Invariant::HotRangeEventuallySplit) {
                     style = ItemStyle::Violation;
@@ -146,7 +144,7 @@ impl WhiteboardInputs<'_> {
         for server in settings.server_ids() {
             let cells = map.shards.iter().map(|shard| self.stored_shard_cell(server, shard));
             let mut row = labelled_row(&format!("server {server}"), cells);
-            row.heading = row.heading.select_on_click(server);
+            row.heading = row.heading.selecting(server);
             if self.cluster.actor_state(server).is_none() {
                 row.heading.style = ItemStyle::Down;
                 row.heading.text.push_str(if map.members.contains(&server) { " (down)" } else { " (spare)" });
@@ -175,7 +173,7 @@ impl WhiteboardInputs<'_> {
     /// Adds the row of the shard map, and above it the placement before the last join or leave.
     fn add_shard_map_rows(&self, rows: &mut Vec<GridRow>, notes: &mut Vec<DiagramItem>) {
         let map = &self.map;
-        let moves = self.previous_owners_and_needless_flags();
+        let moves = self.owners_before_rebalance();
         let is_violation = self.is_violated(Invariant::MinimalMovementOnJoin)
             || self.is_violated(Invariant::MinimalMovementOnLeave);
         let joined = map.members.iter().find(|it| !map.before.contains(it)).map(|it| format!("{it} joined"));
@@ -189,8 +187,8 @@ impl WhiteboardInputs<'_> {
             let needless = moves.iter().filter(|(_, needless)| *needless).count();
             let text = format!(
                 "When {change}, {} placement reassigned {moved} of {}, {needless} of them between servers that stayed.",
-                self.cluster.settings.effective_placement_scheme().name(),
-                count_with_noun(moves.len() as u64, "shard")
+                self.cluster.settings.effective_scheme().name(),
+                pluralize(moves.len() as u64, "shard")
             );
             let style = if is_violation { ItemStyle::Violation } else { ItemStyle::Faint };
             notes.extend((needless > 0).then(|| DiagramItem::new(&text, style)));
@@ -208,17 +206,17 @@ impl WhiteboardInputs<'_> {
         };
         let mut plan =
             labelled_row(&format!("shard map, epoch {}", map.epoch), map.shards.iter().enumerate().map(cell));
-        plan.heading = plan.heading.select_on_click(Settings::METADATA_SERVICE);
+        plan.heading = plan.heading.selecting(Settings::METADATA_SERVICE);
         rows.push(plan);
     }
 
     /// Returns the grid cell that shows a server's copy of a shard, or `None` if it has none and is not receiving one.
     fn stored_shard_cell(&self, server: ActorId, shard: &Shard) -> Option<DiagramItem> {
         let mut copies = self.stored_state_of(server)?.shards.values();
-        let Some(held) =
-            copies.find(|it| it.standing != ShardStatus::Deleted && (it.low..it.high).contains(&shard.low))
-        else {
-            return matches!(shard.task, ShardReconfiguration::Moving { to, .. } if to == server).then(
+        let Some(held) = copies.find(|it| {
+            it.status != ShardStatus::Deleted && (it.low_position..it.high_position).contains(&shard.low)
+        }) else {
+            return matches!(shard.task, Reconfiguration::Moving { to: new_owner, .. } if new_owner == server).then(
                 || DiagramItem::new("", ItemStyle::Pending).tooltip("The shard is moving to this server."),
             );
         };
@@ -229,15 +227,15 @@ impl WhiteboardInputs<'_> {
                 .server_ids()
                 .any(|it| it != server && is_up(it) && self.is_serving(it, shard))
         };
-        let (text, style) = match held.standing {
-            ShardStatus::Handing { to } => (format!("→{to}"), ItemStyle::Pending),
+        let (text, style) = match held.status {
+            ShardStatus::HandingOff { new_owner } => (format!("→{new_owner}"), ItemStyle::Pending),
             _ if !is_up(server) => (format!("e{}", held.epoch), ItemStyle::Down),
             _ => (
                 format!("e{}", held.epoch),
                 if has_rival() { ItemStyle::Violation } else { server_colour(server) },
             ),
         };
-        let values = count_with_noun(held.data.len() as u64, "value");
+        let values = pluralize(held.values_by_key.len() as u64, "value");
         let detail =
             format!("{server} holds {} in epoch {}, with {values}.", self.shard_name(shard), held.epoch);
         Some(DiagramItem::new(&text, style).tooltip(&detail))
@@ -250,7 +248,7 @@ impl WhiteboardInputs<'_> {
             self.cluster.actors.iter().filter(|(_, state, _)| is_stale(*state)).map(|(id, ..)| *id).collect();
         (!stale.is_empty()).then(|| {
             DiagramItem::new(&stale.len().to_string(), ItemStyle::Pending)
-                .tooltip(&format!("This entry is stale at {}.", join_with_and(&stale)))
+                .tooltip(&format!("This entry is stale at {}.", join_and(&stale)))
         })
     }
 
@@ -288,8 +286,8 @@ impl WhiteboardInputs<'_> {
         let (past, name) = (self.trace_so_far, self.shard_name(shard));
         let length =
             if self.is_violated(Invariant::SingleOwnerPerKey) { Span::secs(2) } else { TIMELINE_SPAN };
-        let (period, focus) = (past.time_window(length), past.violation_time_or_now());
-        let (mut lanes, mut owners, mut note) = (LaneDiagram::new(period), Vec::new(), None);
+        let (period, focus) = (past.time_window(length), past.focus_time());
+        let (mut lanes, mut owners, mut note) = (Swimlanes::new(period), Vec::new(), None);
         let (mut servers, proof) = (Vec::new(), past.counterexample_operations());
         for server in self.cluster.settings.server_ids() {
             let mut lane = past.lane_with_downtime(&format!("server {server}"), server, period);
@@ -301,14 +299,14 @@ impl WhiteboardInputs<'_> {
                 let style = if is_contested { ItemStyle::Violation } else { server_colour(server) };
                 lane.add_bar(*from, *to, DiagramItem::new("owner", style));
             }
-            note = self.add_served_requests(&mut lane, server, shard, period).or(note);
+            note = self.add_request_marks(&mut lane, server, shard, period).or(note);
             for operation in proof
                 .iter()
                 .filter(|it| it.answered_by == Some(server) && !self.violated_guarantee.is_empty())
             {
                 lane.points.push((
                     operation.invoked,
-                    DiagramItem::new(&operation.label_with_result(), ItemStyle::Violation),
+                    DiagramItem::new(&operation.result_label(), ItemStyle::Violation),
                 ));
                 note = Some(format!("No single copy of {} could have given these responses.", operation.key));
             }
@@ -321,7 +319,7 @@ impl WhiteboardInputs<'_> {
         if owners.len() > 1 {
             note = Some(format!(
                 "{} both owned {name} at {focus}, so each could accept writes that the other never sees.",
-                join_with_and(&owners)
+                join_and(&owners)
             ));
         }
         let panel = Panel::new(&format!("Ownership of shard {name}"), Diagram::Lanes(lanes));
@@ -332,7 +330,7 @@ impl WhiteboardInputs<'_> {
     }
 
     /// Adds a sample of the requests for a shard that a server served. Describes one that it should have rejected.
-    fn add_served_requests(
+    fn add_request_marks(
         &self,
         lane: &mut Lane,
         server: ActorId,
@@ -345,9 +343,7 @@ impl WhiteboardInputs<'_> {
             if actor != server || !shard.contains_key_position(*position) {
                 continue;
             }
-            if at == self.trace_so_far.violation_time_or_now()
-                && self.is_violated(Invariant::ServesOnlyOwnedShards)
-            {
+            if at == self.trace_so_far.focus_time() && self.is_violated(Invariant::ServesOnlyOwnedShards) {
                 note = Some(format!(
                     "{server} served “{text}” for client {client}, although it no longer owned that shard."
                 ));

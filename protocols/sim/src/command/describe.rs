@@ -3,7 +3,7 @@
 use super::{
     ActorSelector, ClockChange, Command, DiskChange, LinkQualityOverrides, LinkSelector, MessageSelector,
 };
-use crate::english::{count_with_noun, join_with_and, ordinal};
+use crate::english::{join_and, ordinal, pluralize};
 use crate::ids::ActorId;
 use crate::names::{DisplayNames, NameKind};
 use crate::time::Span;
@@ -139,13 +139,13 @@ impl CommandDescriber {
             Command::Verb { verb, who, words } => self.describe_lab_command(verb, who, words),
             Command::Site { name, who } => {
                 let is = if who.len() == 1 { "is" } else { "are" };
-                format!("{} {is} placed at a site called {name}", join_with_and(who))
+                format!("{} {is} placed at a site called {name}", join_and(who))
             }
             Command::Apart { sites, by: Span::ZERO } => {
-                format!("there is no extra latency between sites {}", join_with_and(sites))
+                format!("there is no extra latency between sites {}", join_and(sites))
             }
             Command::Apart { sites, by } => {
-                format!("messages between sites {} take an extra {by} each way", join_with_and(sites))
+                format!("messages between sites {} take an extra {by} each way", join_and(sites))
             }
         }
     }
@@ -162,7 +162,7 @@ impl CommandDescriber {
     }
 
     fn describe_selectors(&self, actors: &[ActorSelector]) -> String {
-        join_with_and(actors.iter().map(|who| self.describe_selector(who)))
+        join_and(actors.iter().map(|who| self.describe_selector(who)))
     }
 
     /// The actors followed by "is" or "are".
@@ -182,7 +182,7 @@ impl CommandDescriber {
                 let members = |group: &[ActorSelector]| {
                     group.iter().map(|who| self.describe_selector(who)).collect::<Vec<_>>().join(", ")
                 };
-                let groups = join_with_and(many.iter().map(|group| format!("{{{}}}", members(group))));
+                let groups = join_and(many.iter().map(|group| format!("{{{}}}", members(group))));
                 format!("the network splits into the groups {groups}")
             }
         }
@@ -316,7 +316,7 @@ fn describe_crash(surviving_writes: Option<u32>, torn: bool) -> String {
         None => format!("crashes{when}"),
         Some(0) => format!("crashes{when} and loses its unsynced writes"),
         Some(kept) => {
-            format!("crashes{when} and keeps only {}", count_with_noun(kept.into(), "unsynced write"))
+            format!("crashes{when} and keeps only {}", pluralize(kept.into(), "unsynced write"))
         }
     }
 }
@@ -363,7 +363,7 @@ fn describe_link_quality(quality: &LinkQualityOverrides) -> String {
             bytes => format!("is limited to {bytes} bytes per second"),
         }),
     ];
-    let effects = join_with_and(effects.into_iter().flatten());
+    let effects = join_and(effects.into_iter().flatten());
     if effects.is_empty() { "is unchanged".to_owned() } else { effects }
 }
 

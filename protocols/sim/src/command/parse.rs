@@ -1,7 +1,7 @@
 //! The command parser. The grammar is documented on [`Command`]; an unknown first word is parsed as a lab's verb. Every
 //! number and list has a hard limit, so that a malicious link cannot exhaust resources.
 
-use super::error::truncate_for_error;
+use super::error::excerpt;
 use super::limits::{
     MAX_ARG_CHARS, MAX_BYTES_PER_SECOND, MAX_COMMAND_BYTES, MAX_LAB_COMMAND_ARGS, MAX_MESSAGE_COUNT,
     MAX_PARTITION_GROUPS,
@@ -57,7 +57,7 @@ pub fn parse_timed_command(text: &str) -> Result<TimedCommand, CommandError> {
         _ => (false, text),
     };
     let (moment, rest) = text.split_once(char::is_whitespace).unwrap_or((text, ""));
-    let at = moment.parse::<RunPosition>().map_err(|_| CommandError::Time(truncate_for_error(moment)))?;
+    let at = moment.parse::<RunPosition>().map_err(|_| CommandError::Time(excerpt(moment)))?;
     Ok(TimedCommand { at, command: parse_command(rest)?, disabled })
 }
 
@@ -117,7 +117,7 @@ fn parse_kernel_command(command_id: &str, words: &mut WordCursor<'_>) -> Result<
         "heal" => Command::Heal(words.parse_selectors()?),
         "site" => Command::Site { name: words.parse_site()?, who: words.parse_actor_ids()? },
         "apart" => Command::Apart { sites: words.parse_sites()?, by: words.parse_duration()? },
-        _ => return Err(CommandError::Unknown { word: truncate_for_error(command_id), near: None }),
+        _ => return Err(CommandError::Unknown { word: excerpt(command_id), near: None }),
     })
 }
 
@@ -211,7 +211,7 @@ fn parse_link_selector(words: &mut WordCursor<'_>) -> Result<LinkSelector, Comma
         && let (Some(one), Some(other)) =
             (ActorSelector::parse_actor_role_or_site(one), ActorSelector::parse_actor_role_or_site(other))
     {
-        words.skip();
+        words.skip_word();
         return Ok(LinkSelector::Both(one, words.parse_site_qualifier(other)));
     }
     let who = words.parse_selector()?;
@@ -247,7 +247,7 @@ fn parse_message_selector(
 /// Parses a message selector followed by a Byzantine behaviour.
 fn parse_tamper_command(words: &mut WordCursor<'_>) -> Result<Command, CommandError> {
     let (from, to) = parse_sender_and_receiver(words)?;
-    let is_kind = words.remaining_count() > 1 && words.peek().is_some_and(|word| !word.starts_with('#'));
+    let is_kind = words.remaining_word_count() > 1 && words.peek().is_some_and(|word| !word.starts_with('#'));
     let kind = is_kind.then(|| words.parse_name("a message type")).transpose()?;
     let number = words.parse_message_ordinal()?;
     let how = words.parse_name("a Byzantine behaviour")?;
@@ -265,7 +265,7 @@ fn parse_set_command(rest: &str) -> Result<Command, CommandError> {
     let wrong = |found: &str, expected| CommandError::Word {
         command: "set".to_owned(),
         place: 2,
-        found: truncate_for_error(found),
+        found: excerpt(found),
         expected,
         near: None,
     };
@@ -281,7 +281,7 @@ fn parse_set_command(rest: &str) -> Result<Command, CommandError> {
 /// Parses a lab's own command: `VERB WHO WORDS...`.
 fn parse_lab_command(name: &str, rest: &str) -> Result<Command, CommandError> {
     let (word, near) = (
-        truncate_for_error(name),
+        excerpt(name),
         closest_spelling(
             name,
             super::kernel_command_display_names().chain(KERNEL_COMMAND_IDS.iter().copied()),
@@ -306,7 +306,7 @@ fn parse_lab_command(name: &str, rest: &str) -> Result<Command, CommandError> {
         }
         if !is_valid_argument(word) {
             let expected = "a word of at most 64 characters, without “;”";
-            let (command, found) = (name.to_owned(), truncate_for_error(word));
+            let (command, found) = (name.to_owned(), excerpt(word));
             return Err(CommandError::Word { command, place, found, expected, near: None });
         }
         kept.push(word.into());

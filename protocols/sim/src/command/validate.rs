@@ -1,11 +1,11 @@
 //! Validates a command against a lab: the actors and names that it mentions must exist. Lessons, links and scripts are
 //! validated once, before they run. It is not an error if a valid command later has no effect.
 
-use super::error::truncate_for_error;
+use super::error::excerpt;
 use super::{ActorSelector, Command, CommandError, LinkSelector, MessageSelector, TimedCommand};
-use crate::code::TimerNamesInProgram;
+use crate::code::ProgramTimers;
 use crate::ids::ActorId;
-use crate::lab::info::{ActorCounts, LabCommandSpec};
+use crate::lab::info::{ActorCounts, CommandSpec};
 use crate::names::{DisplayNames, NameKind};
 use crate::parameter::{ParameterError, Parameters};
 use crate::protocol::Protocol;
@@ -75,10 +75,10 @@ struct CommandValidator<'a> {
     display_names: DisplayNames,
     role_ids: &'static [&'static str],
     timer_ids: &'static [&'static str],
-    program_timers: fn(&Parameters) -> Option<TimerNamesInProgram>,
+    program_timers: fn(&Parameters) -> Option<ProgramTimers>,
     reason_client_cannot_send: fn(&Parameters, ActorId) -> Option<String>,
     byzantine_behaviours: &'static [&'static str],
-    lab_commands: &'static [LabCommandSpec],
+    lab_commands: &'static [CommandSpec],
     lab_command_validator: LabCommandValidator,
     /// The run's sites, or `None` if sites are not checked.
     site_names: Option<&'a [&'a str]>,
@@ -102,12 +102,7 @@ impl CommandValidator<'_> {
         };
         let words: Vec<&str> = ids.iter().map(|id| self.display_names.alias_or_id(kind, id)).collect();
         let near = closest_spelling(name, words.iter().chain(ids).copied());
-        Err(CommandError::NoSuch {
-            what,
-            name: truncate_for_error(name),
-            known: describe_available_names(&words),
-            near,
-        })
+        Err(CommandError::NoSuch { what, name: excerpt(name), known: describe_available_names(&words), near })
     }
 
     fn check_command(&self, command: &Command) -> Result<(), CommandError> {
@@ -156,7 +151,7 @@ impl CommandValidator<'_> {
             Command::Site { name, who } => {
                 if self.role_ids.contains(&&**name) {
                     let expected = "a site name that is not also a role, such as east";
-                    let (command, found) = ("site".to_owned(), truncate_for_error(name));
+                    let (command, found) = ("site".to_owned(), excerpt(name));
                     return Err(CommandError::Word { command, place: 2, found, expected, near: None });
                 }
                 who.iter().try_for_each(|who| self.check_actor_exists(*who))
@@ -168,7 +163,7 @@ impl CommandValidator<'_> {
     /// Like a site, a program's timer must exist only in a newly typed command. A saved run stays valid when its program
     /// renames the timer.
     fn check_timer(&self, name: &str) -> Result<(), CommandError> {
-        let Some(TimerNamesInProgram { literal_names, has_computed_names }) =
+        let Some(ProgramTimers { literal_names, has_computed_names }) =
             (self.program_timers)(self.parameters)
         else {
             return self.check_known_name(NameKind::Timer, name, self.timer_ids);
@@ -187,7 +182,7 @@ impl CommandValidator<'_> {
             format!("the program's timers are {}", literal_names.join(", "))
         };
         let near = closest_spelling(name, literal_names.iter().chain(self.timer_ids).copied());
-        Err(CommandError::NoSuch { what: "timer", name: truncate_for_error(name), known, near })
+        Err(CommandError::NoSuch { what: "timer", name: excerpt(name), known, near })
     }
 
     fn check_selector(&self, selector: &ActorSelector) -> Result<(), CommandError> {
@@ -213,7 +208,7 @@ impl CommandValidator<'_> {
             Some(sites) => describe_available_names(sites),
         };
         let near = closest_spelling(name, self.site_names.unwrap_or_default().iter().copied());
-        Err(CommandError::NoSite { name: truncate_for_error(name), known, near })
+        Err(CommandError::NoSite { name: excerpt(name), known, near })
     }
 
     fn check_actor_exists(&self, actor: ActorId) -> Result<(), CommandError> {
@@ -296,12 +291,7 @@ impl CommandValidator<'_> {
                 own.chain(super::kernel_command_display_names().map(|word| -> &str { word })).collect();
             let near = closest_spelling(verb, args.iter().chain(super::KERNEL_COMMAND_IDS).copied());
             let known = describe_available_names(&args);
-            return Err(CommandError::NoSuch {
-                what: "command",
-                name: truncate_for_error(verb),
-                known,
-                near,
-            });
+            return Err(CommandError::NoSuch { what: "command", name: excerpt(verb), known, near });
         };
         let word = self.display_names.alias_or_id(NameKind::LabCommand, verb);
         self.check_actor_kind(word, target, found.client)?;

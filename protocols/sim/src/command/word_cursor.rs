@@ -1,6 +1,6 @@
 //! A cursor over the words of a command. Each parsing method reports what it expected if the next word does not match.
 
-use super::error::truncate_for_error;
+use super::error::excerpt;
 use super::limits::{MAX_MESSAGE_COUNT, MAX_NAMED_ACTORS, MAX_PARTITION_GROUPS, MAX_SLOWDOWN_FACTOR};
 use super::{ActorSelector, CommandError, KERNEL_COMMAND_IDS};
 use crate::clock::MAX_DRIFT_PPB;
@@ -127,11 +127,11 @@ impl<'a> WordCursor<'a> {
         self.words.get(self.next_index).copied()
     }
 
-    pub(super) fn remaining_count(&self) -> usize {
+    pub(super) fn remaining_word_count(&self) -> usize {
         self.words.len() - self.next_index
     }
 
-    pub(super) fn skip(&mut self) {
+    pub(super) fn skip_word(&mut self) {
         self.next_index += 1;
     }
 
@@ -152,7 +152,7 @@ impl<'a> WordCursor<'a> {
             Some(word) => Err(CommandError::Left {
                 command: self.command_name.to_owned(),
                 place: self.next_word_position(),
-                found: truncate_for_error(word),
+                found: excerpt(word),
             }),
         }
     }
@@ -170,13 +170,9 @@ impl<'a> WordCursor<'a> {
         let (command, place) = (self.command_name.to_owned(), self.next_word_position());
         match self.peek() {
             None => CommandError::Missing { command, place: place - 1, expected },
-            Some(word) => CommandError::Word {
-                command,
-                place,
-                found: truncate_for_error(word),
-                expected,
-                near: suggestion,
-            },
+            Some(word) => {
+                CommandError::Word { command, place, found: excerpt(word), expected, near: suggestion }
+            }
         }
     }
 
@@ -191,7 +187,7 @@ impl<'a> WordCursor<'a> {
         read: impl Fn(&'a str) -> Option<T>,
     ) -> Result<T, CommandError> {
         let value = self.peek().and_then(read).ok_or_else(|| self.unexpected_word_error(expected))?;
-        self.skip();
+        self.skip_word();
         Ok(value)
     }
 
@@ -280,7 +276,7 @@ impl<'a> WordCursor<'a> {
         let found = self.peek().and_then(|word| words.iter().find(|known| **known == word));
         match found {
             Some(known) => {
-                self.skip();
+                self.skip_word();
                 Ok(known)
             }
             None => {
@@ -325,7 +321,7 @@ impl<'a> WordCursor<'a> {
 
     pub(super) fn parse_signed_nanos(&mut self) -> Result<i64, CommandError> {
         self.parse_next("a signed duration, such as +200ms or -1s", |word| {
-            let (negative, word) = strip_sign(word);
+            let (negative, word) = split_minus_sign(word);
             let nanos = i64::try_from(parse_duration(word)?.0).ok()?;
             Some(if negative { -nanos } else { nanos })
         })
@@ -351,7 +347,7 @@ impl<'a> WordCursor<'a> {
     /// Parses a drift rate into parts per billion.
     pub(super) fn parse_drift_ppb(&mut self) -> Result<i64, CommandError> {
         self.parse_next("a drift rate of at most 50%, such as 200ppm, -50ppm, 5ppb or 1%", |word| {
-            let (negative, word) = strip_sign(word);
+            let (negative, word) = split_minus_sign(word);
             let parts = if let Some(n) = word.strip_suffix("ppm") {
                 parse_fixed_point(n, 3)?
             } else if let Some(n) = word.strip_suffix("ppb") {
@@ -379,7 +375,7 @@ fn as_digit_string(word: &str) -> Option<&str> {
 }
 
 /// Strips a leading sign. Returns whether it was a minus, and the rest.
-fn strip_sign(word: &str) -> (bool, &str) {
+fn split_minus_sign(word: &str) -> (bool, &str) {
     match word.strip_prefix('-') {
         Some(rest) => (true, rest),
         None => (false, word.strip_prefix('+').unwrap_or(word)),

@@ -4,7 +4,7 @@
 
 use super::in_flight::{DeliveryStage, PlannedDeliveryOutcome};
 use super::links::{Partition, PendingDropCommand};
-use super::state::{ByzantineFault, FaultEnd, QueuedActorInput};
+use super::state::{ByzantineFault, ExpiringFault, QueuedActorInput};
 use super::{ActorIndex, Kernel};
 use crate::command::syntax::{
     ActorSelector, ClockChange, Command, DiskChange, LinkQualityOverrides, LinkSelector, MessageSelector,
@@ -12,7 +12,7 @@ use crate::command::syntax::{
 use crate::ids::{ActorId, EventId};
 use crate::sites::Sites;
 use crate::time::{Span, Time};
-use crate::timeline_data::{ActorTimelineState, MessageOutcome};
+use crate::timeline_data::{MessageOutcome, TimelineState};
 use crate::trace::{EventKind, TraceRecorder};
 use crate::view::ActorStatus;
 use std::sync::Arc;
@@ -21,7 +21,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug)]
 pub(crate) enum ProtocolDependentAction {
     /// Crash the node, keeping `keep` unsynced writes (a random number if `None`). `torn` reports a torn write at recovery.
-    Crash { actor_index: ActorIndex, surviving_writes: Option<u32>, has_torn_write: bool },
+    CrashActor { actor_index: ActorIndex, surviving_writes: Option<u32>, has_torn_write: bool },
     /// Start this actor.
     StartActor(ActorIndex),
     /// Erase the disk of the stopped node.
@@ -29,7 +29,7 @@ pub(crate) enum ProtocolDependentAction {
     /// Copy the payload of message handle `of` to handle `to`.
     CopyMessagePayload { from_handle: u32, to_handle: u32 },
     /// A heal completed, for the whole cluster if `is_whole_cluster` is true.
-    Healed { is_whole_cluster: bool },
+    NotifyHealed { is_whole_cluster: bool },
 }
 
 /// The maximum number of simultaneous partitions; further ones have no effect. Healing a subset of a large cluster can split
@@ -60,7 +60,7 @@ impl Kernel {
             Command::Crash { who, keep, torn } => self.apply_to_selected_node(who, |kernel, actor_index| {
                 let runs = kernel.is_running(actor_index);
                 if runs {
-                    effects.push(ProtocolDependentAction::Crash {
+                    effects.push(ProtocolDependentAction::CrashActor {
                         actor_index,
                         surviving_writes: *keep,
                         has_torn_write: *torn,
@@ -114,8 +114,11 @@ impl Kernel {
                 None => false,
                 Some(at) => {
                     let flight = *self.in_flight_messages.get(at);
-                    let arrives =
-                        if flight.stage == DeliveryStage::Held { self.now() } else { flight.arrives_at };
+                    let arrives = if flight.stage == DeliveryStage::HeldOnLink {
+                        self.now()
+                    } else {
+                        flight.arrives_at
+                    };
                     self.reschedule_arrival(at, arrives + *by, flight.outcome);
                     true
                 }
@@ -234,7 +237,7 @@ impl Kernel {
         }
         let cut = Partition { fault_generation: self.next_schedule_generation(), sides, is_one_way };
         self.links.set_partition_blocking(&cut, true);
-        self.schedule_fault_end(span, FaultEnd::Partition(cut.fault_generation));
+        self.schedule_fault_end(span, ExpiringFault::Partition(cut.fault_generation));
         self.links.partitions.push(cut);
         true
     }
@@ -283,9 +286,9 @@ impl Kernel {
         let generation = self.renew_fault_generation(slot, PAUSE_FAULT_GENERATION_INDEX);
         if self.actor(slot).status == ActorStatus::Up {
             self.actor_mut(slot).status = ActorStatus::Paused;
-            self.start_timeline_band(slot, ActorTimelineState::Paused, event, trace);
+            self.start_timeline_band(slot, TimelineState::Paused, event, trace);
         }
-        self.schedule_fault_end(span, FaultEnd::Pause(slot, generation));
+        self.schedule_fault_end(span, ExpiringFault::Pause(slot, generation));
         true
     }
 
@@ -295,7 +298,7 @@ impl Kernel {
         }
         self.renew_fault_generation(slot, PAUSE_FAULT_GENERATION_INDEX);
         self.actor_mut(slot).status = ActorStatus::Up;
-        let state = self.actor(slot).role.map_or(ActorTimelineState::Up, ActorTimelineState::Role);
+        let state = self.actor(slot).role.map_or(TimelineState::Up, TimelineState::Role);
         self.start_timeline_band(slot, state, event, trace);
         self.schedule_wakeup_if_needed(slot);
         true
@@ -304,7 +307,7 @@ impl Kernel {
     fn set_slowdown(&mut self, slot: ActorIndex, factor: u32, span: Option<Span>) -> bool {
         let generation = self.renew_fault_generation(slot, SLOWDOWN_FAULT_GENERATION_INDEX);
         let before = std::mem::replace(&mut self.actor_mut(slot).slowdown_factor, factor.max(1));
-        self.schedule_fault_end(span, FaultEnd::Slowdown(slot, generation));
+        self.schedule_fault_end(span, ExpiringFault::Slowdown(slot, generation));
         before != factor
     }
 
@@ -319,7 +322,7 @@ impl Kernel {
             ClockChange::Drift(ppb) => {
                 let generation = self.renew_fault_generation(slot, DRIFT_FAULT_GENERATION_INDEX);
                 self.set_clock_drift(slot, *ppb);
-                self.schedule_fault_end(span, FaultEnd::ClockDrift(slot, generation));
+                self.schedule_fault_end(span, ExpiringFault::ClockDrift(slot, generation));
                 true
             }
         }
@@ -342,7 +345,7 @@ impl Kernel {
         let lie = (behaviour.as_ref() != "off")
             .then(|| ByzantineFault { behaviour: Arc::clone(behaviour), targets: targets.into() });
         let before = std::mem::replace(&mut self.actor_mut(slot).byzantine_fault, lie);
-        self.schedule_fault_end(span, FaultEnd::Byzantine(slot, generation));
+        self.schedule_fault_end(span, ExpiringFault::Byzantine(slot, generation));
         before.is_some() || behaviour.as_ref() != "off"
     }
 
@@ -395,7 +398,7 @@ impl Kernel {
             }
             DiskChange::Wipe => {
                 if runs {
-                    effects.push(ProtocolDependentAction::Crash {
+                    effects.push(ProtocolDependentAction::CrashActor {
                         actor_index,
                         surviving_writes: Some(0),
                         has_torn_write: false,
@@ -405,7 +408,7 @@ impl Kernel {
                 return true;
             }
         }
-        self.schedule_fault_end(span, FaultEnd::Disk(actor_index, generation));
+        self.schedule_fault_end(span, ExpiringFault::Disk(actor_index, generation));
         true
     }
 
@@ -432,7 +435,7 @@ impl Kernel {
             });
             self.links.set_quality(*from, *to, quality, generation);
         }
-        self.schedule_fault_end(span, FaultEnd::LinkQuality(generation));
+        self.schedule_fault_end(span, ExpiringFault::LinkQualityOverride(generation));
         !directions.is_empty()
     }
 
@@ -456,7 +459,7 @@ impl Kernel {
     /// Delivers the messages held on these links now, one nanosecond apart, in their original arrival order.
     fn deliver_held_messages(&mut self, directions: &[(ActorIndex, ActorIndex)]) -> bool {
         let mut held: Vec<u32> = self.in_flight_messages.matching_handles(|flight| {
-            flight.stage == DeliveryStage::Held && directions.contains(&(flight.from, flight.to))
+            flight.stage == DeliveryStage::HeldOnLink && directions.contains(&(flight.from, flight.to))
         });
         held.sort_by_key(|at| {
             let flight = self.in_flight_messages.get(*at);
@@ -494,7 +497,7 @@ impl Kernel {
             return self.links.pending_drops.len() < before;
         }
         let drop = PendingDropCommand {
-            remaining_count: count,
+            drops_remaining: count,
             from: from.flatten(),
             to: to.flatten(),
             message_kind: selector.kind.clone(),
@@ -505,41 +508,43 @@ impl Kernel {
 
     // --- fault expiry ---
 
-    pub(crate) fn is_scheduled_fault_end_valid(&self, ending: FaultEnd) -> bool {
+    pub(crate) fn is_scheduled_fault_end_valid(&self, ending: ExpiringFault) -> bool {
         match ending {
-            FaultEnd::Partition(generation) => {
+            ExpiringFault::Partition(generation) => {
                 self.links.partitions.iter().any(|cut| cut.fault_generation == generation)
             }
-            FaultEnd::Pause(slot, generation) => {
+            ExpiringFault::Pause(slot, generation) => {
                 self.actor(slot).generation_by_fault_kind[PAUSE_FAULT_GENERATION_INDEX] == generation
             }
-            FaultEnd::Slowdown(slot, generation) => {
+            ExpiringFault::Slowdown(slot, generation) => {
                 self.actor(slot).generation_by_fault_kind[SLOWDOWN_FAULT_GENERATION_INDEX] == generation
             }
-            FaultEnd::ClockDrift(slot, generation) => {
+            ExpiringFault::ClockDrift(slot, generation) => {
                 self.actor(slot).generation_by_fault_kind[DRIFT_FAULT_GENERATION_INDEX] == generation
             }
-            FaultEnd::Byzantine(slot, generation) => {
+            ExpiringFault::Byzantine(slot, generation) => {
                 self.actor(slot).generation_by_fault_kind[BYZANTINE_FAULT_GENERATION_INDEX] == generation
             }
-            FaultEnd::Disk(slot, generation) => self.actor(slot).disk.fault_generation == generation,
-            FaultEnd::LinkQuality(generation) => !self.links.links_overridden_by(generation).is_empty(),
+            ExpiringFault::Disk(slot, generation) => self.actor(slot).disk.fault_generation == generation,
+            ExpiringFault::LinkQualityOverride(generation) => {
+                !self.links.links_overridden_by(generation).is_empty()
+            }
         }
     }
 
     /// Ends a fault whose duration has elapsed, and returns the resulting event.
-    pub(crate) fn end_fault(&mut self, ending: FaultEnd, trace: &mut TraceRecorder<'_>) -> EventId {
+    pub(crate) fn end_fault(&mut self, ending: ExpiringFault, trace: &mut TraceRecorder<'_>) -> EventId {
         let slot = match ending {
-            FaultEnd::Pause(slot, _)
-            | FaultEnd::Slowdown(slot, _)
-            | FaultEnd::ClockDrift(slot, _)
-            | FaultEnd::Byzantine(slot, _)
-            | FaultEnd::Disk(slot, _) => Some(slot),
-            FaultEnd::Partition(_) | FaultEnd::LinkQuality(_) => None,
+            ExpiringFault::Pause(slot, _)
+            | ExpiringFault::Slowdown(slot, _)
+            | ExpiringFault::ClockDrift(slot, _)
+            | ExpiringFault::Byzantine(slot, _)
+            | ExpiringFault::Disk(slot, _) => Some(slot),
+            ExpiringFault::Partition(_) | ExpiringFault::LinkQualityOverride(_) => None,
         };
         let event = self.begin_event(slot, EventKind::FaultEnded, None, 0, trace);
         match ending {
-            FaultEnd::Partition(generation) => {
+            ExpiringFault::Partition(generation) => {
                 if let Some(at) =
                     self.links.partitions.iter().position(|cut| cut.fault_generation == generation)
                 {
@@ -547,19 +552,19 @@ impl Kernel {
                     self.links.set_partition_blocking(&cut, false);
                 }
             }
-            FaultEnd::Pause(slot, _) => {
+            ExpiringFault::Pause(slot, _) => {
                 self.resume(slot, event, trace);
             }
-            FaultEnd::Slowdown(slot, _) => self.actor_mut(slot).slowdown_factor = 1,
-            FaultEnd::ClockDrift(slot, _) => {
+            ExpiringFault::Slowdown(slot, _) => self.actor_mut(slot).slowdown_factor = 1,
+            ExpiringFault::ClockDrift(slot, _) => {
                 self.set_clock_drift(slot, self.actor(slot).inherent_clock_error.drift)
             }
-            FaultEnd::Byzantine(slot, _) => self.actor_mut(slot).byzantine_fault = None,
-            FaultEnd::Disk(slot, _) => {
+            ExpiringFault::Byzantine(slot, _) => self.actor_mut(slot).byzantine_fault = None,
+            ExpiringFault::Disk(slot, _) => {
                 let disk = &mut self.actor_mut(slot).disk;
                 (disk.slowdown_factor, disk.is_failing, disk.is_full) = (1, false, false);
             }
-            FaultEnd::LinkQuality(generation) => {
+            ExpiringFault::LinkQualityOverride(generation) => {
                 for (from, to) in self.links.links_overridden_by(generation) {
                     self.links.set_quality(from, to, LinkQualityOverrides::default(), generation);
                 }
@@ -629,7 +634,7 @@ impl Kernel {
             // The node would abort when its disk failure is reported.
             let doomed = self.actor(actor_index).disk.has_unreported_failure;
             if doomed {
-                effects.push(ProtocolDependentAction::Crash {
+                effects.push(ProtocolDependentAction::CrashActor {
                     actor_index,
                     surviving_writes: None,
                     has_torn_write: false,
@@ -639,7 +644,7 @@ impl Kernel {
                 effects.push(ProtocolDependentAction::StartActor(actor_index));
             }
         }
-        effects.push(ProtocolDependentAction::Healed { is_whole_cluster });
+        effects.push(ProtocolDependentAction::NotifyHealed { is_whole_cluster });
     }
 
     /// Whether no fault is active and chaos will inject no more, either after a heal or because every fault has ended.
@@ -721,6 +726,6 @@ impl Kernel {
         actor.disk.completed_sync_count = actor.disk.next_sync_id;
         actor.disk.has_unreported_failure = false;
         actor.disk.last_sync_completes_at = Time::ZERO;
-        self.start_timeline_band(slot, ActorTimelineState::Down, event, trace);
+        self.start_timeline_band(slot, TimelineState::Down, event, trace);
     }
 }

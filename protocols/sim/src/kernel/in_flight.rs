@@ -1,7 +1,7 @@
 //! The metadata of messages in flight, indexed by handle. The world stores each payload under the same handle.
 
 use super::ActorIndex;
-use super::queue::QueueKey;
+use super::queue::EventQueueKey;
 use crate::ids::{EventId, MessageId};
 use crate::time::Time;
 
@@ -20,7 +20,7 @@ pub(crate) enum DeliveryStage {
     AwaitingSync,
     InFlight,
     /// The message is waiting on a link that a `hold` command has blocked.
-    Held,
+    HeldOnLink,
     /// The message has arrived and is queued at a busy or paused receiver.
     QueuedAtReceiver,
     /// Delivered or lost. The handle is free for reuse.
@@ -48,7 +48,7 @@ pub(crate) struct InFlightMessage {
     /// Whether a `deliver` command exempted it from a hold.
     pub bypasses_hold: bool,
     /// Changes whenever the arrival is rescheduled, which invalidates older queue entries.
-    pub schedule_generation: u32,
+    pub arrival_generation: u32,
     /// The message's sequence number among everything that its sender scheduled at the instant of sending.
     pub send_order_within_instant: u32,
 }
@@ -76,7 +76,7 @@ impl InFlightMessages {
     #[inline]
     pub fn is_arrival_current(&self, handle: u32, generation: u32) -> bool {
         let flight = self.get(handle);
-        flight.stage == DeliveryStage::InFlight && flight.schedule_generation == generation
+        flight.stage == DeliveryStage::InFlight && flight.arrival_generation == generation
     }
 
     #[inline]
@@ -133,7 +133,7 @@ impl InFlightMessages {
 impl InFlightMessage {
     /// The event queue key for this message's arrival.
     #[inline]
-    pub fn arrival_queue_key(&self, from: u16, to: u16) -> QueueKey {
-        QueueKey::new(self.arrives_at, to, from, self.send_order_within_instant, self.sent_at)
+    pub fn arrival_queue_key(&self, from: u16, to: u16) -> EventQueueKey {
+        EventQueueKey::new(self.arrives_at, to, from, self.send_order_within_instant, self.sent_at)
     }
 }

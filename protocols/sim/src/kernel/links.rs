@@ -49,10 +49,10 @@ pub(crate) struct Partition {
     pub is_one_way: bool,
 }
 
-/// A pending `drop next` command, which will drop `remaining_count` more matching messages.
+/// A pending `drop next` command, which will drop `drops_remaining` more matching messages.
 #[derive(Clone, Debug)]
 pub(crate) struct PendingDropCommand {
-    pub remaining_count: u32,
+    pub drops_remaining: u32,
     pub from: Option<ActorIndex>,
     pub to: Option<ActorIndex>,
     pub message_kind: Option<Arc<str>>,
@@ -60,7 +60,7 @@ pub(crate) struct PendingDropCommand {
 
 /// All links of a cluster. The tables are shared copy-on-write between forks.
 #[derive(Clone, Debug)]
-pub(crate) struct Links {
+pub(crate) struct LinkTable {
     actor_count: usize,
     links: Arc<Vec<Link>>,
     quality_overrides: SortedMap<(ActorIndex, ActorIndex), QualityOverride>,
@@ -72,7 +72,7 @@ pub(crate) struct Links {
     pub pending_drops: Vec<PendingDropCommand>,
 }
 
-impl Links {
+impl LinkTable {
     pub fn new(actor_count: usize) -> Self {
         Self {
             actor_count,

@@ -38,10 +38,10 @@ use crate::time::{RunPosition, Span, Time};
 use crate::trace::{EventKind, EventRecord, TraceRecorder};
 use crate::view::ActorStatus;
 use in_flight::InFlightMessages;
-use links::Links;
+use links::LinkTable;
 use pending_timers::PendingTimers;
-use queue::{EventQueue, QueueKey, ScheduledEvent};
-use state::{ActorState, DiskState, FaultEnd, IssuedLabCommand, QueuedActorInput};
+use queue::{EventQueue, EventQueueKey, ScheduledEvent};
+use state::{ActorState, DiskState, ExpiringFault, IssuedLabCommand, QueuedActorInput};
 use std::collections::VecDeque;
 use std::sync::Arc;
 use step::NextCommand;
@@ -82,9 +82,9 @@ pub struct Kernel {
     event_queue: EventQueue,
     pub(crate) actors: Vec<ActorState>,
     pub(crate) in_flight_messages: InFlightMessages,
-    pub(crate) links: Links,
+    pub(crate) links: LinkTable,
     pub(crate) sites: Arc<Sites>,
-    scheduled_fault_ends: Vec<FaultEnd>,
+    scheduled_fault_ends: Vec<ExpiringFault>,
     last_schedule_generation: u32,
     message_count: u64,
     operation_count: u64,
@@ -163,7 +163,7 @@ impl Kernel {
             event_queue: EventQueue::default(),
             actors,
             in_flight_messages: InFlightMessages::default(),
-            links: Links::new(count),
+            links: LinkTable::new(count),
             sites: Arc::default(),
             scheduled_fault_ends: Vec::new(),
             last_schedule_generation: 0,
@@ -262,7 +262,7 @@ impl Kernel {
     ) {
         for slot in 0..self.actors.len() as ActorIndex {
             let id = self.actor_id(slot);
-            let mut draw = self.random_keys.rng_for(RandomPurpose::Clock, u64::from(id.raw()), 0, 0);
+            let mut draw = self.random_keys.rng_for(RandomPurpose::ClockError, u64::from(id.raw()), 0, 0);
             let crystal = error_for_actor(id, &mut draw);
             let actor = self.actor_mut(slot);
             actor.clock = Clock::with_inherent_error(crystal);
@@ -315,7 +315,7 @@ impl Kernel {
     }
 
     #[inline]
-    fn enqueue(&mut self, key: QueueKey, event_to_schedule: ScheduledEvent) {
+    fn enqueue(&mut self, key: EventQueueKey, event_to_schedule: ScheduledEvent) {
         self.event_queue.push(key, event_to_schedule);
     }
 
@@ -327,19 +327,24 @@ impl Kernel {
         target: ActorIndex,
         origin: ActorIndex,
         event_to_schedule: ScheduledEvent,
-    ) -> QueueKey {
+    ) -> EventQueueKey {
         let ordinal = self.next_sequence_in_instant(origin);
-        let key =
-            QueueKey::new(time, self.actor_id(target).raw(), self.actor_id(origin).raw(), ordinal, self.now);
+        let key = EventQueueKey::new(
+            time,
+            self.actor_id(target).raw(),
+            self.actor_id(origin).raw(),
+            ordinal,
+            self.now,
+        );
         self.enqueue(key, event_to_schedule);
         key
     }
 
-    pub(crate) fn schedule_fault_end(&mut self, span: Option<Span>, ending: FaultEnd) {
+    pub(crate) fn schedule_fault_end(&mut self, span: Option<Span>, ending: ExpiringFault) {
         let Some(span) = span else { return };
         let at = self.scheduled_fault_ends.len() as u32;
         self.scheduled_fault_ends.push(ending);
-        let key = QueueKey::new(self.now + span, 0, 0, at, self.now);
+        let key = EventQueueKey::new(self.now + span, 0, 0, at, self.now);
         self.enqueue(key, ScheduledEvent::FaultEnd(at));
     }
 
@@ -411,7 +416,7 @@ impl Kernel {
         QueuedActorInput::LabCommand(all.len() as u32 - 1)
     }
 
-    pub(crate) fn issued_verb(&self, at: u32) -> Option<&IssuedLabCommand> {
+    pub(crate) fn issued_lab_command(&self, at: u32) -> Option<&IssuedLabCommand> {
         self.issued_lab_commands.get(at as usize)
     }
 

@@ -3,7 +3,7 @@
 //! Most actors have two or three timers, which are searched linearly. A busy client has one per open request, so an index is
 //! built when there are more than [`MAX_UNINDEXED_TIMERS`].
 
-use super::queue::QueueKey;
+use super::queue::EventQueueKey;
 use crate::ids::EventId;
 use crate::time::{Span, Time};
 use smallvec::SmallVec;
@@ -23,19 +23,19 @@ pub(crate) struct PendingTimer {
     pub duration: Span,
     pub is_shown_in_ui: bool,
     /// The timer's position in the event order. If the clock's rate changes, only the time in this key changes.
-    pub event_queue_key: QueueKey,
+    pub event_queue_key: EventQueueKey,
     pub set_by_event: EventId,
 }
 
 /// A timer's entry in the event queue.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct TimerQueueEntry {
-    pub generation: u32,
-    pub queue_key: QueueKey,
+    pub entry_generation: u32,
+    pub queue_key: EventQueueKey,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct TimerRecord {
+struct TimerSlot {
     timer: PendingTimer,
     /// The timer's queue entry, which is never later than its due time. `None` once the entry has been popped.
     queue_entry: Option<TimerQueueEntry>,
@@ -53,7 +53,7 @@ struct TimerLookupIndex {
 /// The pending timers of one actor.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PendingTimers {
-    records: SmallVec<[TimerRecord; 2]>,
+    records: SmallVec<[TimerSlot; 2]>,
     index: Option<Box<TimerLookupIndex>>,
     next_creation_order: u32,
 }
@@ -112,10 +112,9 @@ impl PendingTimers {
     #[inline]
     pub fn index_of_entry(&self, generation: u32) -> Option<usize> {
         match &self.index {
-            None => self
-                .records
-                .iter()
-                .position(|alarm| alarm.queue_entry.is_some_and(|entry| entry.generation == generation)),
+            None => self.records.iter().position(|alarm| {
+                alarm.queue_entry.is_some_and(|entry| entry.entry_generation == generation)
+            }),
             Some(index) => index.record_index_by_entry_generation.get(&generation).copied(),
         }
     }
@@ -136,7 +135,7 @@ impl PendingTimers {
             return at;
         }
         let at = self.records.len();
-        self.records.push(TimerRecord { timer, queue_entry: None, creation_order: self.next_creation_order });
+        self.records.push(TimerSlot { timer, queue_entry: None, creation_order: self.next_creation_order });
         self.next_creation_order = self.next_creation_order.wrapping_add(1);
         if let Some(index) = &mut self.index {
             index.record_index_by_packed_id.insert(timer.packed_timer_id, at);
@@ -153,7 +152,7 @@ impl PendingTimers {
                 .map(|(index, alarm)| (alarm.timer.packed_timer_id, index))
                 .collect(),
             record_index_by_entry_generation: each()
-                .filter_map(|(index, alarm)| Some((alarm.queue_entry?.generation, index)))
+                .filter_map(|(index, alarm)| Some((alarm.queue_entry?.entry_generation, index)))
                 .collect(),
         }
     }
@@ -164,10 +163,10 @@ impl PendingTimers {
         let before = std::mem::replace(&mut self.records[at].queue_entry, entry);
         if let Some(index) = &mut self.index {
             if let Some(before) = before {
-                index.record_index_by_entry_generation.remove(&before.generation);
+                index.record_index_by_entry_generation.remove(&before.entry_generation);
             }
             if let Some(entry) = entry {
-                index.record_index_by_entry_generation.insert(entry.generation, at);
+                index.record_index_by_entry_generation.insert(entry.entry_generation, at);
             }
         }
     }
@@ -180,13 +179,13 @@ impl PendingTimers {
         let Some(index) = &mut self.index else { return Some(removed.timer) };
         index.record_index_by_packed_id.remove(&packed_id);
         if let Some(entry) = removed.queue_entry {
-            index.record_index_by_entry_generation.remove(&entry.generation);
+            index.record_index_by_entry_generation.remove(&entry.entry_generation);
         }
         // `swap_remove` moved the last timer to this index.
         if let Some(moved) = self.records.get(at) {
             index.record_index_by_packed_id.insert(moved.timer.packed_timer_id, at);
             if let Some(entry) = moved.queue_entry {
-                index.record_index_by_entry_generation.insert(entry.generation, at);
+                index.record_index_by_entry_generation.insert(entry.entry_generation, at);
             }
         }
         if self.records.len() < MAX_UNINDEXED_TIMERS / 2 {

@@ -1,6 +1,6 @@
 //! The priority queue of scheduled events.
 //!
-//! Events are ordered by [`QueueKey`]: (time, target, origin, ordinal at that origin and instant, creation time). There is no
+//! Events are ordered by [`EventQueueKey`]: (time, target, origin, ordinal at that origin and instant, creation time). There is no
 //! global counter, so extra events at one actor do not change the order of other actors' events.
 //!
 //! The queue is a 4-ary heap. It is half as deep as a binary heap, and with 32-byte entries, the children of an entry fill
@@ -16,33 +16,37 @@ const HEAP_ARITY: usize = 4;
 /// The sort key of an event: (time, target, origin, ordinal at that origin and instant, creation time). The middle three are
 /// packed into one word, so a comparison involves only three integers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct QueueKey {
-    time: u64,
+pub(crate) struct EventQueueKey {
+    due_nanos: u64,
     packed_tie_breaker: u64,
     scheduled_at_nanos: u64,
 }
 
-impl QueueKey {
+impl EventQueueKey {
     #[inline]
     pub fn new(time: Time, target: u16, origin: u16, ordinal: u32, created: Time) -> Self {
         let packed_tie_breaker = u64::from(target) << 48 | u64::from(origin) << 32 | u64::from(ordinal);
-        Self { time: time.0, packed_tie_breaker, scheduled_at_nanos: created.0 }
+        Self { due_nanos: time.0, packed_tie_breaker, scheduled_at_nanos: created.0 }
     }
 
     #[cfg(test)]
     pub fn due_time(&self) -> Time {
-        Time(self.time)
+        Time(self.due_nanos)
     }
 
     /// Returns this key with a different time.
     pub fn with_time(self, time: Time) -> Self {
-        Self { time: time.0, ..self }
+        Self { due_nanos: time.0, ..self }
     }
 
     /// Equivalent to `<`, but optimised for the common case that the times differ.
     #[inline]
     fn is_before(&self, other: &Self) -> bool {
-        if self.time == other.time { self.is_before_on_tie(other) } else { self.time < other.time }
+        if self.due_nanos == other.due_nanos {
+            self.is_before_on_tie(other)
+        } else {
+            self.due_nanos < other.due_nanos
+        }
     }
 
     #[cold]
@@ -56,7 +60,7 @@ impl QueueKey {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ScheduledEvent {
     /// A message arrives or is lost.
-    MessageArrival { message_handle: u32, schedule_generation: u32 },
+    MessageArrival { message_handle: u32, arrival_generation: u32 },
     /// A timer expires.
     Timer { actor_index: ActorIndex, schedule_generation: u32 },
     /// A sync completes.
@@ -79,16 +83,16 @@ struct PackedEvent(u64);
 impl From<ScheduledEvent> for PackedEvent {
     #[inline]
     fn from(event: ScheduledEvent) -> Self {
-        let pack = |kind: u64, handle: u32, schedule_generation: u32| {
+        let pack = |kind: u64, handle: u32, arrival_generation: u32| {
             debug_assert!(handle < 1 << 29, "{event:?}");
-            Self(u64::from(schedule_generation) << 32 | u64::from(handle) << 3 | kind)
+            Self(u64::from(arrival_generation) << 32 | u64::from(handle) << 3 | kind)
         };
         match event {
-            ScheduledEvent::MessageArrival { message_handle, schedule_generation } => {
-                pack(0, message_handle, schedule_generation)
+            ScheduledEvent::MessageArrival { message_handle, arrival_generation } => {
+                pack(0, message_handle, arrival_generation)
             }
-            ScheduledEvent::Timer { actor_index, schedule_generation } => {
-                pack(1, actor_index.into(), schedule_generation)
+            ScheduledEvent::Timer { actor_index, schedule_generation: arrival_generation } => {
+                pack(1, actor_index.into(), arrival_generation)
             }
             ScheduledEvent::SyncCompletion { actor_index, incarnation } => {
                 pack(2, actor_index.into(), incarnation)
@@ -108,14 +112,14 @@ impl From<ScheduledEvent> for PackedEvent {
 impl From<PackedEvent> for ScheduledEvent {
     #[inline]
     fn from(PackedEvent(word): PackedEvent) -> Self {
-        let (handle, schedule_generation) = (word as u32 >> 3, (word >> 32) as u32);
+        let (handle, arrival_generation) = (word as u32 >> 3, (word >> 32) as u32);
         let actor_index = handle as ActorIndex;
         match word & 7 {
-            0 => ScheduledEvent::MessageArrival { message_handle: handle, schedule_generation },
-            1 => ScheduledEvent::Timer { actor_index, schedule_generation },
-            2 => ScheduledEvent::SyncCompletion { actor_index, incarnation: schedule_generation },
-            3 => ScheduledEvent::DiskFailed { actor_index, incarnation: schedule_generation },
-            4 => ScheduledEvent::ActorReady { actor_index, incarnation: schedule_generation },
+            0 => ScheduledEvent::MessageArrival { message_handle: handle, arrival_generation },
+            1 => ScheduledEvent::Timer { actor_index, schedule_generation: arrival_generation },
+            2 => ScheduledEvent::SyncCompletion { actor_index, incarnation: arrival_generation },
+            3 => ScheduledEvent::DiskFailed { actor_index, incarnation: arrival_generation },
+            4 => ScheduledEvent::ActorReady { actor_index, incarnation: arrival_generation },
             5 => ScheduledEvent::Boot { actor_index },
             _ => ScheduledEvent::FaultEnd(handle),
         }
@@ -125,7 +129,7 @@ impl From<PackedEvent> for ScheduledEvent {
 /// An entry of the heap.
 #[derive(Clone, Copy, Debug)]
 struct HeapEntry {
-    key: QueueKey,
+    key: EventQueueKey,
     event: PackedEvent,
 }
 
@@ -138,7 +142,7 @@ pub(crate) struct EventQueue {
 impl EventQueue {
     /// Schedules an event.
     #[inline]
-    pub fn push(&mut self, key: QueueKey, event: ScheduledEvent) {
+    pub fn push(&mut self, key: EventQueueKey, event: ScheduledEvent) {
         let at = self.heap.len();
         self.heap.push(HeapEntry { key, event: event.into() });
         if at > 0 {
@@ -163,12 +167,12 @@ impl EventQueue {
     /// The time of the earliest entry.
     #[inline]
     pub fn next_time(&self) -> Option<Time> {
-        self.heap.first().map(|entry| Time(entry.key.time))
+        self.heap.first().map(|entry| Time(entry.key.due_nanos))
     }
 
     /// Returns the earliest entry and its time.
     pub fn peek(&self) -> Option<(Time, ScheduledEvent)> {
-        self.heap.first().map(|entry| (Time(entry.key.time), entry.event.into()))
+        self.heap.first().map(|entry| (Time(entry.key.due_nanos), entry.event.into()))
     }
 
     /// Removes and returns the earliest entry.
@@ -207,7 +211,7 @@ impl EventQueue {
             return index_of_earliest(children).map(|child| first + child);
         };
         // Compare times without branching, because the winner is unpredictable. Ties take the slow path.
-        let [a, b, c, d] = [a.key.time, b.key.time, c.key.time, d.key.time];
+        let [a, b, c, d] = [a.key.due_nanos, b.key.due_nanos, c.key.due_nanos, d.key.due_nanos];
         let (left, in_left) = if b < a { (b, 1) } else { (a, 0) };
         let (right, in_right) = if d < c { (d, 3) } else { (c, 2) };
         let child = if right < left { in_right } else { in_left };
@@ -233,7 +237,7 @@ mod tests {
     fn packing_round_trips() {
         let most = (1 << 29) - 1;
         for what in [
-            ScheduledEvent::MessageArrival { message_handle: most, schedule_generation: u32::MAX },
+            ScheduledEvent::MessageArrival { message_handle: most, arrival_generation: u32::MAX },
             ScheduledEvent::Timer { actor_index: ActorIndex::MAX, schedule_generation: 7 },
             ScheduledEvent::SyncCompletion { actor_index: 3, incarnation: u32::MAX },
             ScheduledEvent::DiskFailed { actor_index: 4, incarnation: 1 },
@@ -253,15 +257,15 @@ mod tests {
             steps in prop::collection::vec((0u64..6, 0u16..3, 0u16..3, 0u32..3, 0u64..3, any::<bool>()), 0..400),
         ) {
             let mut queue = EventQueue::default();
-            let mut model: Vec<(QueueKey, u32)> = Vec::new();
+            let mut model: Vec<(EventQueueKey, u32)> = Vec::new();
             for (at, (time, target, origin, ordinal, created, pop)) in (0u32..).zip(steps) {
-                let key = QueueKey::new(Time(time), target, origin, ordinal, Time(created));
+                let key = EventQueueKey::new(Time(time), target, origin, ordinal, Time(created));
                 if model.iter().all(|(other, _)| *other != key) {
                     queue.push(key, ScheduledEvent::FaultEnd(at));
                     model.push((key, at));
                 }
                 model.sort();
-                prop_assert_eq!(queue.peek(), model.first().map(|(key, at)| (Time(key.time), ScheduledEvent::FaultEnd(*at))));
+                prop_assert_eq!(queue.peek(), model.first().map(|(key, at)| (Time(key.due_nanos), ScheduledEvent::FaultEnd(*at))));
                 if pop {
                     let first = (!model.is_empty()).then(|| model.remove(0));
                     prop_assert_eq!(queue.pop(), first.map(|(_, at)| ScheduledEvent::FaultEnd(at)));
@@ -279,7 +283,7 @@ mod tests {
     fn events_are_ordered_by_time_target_origin_ordinal_and_creation() {
         let fields: Vec<[u16; 5]> = (0..32).map(|bits| [4, 3, 2, 1, 0].map(|bit| bits >> bit & 1)).collect();
         let key = |&[time, target, origin, ordinal, created]: &[u16; 5]| {
-            QueueKey::new(Time(time.into()), target, origin, ordinal.into(), Time(created.into()))
+            EventQueueKey::new(Time(time.into()), target, origin, ordinal.into(), Time(created.into()))
         };
         for (a, b) in fields.iter().flat_map(|a| fields.iter().map(move |b| (a, b))) {
             assert_eq!((key(a) < key(b), key(a).is_before(&key(b))), (a < b, a < b), "{a:?} and {b:?}");

@@ -3,7 +3,7 @@
 use super::{ActorIndex, Kernel};
 use crate::ids::{ActorId, EventId, OperationId};
 use crate::random::mix_word;
-use crate::timeline_data::{ActorStatePeriod, ActorTimelineState, OperationOutcome, Role, Value};
+use crate::timeline_data::{ActorStatePeriod, OperationOutcome, Role, TimelineState, Value};
 use crate::trace::{HistoryStep, TraceRecorder};
 use smallvec::SmallVec;
 
@@ -76,13 +76,13 @@ impl Kernel {
         trace: &mut TraceRecorder<'_>,
     ) {
         self.actor_mut(slot).role = Some(role);
-        self.start_timeline_band(slot, ActorTimelineState::Role(role), event, trace);
+        self.start_timeline_band(slot, TimelineState::Role(role), event, trace);
     }
 
     pub(crate) fn start_timeline_band(
         &self,
         slot: ActorIndex,
-        state: ActorTimelineState,
+        state: TimelineState,
         event: EventId,
         trace: &mut TraceRecorder<'_>,
     ) {

@@ -15,11 +15,11 @@ use std::sync::Arc;
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum QueuedActorInput {
     Message(u32),
-    Timer {
+    TimerFired {
         packed_id: u64,
         generation: u32,
     },
-    Synced {
+    SyncCompleted {
         id: SyncId,
         triggering_event: EventId,
     },
@@ -114,12 +114,12 @@ pub(crate) struct ActorState {
 
 /// The scheduled end of a temporary fault, identified by the fault's stamp.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum FaultEnd {
+pub(crate) enum ExpiringFault {
     Partition(u32),
     Pause(ActorIndex, u32),
     Slowdown(ActorIndex, u32),
     ClockDrift(ActorIndex, u32),
     Byzantine(ActorIndex, u32),
     Disk(ActorIndex, u32),
-    LinkQuality(u32),
+    LinkQualityOverride(u32),
 }

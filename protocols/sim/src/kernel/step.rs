@@ -14,7 +14,7 @@ use crate::view::ActorStatus;
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum KernelStep {
     /// The requested moment was reached.
-    ReachedTarget,
+    ReachedTargetTime,
     /// No events or commands remain.
     NoMoreEvents,
     /// The run hit a limit; see [`Kernel::describe_exceeded_limit`].
@@ -22,17 +22,17 @@ pub(crate) enum KernelStep {
     /// Run the command at this index in the chaos plan or the run's own list.
     RunCommand { is_from_chaos: bool, command_index: u32 },
     /// Deliver a message to an idle actor.
-    Deliver { actor_index: ActorIndex, message_handle: u32 },
+    DeliverMessage { actor_index: ActorIndex, message_handle: u32 },
     /// Let an idle actor handle the event in [`Kernel::next_handler_input`].
     HandleInput { actor_index: ActorIndex },
     /// A sync's latency has elapsed; see [`Kernel::finish_sync`].
     CompleteSync { actor_index: ActorIndex },
     /// An actor starts.
-    Boot { actor_index: ActorIndex },
+    BootActor { actor_index: ActorIndex },
     /// A temporary fault ended, in this event.
     FaultEnded(EventId),
     /// The kernel handled the event itself. It may have freed message handles.
-    HandledInternally,
+    HandledByKernel,
 }
 
 /// The result of offering an event to an actor.
@@ -73,7 +73,7 @@ impl Kernel {
                 let so_far = if time == self.now { self.events_in_instant } else { 0 };
                 if time > until.at || so_far >= until.after {
                     self.advance_idle_to(until);
-                    return KernelStep::ReachedTarget;
+                    return KernelStep::ReachedTargetTime;
                 }
             }
             let Some(scheduled) = self.event_queue.pop() else { return KernelStep::NoMoreEvents };
@@ -169,7 +169,7 @@ impl Kernel {
     ) -> KernelStep {
         if at > until {
             self.advance_idle_to(until);
-            return KernelStep::ReachedTarget;
+            return KernelStep::ReachedTargetTime;
         }
         self.advance_time_to(at.at);
         if is_from_chaos {
@@ -218,11 +218,11 @@ impl Kernel {
     /// Whether a queue entry is still valid: not cancelled, rescheduled or invalidated by a crash.
     fn is_scheduled_event_still_valid(&self, scheduled: ScheduledEvent) -> bool {
         match scheduled {
-            ScheduledEvent::MessageArrival { message_handle, schedule_generation } => {
-                self.in_flight_messages.is_arrival_current(message_handle, schedule_generation)
+            ScheduledEvent::MessageArrival { message_handle, arrival_generation } => {
+                self.in_flight_messages.is_arrival_current(message_handle, arrival_generation)
             }
-            ScheduledEvent::Timer { actor_index, schedule_generation } => {
-                self.is_timer_entry_still_valid(actor_index, schedule_generation)
+            ScheduledEvent::Timer { actor_index, schedule_generation: arrival_generation } => {
+                self.is_timer_entry_still_valid(actor_index, arrival_generation)
             }
             ScheduledEvent::SyncCompletion { actor_index, incarnation }
             | ScheduledEvent::DiskFailed { actor_index, incarnation }
@@ -245,15 +245,15 @@ impl Kernel {
         trace: &mut TraceRecorder<'_>,
     ) -> Option<KernelStep> {
         match scheduled {
-            ScheduledEvent::MessageArrival { message_handle, schedule_generation } => {
-                if !self.in_flight_messages.is_arrival_current(message_handle, schedule_generation) {
+            ScheduledEvent::MessageArrival { message_handle, arrival_generation } => {
+                if !self.in_flight_messages.is_arrival_current(message_handle, arrival_generation) {
                     return None;
                 }
                 self.advance_time_to(time);
                 Some(self.on_arrival(message_handle, trace))
             }
-            ScheduledEvent::Timer { actor_index, schedule_generation } => {
-                let timer = self.on_timer_entry_popped(actor_index, schedule_generation)?;
+            ScheduledEvent::Timer { actor_index, schedule_generation: arrival_generation } => {
+                let timer = self.on_timer_entry_popped(actor_index, arrival_generation)?;
                 self.advance_time_to(time);
                 Some(self.dispatch_or_queue(actor_index, timer))
             }
@@ -268,7 +268,7 @@ impl Kernel {
     fn dispatch_slow_path(&mut self, scheduled: ScheduledEvent, trace: &mut TraceRecorder<'_>) -> KernelStep {
         match scheduled {
             ScheduledEvent::MessageArrival { .. } | ScheduledEvent::Timer { .. } => {
-                KernelStep::HandledInternally
+                KernelStep::HandledByKernel
             }
             ScheduledEvent::SyncCompletion { actor_index, .. } => KernelStep::CompleteSync { actor_index },
             ScheduledEvent::DiskFailed { actor_index, .. } => {
@@ -281,7 +281,7 @@ impl Kernel {
                 )
             }
             ScheduledEvent::ActorReady { actor_index, .. } => self.dispatch_next_queued(actor_index),
-            ScheduledEvent::Boot { actor_index } => KernelStep::Boot { actor_index },
+            ScheduledEvent::Boot { actor_index } => KernelStep::BootActor { actor_index },
             ScheduledEvent::FaultEnd(at) => {
                 KernelStep::FaultEnded(self.end_fault(self.scheduled_fault_ends[at as usize], trace))
             }
@@ -323,14 +323,16 @@ impl Kernel {
     fn dispatch_or_queue(&mut self, slot: ActorIndex, input: QueuedActorInput) -> KernelStep {
         match self.queue_input_unless_idle(slot, input) {
             InputDisposition::HandleNow => self.step_for_input(slot, input),
-            InputDisposition::Queued | InputDisposition::QueueFull => KernelStep::HandledInternally,
+            InputDisposition::Queued | InputDisposition::QueueFull => KernelStep::HandledByKernel,
         }
     }
 
     #[inline]
     fn step_for_input(&mut self, actor_index: ActorIndex, input: QueuedActorInput) -> KernelStep {
         match input {
-            QueuedActorInput::Message(message_handle) => KernelStep::Deliver { actor_index, message_handle },
+            QueuedActorInput::Message(message_handle) => {
+                KernelStep::DeliverMessage { actor_index, message_handle }
+            }
             input => {
                 self.next_handler_input = input;
                 KernelStep::HandleInput { actor_index }
@@ -345,14 +347,14 @@ impl Kernel {
         actor.is_wakeup_scheduled = false;
         if actor.status != ActorStatus::Up || actor.busy_until > now {
             self.schedule_wakeup_if_needed(slot);
-            return KernelStep::HandledInternally;
+            return KernelStep::HandledByKernel;
         }
-        let Some(input) = actor.queued_inputs.pop_front() else { return KernelStep::HandledInternally };
-        if let QueuedActorInput::Timer { packed_id, generation } = input
+        let Some(input) = actor.queued_inputs.pop_front() else { return KernelStep::HandledByKernel };
+        if let QueuedActorInput::TimerFired { packed_id, generation } = input
             && actor.timers.get(packed_id).is_none_or(|timer| timer.generation != generation)
         {
             self.schedule_wakeup_if_needed(slot);
-            return KernelStep::HandledInternally;
+            return KernelStep::HandledByKernel;
         }
         self.step_for_input(slot, input)
     }

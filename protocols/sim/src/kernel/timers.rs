@@ -1,7 +1,7 @@
 //! Schedules an actor's timers and disk syncs.
 
 use super::pending_timers::{PendingTimer, TimerQueueEntry};
-use super::queue::{QueueKey, ScheduledEvent};
+use super::queue::{EventQueueKey, ScheduledEvent};
 use super::state::{PendingSync, QueuedActorInput};
 use super::{ActorIndex, Kernel};
 use crate::ids::{EventId, SyncId};
@@ -25,7 +25,7 @@ impl Kernel {
         let (now, actor) = (self.now, self.actor_mut(slot));
         let deadline = actor.clock.monotonic_time(from) + after;
         let time = actor.clock.true_time_at_reading(deadline).max(now);
-        let event_queue_key = QueueKey::new(time, raw, raw, ordinal, now);
+        let event_queue_key = EventQueueKey::new(time, raw, raw, ordinal, now);
         let at = actor.timers.set(PendingTimer {
             packed_timer_id: packed_id,
             generation,
@@ -44,11 +44,11 @@ impl Kernel {
         let (timer, entry) = self.actor_mut(actor_index).timers.timer_and_entry_at(timer_index);
         let due = timer.event_queue_key;
         if entry.is_none_or(|entry| due < entry.queue_key) {
-            let generation = self.next_schedule_generation();
+            let entry_generation = self.next_schedule_generation();
             self.actor_mut(actor_index)
                 .timers
-                .set_queue_entry(timer_index, Some(TimerQueueEntry { generation, queue_key: due }));
-            self.enqueue(due, ScheduledEvent::Timer { actor_index, schedule_generation: generation });
+                .set_queue_entry(timer_index, Some(TimerQueueEntry { entry_generation, queue_key: due }));
+            self.enqueue(due, ScheduledEvent::Timer { actor_index, schedule_generation: entry_generation });
         }
     }
 
@@ -86,7 +86,7 @@ impl Kernel {
             return None;
         }
         timers.set_queue_entry(at, None);
-        Some(QueuedActorInput::Timer { packed_id: timer.packed_timer_id, generation: timer.generation })
+        Some(QueuedActorInput::TimerFired { packed_id: timer.packed_timer_id, generation: timer.generation })
     }
 
     pub(crate) fn cancel_timer(&mut self, slot: ActorIndex, packed_id: u64) {
@@ -153,8 +153,9 @@ impl Kernel {
         triggering_event: EventId,
     ) -> SyncId {
         let (low, high) = self.min_max_sync_latency;
-        let latency =
-            self.actor_rng(actor_index, RandomPurpose::Sync).random_between(low.0, high.0.max(low.0 + 1));
+        let latency = self
+            .actor_rng(actor_index, RandomPurpose::DiskSyncLatency)
+            .random_between(low.0, high.0.max(low.0 + 1));
         let start = self.now + processing_time;
         let actor = self.actor_mut(actor_index);
         let disk = &mut actor.disk;
@@ -206,17 +207,17 @@ mod tests {
         let mut kernel = Kernel::new(1, population, network, (Span::ZERO, Span::ZERO), 10, none(), none());
         assert!(matches!(
             kernel.step(RunPosition::START, &mut TraceRecorder::discarding()),
-            KernelStep::ReachedTarget
+            KernelStep::ReachedTargetTime
         ));
         let step = kernel.step(RunPosition::end_of(Time::ZERO), &mut TraceRecorder::discarding());
-        assert!(matches!(step, KernelStep::Boot { actor_index: 0 }));
+        assert!(matches!(step, KernelStep::BootActor { actor_index: 0 }));
         let node = kernel.actor_mut(0);
         (node.status, node.start_count) = (crate::view::ActorStatus::Up, 1);
         kernel
     }
 
     /// Returns the pending timers by queue key.
-    fn due(kernel: &Kernel) -> BTreeMap<QueueKey, u64> {
+    fn due(kernel: &Kernel) -> BTreeMap<EventQueueKey, u64> {
         kernel.actor(0).timers.iter().map(|timer| (timer.event_queue_key, timer.packed_timer_id)).collect()
     }
 
@@ -245,7 +246,7 @@ mod tests {
                         match kernel.step(RunPosition::end_of(Time::MAX), &mut TraceRecorder::discarding()) {
                             KernelStep::HandleInput { actor_index: 0 } => {
                                 let (key, packed) = expected.unwrap();
-                                let QueuedActorInput::Timer { packed_id: told, .. } = kernel.next_handler_input else { panic!() };
+                                let QueuedActorInput::TimerFired { packed_id: told, .. } = kernel.next_handler_input else { panic!() };
                                 prop_assert_eq!((kernel.now(), told), (key.due_time(), packed));
                                 kernel.fire_timer(0, packed, &mut TraceRecorder::discarding());
                             }

@@ -32,7 +32,7 @@ pub(crate) struct OutgoingMessage {
 type SenderAndReceiver = (ActorId, ActorId);
 
 /// The sampled outcome of a transmission: its arrival time and fate, and the arrival time of any duplicate.
-struct Transmission {
+struct TransmissionPlan {
     arrives_at: Time,
     outcome: PlannedDeliveryOutcome,
     duplicate_arrives_at: Option<Time>,
@@ -60,7 +60,7 @@ impl Kernel {
             outcome: PlannedDeliveryOutcome::Deliver,
             stage: DeliveryStage::AwaitingSync,
             bypasses_hold: false,
-            schedule_generation: 0,
+            arrival_generation: 0,
             send_order_within_instant: self.next_sequence_in_instant(out.from),
         };
         if let Some(sync) = out.awaited_sync
@@ -116,10 +116,10 @@ impl Kernel {
         processing_time: Span,
         trace: &mut TraceRecorder<'_>,
     ) -> Option<Time> {
-        let Transmission { arrives_at, outcome, duplicate_arrives_at } =
+        let TransmissionPlan { arrives_at, outcome, duplicate_arrives_at } =
             self.sample_transmission(flight, ends, processing_time);
         (flight.arrives_at, flight.outcome, flight.stage) = (arrives_at, outcome, DeliveryStage::InFlight);
-        flight.schedule_generation = self.next_schedule_generation();
+        flight.arrival_generation = self.next_schedule_generation();
         flight.id = self.allocate_message_id();
         self.record_message_send(flight, ends, trace);
         duplicate_arrives_at
@@ -131,11 +131,11 @@ impl Kernel {
         flight: &InFlightMessage,
         (from, to): SenderAndReceiver,
         processing_time: Span,
-    ) -> Transmission {
+    ) -> TransmissionPlan {
         let depart = self.now() + processing_time;
         let (sender, receiver) = (flight.from, flight.to);
         if sender == receiver {
-            return Transmission {
+            return TransmissionPlan {
                 arrives_at: depart,
                 outcome: PlannedDeliveryOutcome::Deliver,
                 duplicate_arrives_at: None,
@@ -144,7 +144,7 @@ impl Kernel {
         let link_key = u64::from(from.raw()) << 16 | u64::from(to.raw());
         let profile = self.network.link_profile(from, to);
         let draw = self.random_keys.rng_for(
-            RandomPurpose::Latency,
+            RandomPurpose::MessageLatency,
             link_key,
             self.now().0,
             flight.send_order_within_instant.into(),
@@ -155,7 +155,7 @@ impl Kernel {
             && self.links.pending_drops.is_empty()
             && !self.links.get(sender, receiver).has_quality_override;
         if plain {
-            return Transmission {
+            return TransmissionPlan {
                 arrives_at: depart + latency,
                 outcome: PlannedDeliveryOutcome::Deliver,
                 duplicate_arrives_at: None,
@@ -172,7 +172,7 @@ impl Kernel {
         link_key: u64,
         latency: Span,
         mut depart: Time,
-    ) -> Transmission {
+    ) -> TransmissionPlan {
         let (sender, receiver) = (flight.from, flight.to);
         let (keys, now, ordinal) =
             (&self.random_keys, self.now.0, u64::from(flight.send_order_within_instant));
@@ -183,17 +183,18 @@ impl Kernel {
         let mut latency = latency + added;
         let stream = profile.stream;
         let loss = quality.loss.unwrap_or(profile.loss);
-        let lost = loss > 0 && draw(RandomPurpose::Loss).random_bool_basis_points(loss);
+        let lost = loss > 0 && draw(RandomPurpose::MessageLoss).random_bool_basis_points(loss);
         let reorder = quality.reorder.unwrap_or(profile.reorder);
         if reorder > 0 && !stream {
-            let mut draw = draw(RandomPurpose::Reorder);
+            let mut draw = draw(RandomPurpose::MessageReordering);
             if draw.random_bool_basis_points(reorder) {
                 latency = latency + Span(draw.random_below(latency.0.saturating_mul(5)));
             }
         }
         let doubled = quality.duplicate.unwrap_or(profile.duplicate);
-        let twice =
-            doubled > 0 && !stream && draw(RandomPurpose::Duplicate).random_bool_basis_points(doubled);
+        let twice = doubled > 0
+            && !stream
+            && draw(RandomPurpose::MessageDuplication).random_bool_basis_points(doubled);
         let second =
             if twice { profile.latency.sample(draw(RandomPurpose::DuplicateLatency)) } else { Span::ZERO };
         if let Some(bandwidth) = self.link_bytes_per_second(sender, receiver) {
@@ -214,7 +215,11 @@ impl Kernel {
             // A lost message ends halfway, which is where the timeline draws its cross.
             (false, _) => depart + Span(latency.0 / 2),
         };
-        Transmission { arrives_at, outcome, duplicate_arrives_at: twice.then_some(depart + second + latency) }
+        TransmissionPlan {
+            arrives_at,
+            outcome,
+            duplicate_arrives_at: twice.then_some(depart + second + latency),
+        }
     }
 
     /// A link's bandwidth in bytes per second, or `None` if it is unlimited.
@@ -261,8 +266,8 @@ impl Kernel {
                 && drop.message_kind.as_deref().is_none_or(|kind| kind == flight.kind)
         };
         if let Some(handle) = self.links.pending_drops.iter().position(matches) {
-            self.links.pending_drops[handle].remaining_count -= 1;
-            if self.links.pending_drops[handle].remaining_count == 0 {
+            self.links.pending_drops[handle].drops_remaining -= 1;
+            if self.links.pending_drops[handle].drops_remaining == 0 {
                 self.links.pending_drops.remove(handle);
             }
             return PlannedDeliveryOutcome::Dropped;
@@ -274,7 +279,7 @@ impl Kernel {
     pub(crate) fn reschedule_arrival(&mut self, handle: u32, arrives: Time, fate: PlannedDeliveryOutcome) {
         let stamp = self.next_schedule_generation();
         let flight = self.in_flight_messages.get_mut(handle);
-        (flight.arrives_at, flight.outcome, flight.stage, flight.schedule_generation) =
+        (flight.arrives_at, flight.outcome, flight.stage, flight.arrival_generation) =
             (arrives, fate, DeliveryStage::InFlight, stamp);
         let flight = *flight;
         self.enqueue_arrival(handle, &flight, self.sender_and_receiver(&flight));
@@ -293,7 +298,7 @@ impl Kernel {
             key,
             ScheduledEvent::MessageArrival {
                 message_handle: handle,
-                schedule_generation: flight.schedule_generation,
+                arrival_generation: flight.arrival_generation,
             },
         );
     }
@@ -354,7 +359,7 @@ impl Kernel {
         let open =
             flight.outcome == PlannedDeliveryOutcome::Deliver && self.links.get(sender, receiver).is_open();
         if open && self.is_idle(receiver) {
-            return KernelStep::Deliver { actor_index: receiver, message_handle: handle };
+            return KernelStep::DeliverMessage { actor_index: receiver, message_handle: handle };
         }
         self.on_arrival_slow_path(handle, trace)
     }
@@ -372,20 +377,20 @@ impl Kernel {
         }
         let link = self.links.get(flight.from, flight.to);
         if link.is_held && !flight.bypasses_hold {
-            self.in_flight_messages.get_mut(handle).stage = DeliveryStage::Held;
-            return KernelStep::HandledInternally;
+            self.in_flight_messages.get_mut(handle).stage = DeliveryStage::HeldOnLink;
+            return KernelStep::HandledByKernel;
         }
         if link.blocking_partition_count > 0 {
-            return self.lose_message(handle, MessageOutcome::Partitioned, trace);
+            return self.lose_message(handle, MessageOutcome::LostToPartition, trace);
         }
         if !self.is_running(flight.to) {
             return self.lose_message(handle, MessageOutcome::ReceiverDown, trace);
         }
         match self.queue_input_unless_idle(flight.to, QueuedActorInput::Message(handle)) {
             InputDisposition::HandleNow => {
-                KernelStep::Deliver { actor_index: flight.to, message_handle: handle }
+                KernelStep::DeliverMessage { actor_index: flight.to, message_handle: handle }
             }
-            InputDisposition::Queued => KernelStep::HandledInternally,
+            InputDisposition::Queued => KernelStep::HandledByKernel,
             InputDisposition::QueueFull => self.lose_message(handle, MessageOutcome::QueueFull, trace),
         }
     }
@@ -427,7 +432,7 @@ impl Kernel {
             self.begin_event(None, EventKind::Lost(flight.id), Some(flight.send_event), content, trace);
         self.record_message_end(flight.id, end, event, trace);
         self.in_flight_messages.remove(handle);
-        KernelStep::HandledInternally
+        KernelStep::HandledByKernel
     }
 
     /// Whether `to` is up and no partition separates it from `from`. An actor always reaches itself.

@@ -149,7 +149,7 @@ impl PlottedQuantity {
 
 #[cfg(test)]
 mod tests {
-    use crate::figure::{Axis, FigureComputationMethod, PlottedQuantity, Provenance};
+    use crate::figure::{Axis, FigureMethod, PlottedQuantity, Provenance};
 
     plots! {
         /// The requests that wait
@@ -169,7 +169,7 @@ mod tests {
             x: Axis::categories("role", &["coordinator", "participant"]),
             y: Axis::logarithmic("writes", ""),
             published: &[bars!("basic" => 1.0, 2.0)],
-            ours: FigureComputationMethod::Computed { names: &["basic"], parts: 0, part: |_| Vec::new() },
+            ours: FigureMethod::Computed { names: &["basic"], parts: 0, part: |_| Vec::new() },
             tolerance: "equal",
         }
     }

@@ -1,14 +1,9 @@
 //! What a lab's `view.rs` needs to fill the inspector and the strips under the canvas: `use sim::kit::inspector::*;`.
 
-pub use crate::ids::ActorId;
-pub use crate::protocol::Cluster;
-pub use crate::time::{Span, Time};
-pub use crate::timeline_data::{Role, RoleCategory};
+pub use crate::prelude::*;
 pub use crate::view::{
-    ActorView, Emphasis, LogCell, LogCellState, LogRow, Strip, StripBody, Table, TableEntry, TableRow,
+    Emphasis, LogCell, LogCellState, LogRow, StatePanel, StatePanelBody, Table, TableEntry, TableRow,
 };
-
-use crate::protocol::Protocol;
 
 impl Role {
     /// A role with a version, such as a term or a ballot. Use 0 if the protocol has none.
@@ -19,7 +14,7 @@ impl Role {
 
 impl ActorView {
     /// Adds a [field](ActorView::add_field) if there is a value for it.
-    pub fn optional_field(
+    pub fn add_field_if_some(
         &mut self,
         id: &'static str,
         name: &'static str,
@@ -32,7 +27,7 @@ impl ActorView {
     }
 }
 
-impl Strip {
+impl StatePanel {
     /// A strip that shows a table with these column headings.
     pub fn table(
         title: &'static str,
@@ -41,12 +36,16 @@ impl Strip {
         rows: impl IntoIterator<Item = TableRow>,
     ) -> Self {
         let columns = columns.into_iter().map(|column| column.to_string().into()).collect();
-        Self { title, legend, body: StripBody::Table(Table { columns, rows: rows.into_iter().collect() }) }
+        Self {
+            title,
+            legend,
+            body: StatePanelBody::Table(Table { columns, rows: rows.into_iter().collect() }),
+        }
     }
 
     /// A strip that shows a row of cells for each actor, such as its log.
     pub fn cells(title: &'static str, legend: &'static str, rows: impl IntoIterator<Item = LogRow>) -> Self {
-        Self { title, legend, body: StripBody::Cells(rows.into_iter().collect()) }
+        Self { title, legend, body: StatePanelBody::Cells(rows.into_iter().collect()) }
     }
 }
 
@@ -77,15 +76,15 @@ mod tests {
         let node = ActorId::node(2);
         let row = TableRow::for_actor(node, ["7", "n1"].map(TableEntry::new));
         assert_eq!(&*row.name, "n2");
-        let strip = Strip::table("Votes", "", ["term", "vote"], [row]);
+        let strip = StatePanel::table("Votes", "", ["term", "vote"], [row]);
         assert_eq!(strip.table_entry(node, "vote"), Some(&TableEntry::new("n1")));
     }
 
     #[test]
     fn a_field_without_a_value_is_left_out() {
         let mut view = ActorView::new(ActorId::node(1));
-        view.optional_field("vote", "voted for", None::<ActorId>, "");
-        view.optional_field("term", "term", Some(3), "");
+        view.add_field_if_some("vote", "voted for", None::<ActorId>, "");
+        view.add_field_if_some("term", "term", Some(3), "");
         assert_eq!(view.fields.iter().map(|field| field.id).collect::<Vec<_>>(), ["term"]);
     }
 }

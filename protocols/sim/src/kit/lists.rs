@@ -1,4 +1,4 @@
-//! Formats a sequence as a plain list, such as `n1, n3`. For a list in prose, use [`join_with_and`](super::join_with_and).
+//! Formats a sequence as a plain list, such as `n1, n3`. For a list in prose, use [`join_and`](super::join_and).
 
 /// The items with `separator` between them.
 pub fn join_with(items: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {

@@ -8,7 +8,7 @@ use crate::ids::ActorId;
 use crate::ordered::SortedMap;
 use crate::protocol::Fact;
 use crate::time::{Span, Time};
-use crate::timeline_data::{ActorTimelineState, OperationOutcome, OperationRecord, RoleCategory};
+use crate::timeline_data::{OperationOutcome, OperationRecord, RoleCategory, TimelineState};
 use crate::trace::{EventKind, Trace};
 
 /// Declares a lab's measures, each with its description, ID, unit and value.
@@ -138,7 +138,7 @@ impl Trace {
         for lane in &self.story.lanes {
             for (index, band) in lane.bands.iter().enumerate() {
                 let leads =
-                    matches!(band.state, ActorTimelineState::Role(role) if role.rank == RoleCategory::Leader);
+                    matches!(band.state, TimelineState::Role(role) if role.rank == RoleCategory::Leader);
                 let until = lane.bands.get(index + 1).map_or(end, |next| next.from);
                 if leads && band.from < end {
                     tenures.push((band.from, until.min(end)));
@@ -169,12 +169,12 @@ impl OperationRecord {
 
 impl ResponseStats {
     /// Statistics of the operations that succeeded.
-    pub fn of_successes(trace: &Trace, end: Time) -> Self {
+    pub fn from_successes(trace: &Trace, end: Time) -> Self {
         Self::from_trace(trace, end, OperationRecord::is_ok)
     }
 
     /// Statistics of the operations that got a definite response, whether a success or a rejection.
-    pub fn of_definite_responses(trace: &Trace, end: Time) -> Self {
+    pub fn from_definite_responses(trace: &Trace, end: Time) -> Self {
         Self::from_trace(trace, end, |operation| {
             matches!(operation.outcome, OperationOutcome::Ok | OperationOutcome::Failed)
         })
@@ -237,12 +237,12 @@ impl FromIterator<f64> for Samples {
 #[derive(Clone, Debug)]
 pub struct IntervalTracker<K> {
     open_start_times: SortedMap<K, Time>,
-    closed_lengths: Vec<Span>,
+    closed_durations: Vec<Span>,
 }
 
 impl<K: Ord> Default for IntervalTracker<K> {
     fn default() -> Self {
-        Self { open_start_times: SortedMap::new(), closed_lengths: Vec::new() }
+        Self { open_start_times: SortedMap::new(), closed_durations: Vec::new() }
     }
 }
 
@@ -254,12 +254,12 @@ impl<K: Ord> IntervalTracker<K> {
 
     /// Closes the interval for this key, if one is open.
     pub fn close(&mut self, key: K, at: Time) {
-        self.closed_lengths.extend(self.open_start_times.remove(&key).map(|since| at.since(since)));
+        self.closed_durations.extend(self.open_start_times.remove(&key).map(|since| at.since(since)));
     }
 
     /// The length of each interval, in the order in which they closed. Those still open come last, and count until `end`.
-    pub fn lengths(&self, end: Time) -> impl Iterator<Item = Span> {
-        self.closed_lengths
+    pub fn durations(&self, end: Time) -> impl Iterator<Item = Span> {
+        self.closed_durations
             .iter()
             .copied()
             .chain(self.open_start_times.values().map(move |since| end.since(*since)))
@@ -267,12 +267,12 @@ impl<K: Ord> IntervalTracker<K> {
 
     /// The longest interval in seconds, or NaN if there was none.
     pub fn longest_seconds(&self, end: Time) -> f64 {
-        self.lengths(end).max().map_or(f64::NAN, Span::seconds)
+        self.durations(end).max().map_or(f64::NAN, Span::seconds)
     }
 
     /// The total length of all intervals in seconds.
     pub fn total_seconds(&self, end: Time) -> f64 {
-        Span(self.lengths(end).map(|length| length.0).sum()).seconds()
+        Span(self.durations(end).map(|length| length.0).sum()).seconds()
     }
 }
 

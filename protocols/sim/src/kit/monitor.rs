@@ -23,7 +23,7 @@ impl<T> Default for DeadlineQueue<T> {
 }
 
 impl<T> DeadlineQueue<T> {
-    /// Drops all deadlines, and ignores new ones until [`DeadlineQueue::restart`].
+    /// Drops all deadlines, and ignores new ones until [`DeadlineQueue::resume_with_backlog`].
     pub fn suspend(&mut self) {
         self.0 = None;
     }
@@ -34,7 +34,7 @@ impl<T> DeadlineQueue<T> {
     }
 
     /// Ends a suspension and replaces all deadlines with one for the whole `backlog`.
-    pub fn restart(&mut self, deadline: Time, backlog: T) {
+    pub fn resume_with_backlog(&mut self, deadline: Time, backlog: T) {
         self.0 = Some([(deadline, backlog)].into());
     }
 
@@ -47,13 +47,13 @@ impl<T> DeadlineQueue<T> {
     }
 
     /// The earliest deadline, for [`Monitor::due`](crate::Monitor::due).
-    pub fn earliest(&self) -> Option<Time> {
+    pub fn earliest_deadline(&self) -> Option<Time> {
         self.0.as_ref()?.front().map(|(deadline, _)| *deadline)
     }
 
     /// Removes and returns the first item if its deadline is before `now`.
     pub fn pop_overdue(&mut self, now: Time) -> Option<T> {
-        self.earliest().filter(|deadline| *deadline < now)?;
+        self.earliest_deadline().filter(|deadline| *deadline < now)?;
         self.0.as_mut()?.pop_front().map(|(_, item)| item)
     }
 }
@@ -89,7 +89,7 @@ mod tests {
         deadlines.push(Time::millis(20), "tea");
         assert_eq!(deadlines.pop_overdue(Time::millis(50)), None);
         assert_eq!(deadlines.pop_overdue(Time::millis(51)), Some("milk"));
-        assert_eq!(deadlines.earliest(), Some(Time::millis(50)));
+        assert_eq!(deadlines.earliest_deadline(), Some(Time::millis(50)));
     }
 
     #[test]
@@ -99,7 +99,7 @@ mod tests {
         deadlines.suspend();
         deadlines.push(Time::millis(20), "tea");
         assert_eq!(deadlines.pop_overdue(Time::millis(100)), None);
-        deadlines.restart(Time::millis(200), "both");
+        deadlines.resume_with_backlog(Time::millis(200), "both");
         assert_eq!(deadlines.pop_overdue(Time::millis(201)), Some("both"));
     }
 

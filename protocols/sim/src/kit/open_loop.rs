@@ -28,11 +28,11 @@ pub struct OpenLoopTimers<T> {
 #[derive(Clone, Copy, Debug)]
 pub struct OpenLoopPacing {
     /// The mean time between arrivals, or `None` if the client sends only the user's requests.
-    pub mean_arrival_interval: Option<Span>,
+    pub mean_interval: Option<Span>,
     /// How long the client waits before its first retry. The wait doubles after each retry.
-    pub initial_retry_timeout: Span,
+    pub retry_timeout: Span,
     /// How long after its arrival a request is abandoned.
-    pub request_deadline: Span,
+    pub deadline: Span,
 }
 
 /// A request that an [`OpenLoopClient`] can send.
@@ -64,22 +64,22 @@ struct PendingRequest<R> {
 /// An open-loop client's requests in progress and its arrival rate.
 #[derive(Clone, Debug, Serialize)]
 pub struct OpenLoopClient<R> {
-    last_request_number: u64,
-    pending_requests: SortedMap<u64, PendingRequest<R>>,
+    last_request_id: u64,
+    pending: SortedMap<u64, PendingRequest<R>>,
     surge_factor: u32,
 }
 
 impl<R: Request> OpenLoopClient<R> {
     /// Creates a client and schedules its first arrival.
     pub fn start(context: &mut Context<'_, R::Protocol>) -> Self {
-        let client = Self { last_request_number: 0, pending_requests: SortedMap::new(), surge_factor: 1 };
+        let client = Self { last_request_id: 0, pending: SortedMap::new(), surge_factor: 1 };
         client.schedule_arrival(context);
         client
     }
 
     /// The requests in progress, oldest first.
-    pub fn pending_requests(&self) -> impl ExactSizeIterator<Item = &R> {
-        self.pending_requests.values().map(|pending| &pending.request)
+    pub fn pending(&self) -> impl ExactSizeIterator<Item = &R> {
+        self.pending.values().map(|pending| &pending.request)
     }
 
     /// The factor by which the arrival rate is multiplied. It is 1 outside a surge.
@@ -95,7 +95,7 @@ impl<R: Request> OpenLoopClient<R> {
 
     /// Sets the arrival timer to between 0.5 and 1.5 periods, if the client generates load.
     pub fn schedule_arrival(&self, context: &mut Context<'_, R::Protocol>) {
-        if let Some(Span(period)) = R::load(context.settings()).mean_arrival_interval {
+        if let Some(Span(period)) = R::load(context.settings()).mean_interval {
             let period = period / u64::from(self.surge_factor);
             let wait = Span(period / 2 + context.new_rng().random_range(0..=period));
             context.set_timer(R::TIMERS.arrival, wait);
@@ -104,18 +104,17 @@ impl<R: Request> OpenLoopClient<R> {
 
     /// Starts a request, regardless of how many are in progress.
     pub fn submit(&mut self, request: R, context: &mut Context<'_, R::Protocol>) {
-        self.last_request_number += 1;
-        let (number, load) = (self.last_request_number, R::load(context.settings()));
+        self.last_request_id += 1;
+        let (number, load) = (self.last_request_id, R::load(context.settings()));
         let operation = request.invoke(context);
-        self.pending_requests
-            .insert(number, PendingRequest { request, operation, next_timeout: load.initial_retry_timeout });
-        context.set_timer((R::TIMERS.give_up)(number), load.request_deadline);
+        self.pending.insert(number, PendingRequest { request, operation, next_timeout: load.retry_timeout });
+        context.set_timer((R::TIMERS.give_up)(number), load.deadline);
         self.send_attempt(number, context);
     }
 
     /// Sends the next attempt of request `number`, if it is still in progress.
     pub fn send_attempt(&mut self, number: u64, context: &mut Context<'_, R::Protocol>) {
-        let Some(pending) = self.pending_requests.get_mut(&number) else { return };
+        let Some(pending) = self.pending.get_mut(&number) else { return };
         context.set_timer((R::TIMERS.retry)(number), pending.next_timeout);
         pending.request.send(number, pending.next_timeout, context);
         pending.next_timeout = pending.next_timeout * 2;
@@ -130,7 +129,7 @@ impl<R: Request> OpenLoopClient<R> {
         responder: ActorId,
         context: &mut Context<'_, R::Protocol>,
     ) {
-        if let Some(pending) = self.remove(number, context) {
+        if let Some(pending) = self.remove_request(number, context) {
             context.complete_operation(pending.operation, outcome, output, Some(responder));
         }
     }
@@ -142,15 +141,19 @@ impl<R: Request> OpenLoopClient<R> {
         fact: impl FnOnce(&R) -> <R::Protocol as Protocol>::Fact,
         context: &mut Context<'_, R::Protocol>,
     ) {
-        if let Some(pending) = self.remove(number, context) {
+        if let Some(pending) = self.remove_request(number, context) {
             context.report_fact(fact(&pending.request));
             context.complete_operation(pending.operation, OperationOutcome::Unknown, None, None);
         }
     }
 
-    fn remove(&mut self, number: u64, context: &mut Context<'_, R::Protocol>) -> Option<PendingRequest<R>> {
+    fn remove_request(
+        &mut self,
+        number: u64,
+        context: &mut Context<'_, R::Protocol>,
+    ) -> Option<PendingRequest<R>> {
         context.cancel_timer((R::TIMERS.retry)(number));
         context.cancel_timer((R::TIMERS.give_up)(number));
-        self.pending_requests.remove(&number)
+        self.pending.remove(&number)
     }
 }

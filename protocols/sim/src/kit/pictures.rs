@@ -35,19 +35,15 @@ impl Panel {
 impl<'a> TraceSoFar<'a> {
     /// The violation that the picture is about, or `None` if it is about the present.
     pub fn shown_violation(&self) -> Option<Violation<'a>> {
-        self.violation().filter(|violation| violation.at == self.violation_time_or_now())
+        self.violation().filter(|violation| violation.at == self.focus_time())
     }
 
-    /// The facts in the `lookback` before the [focus](TraceSoFar::violation_time_or_now), newest first.
+    /// The facts in the `lookback` before the [focus](TraceSoFar::focus_time), newest first.
     pub fn recent_facts<F: Fact>(
         &self,
         lookback: Span,
     ) -> impl Iterator<Item = (Time, ActorId, &'a F)> + Clone + use<'a, F> {
-        self.facts((
-            Time(self.violation_time_or_now().0.saturating_sub(lookback.0)),
-            self.violation_time_or_now(),
-        ))
-        .rev()
+        self.facts((Time(self.focus_time().0.saturating_sub(lookback.0)), self.focus_time())).rev()
     }
 }
 

@@ -70,7 +70,7 @@ pub struct DurableWrite<C>(DurableChange<C>);
 
 #[derive(Clone, Debug, Serialize)]
 enum DurableChange<C> {
-    Term {
+    TermAndVote {
         term: u64,
         voted_for: Option<ActorId>,
     },
@@ -99,7 +99,9 @@ impl<C: Clone> DurableState<C> {
     /// Applies a write. Call this from [`Protocol::apply_write`].
     pub fn apply(&mut self, DurableWrite(change): &DurableWrite<C>) {
         match change {
-            DurableChange::Term { term, voted_for } => (self.term, self.voted_for) = (*term, *voted_for),
+            DurableChange::TermAndVote { term, voted_for } => {
+                (self.term, self.voted_for) = (*term, *voted_for)
+            }
             DurableChange::Entry { index, entry } => {
                 self.entries.truncate(index - 1);
                 self.entries.push(entry.clone());
@@ -145,9 +147,9 @@ pub struct NotLeader {
 #[derive(Clone, Debug, Serialize)]
 pub struct ReplicatedLog<C: Clone> {
     peers: Arc<[ActorId]>,
-    durable_state: DurableState<C>,
+    durable: DurableState<C>,
     /// Holds back every outgoing message until the writes before it are durable.
-    unsynced_writes: UnsyncedWrites,
+    unsynced: UnsyncedWrites,
     role: Role,
     commit_index: u64,
     last_applied: u64,
@@ -163,8 +165,8 @@ impl<C: Clone> ReplicatedLog<C> {
         Self::reset_election_timer(context);
         Self {
             peers: members.iter().copied().filter(|member| *member != context.me()).collect(),
-            durable_state: disk.clone(),
-            unsynced_writes: UnsyncedWrites::default(),
+            durable: disk.clone(),
+            unsynced: UnsyncedWrites::default(),
             role: Role::Follower { leader: None },
             commit_index: 0,
             last_applied: 0,
@@ -192,7 +194,7 @@ impl<C: Clone> ReplicatedLog<C> {
     /// have gaps, because each leader adds an entry without a command.
     pub fn take_next_committed(&mut self) -> Option<(u64, C)> {
         while self.last_applied < self.commit_index {
-            let command = self.durable_state.entries.get(self.last_applied)?.command.clone();
+            let command = self.durable.entries.get(self.last_applied)?.command.clone();
             self.last_applied += 1;
             if let Some(command) = command {
                 return Some((self.last_applied, command));
@@ -207,12 +209,12 @@ impl<C: Clone> ReplicatedLog<C> {
             return self.replicate_to_all(context);
         }
         self.persist_change(
-            DurableChange::Term { term: self.durable_state.term + 1, voted_for: Some(context.me()) },
+            DurableChange::TermAndVote { term: self.durable.term + 1, voted_for: Some(context.me()) },
             context,
         );
         self.role = Role::Candidate { votes: SortedSet::new() };
         Self::reset_election_timer(context);
-        let (last_term, last_index) = self.durable_state.last_term_and_index();
+        let (last_term, last_index) = self.durable.last_term_and_index();
         for peer in self.peers.iter() {
             self.send(*peer, MessageBody::RequestVote { last_term, last_index }, context);
         }
@@ -221,7 +223,7 @@ impl<C: Clone> ReplicatedLog<C> {
 
     /// Handles `Event::Synced`. Syncs that the log did not start are ignored.
     pub fn on_synced(&mut self, sync: SyncId) {
-        self.unsynced_writes.on_synced(sync);
+        self.unsynced.on_synced(sync);
         self.advance_commit_index();
     }
 
@@ -232,25 +234,25 @@ impl<C: Clone> ReplicatedLog<C> {
         message: Message<C>,
         context: &mut Context<'_, P>,
     ) {
-        if message.term < self.durable_state.term {
+        if message.term < self.durable.term {
             // The reply carries this member's term, which makes a stale leader step down.
             if let MessageBody::AppendEntries { prev_index, .. } = message.body {
                 self.send(from, MessageBody::AppendRejected { retry_after_index: prev_index }, context);
             }
             return;
         }
-        if message.term > self.durable_state.term {
-            self.persist_change(DurableChange::Term { term: message.term, voted_for: None }, context);
+        if message.term > self.durable.term {
+            self.persist_change(DurableChange::TermAndVote { term: message.term, voted_for: None }, context);
             if let Role::Leader { .. } = std::mem::replace(&mut self.role, Role::Follower { leader: None }) {
                 Self::reset_election_timer(context);
             }
         }
         match message.body {
             MessageBody::RequestVote { last_term, last_index } => {
-                let is_free = self.durable_state.voted_for.is_none_or(|candidate| candidate == from);
-                if is_free && (last_term, last_index) >= self.durable_state.last_term_and_index() {
+                let is_free = self.durable.voted_for.is_none_or(|candidate| candidate == from);
+                if is_free && (last_term, last_index) >= self.durable.last_term_and_index() {
                     self.persist_change(
-                        DurableChange::Term { term: message.term, voted_for: Some(from) },
+                        DurableChange::TermAndVote { term: message.term, voted_for: Some(from) },
                         context,
                     );
                     Self::reset_election_timer(context);
@@ -272,7 +274,7 @@ impl<C: Clone> ReplicatedLog<C> {
                 };
                 *progress = FollowerProgress { prev_index: match_index, match_index };
                 self.advance_commit_index();
-                if match_index < self.durable_state.entries.len() {
+                if match_index < self.durable.entries.len() {
                     self.send_append_entries(from, context);
                 }
             }
@@ -292,7 +294,7 @@ impl<C: Clone> ReplicatedLog<C> {
         let Role::Candidate { votes } = &mut self.role else { return };
         votes.insert(voter);
         if votes.len() >= self.majority_size() {
-            let progress = FollowerProgress { prev_index: self.durable_state.entries.len(), match_index: 0 };
+            let progress = FollowerProgress { prev_index: self.durable.entries.len(), match_index: 0 };
             self.role = Role::Leader { followers: self.peers.iter().map(|peer| (*peer, progress)).collect() };
             self.append_to_own_log(None, context);
         }
@@ -306,14 +308,14 @@ impl<C: Clone> ReplicatedLog<C> {
         commit_index: u64,
         context: &mut Context<'_, P>,
     ) -> MessageBody<C> {
-        if self.durable_state.term_at(prev_index) != prev_term {
+        if self.durable.term_at(prev_index) != prev_term {
             return MessageBody::AppendRejected {
-                retry_after_index: prev_index.saturating_sub(1).min(self.durable_state.entries.len()),
+                retry_after_index: prev_index.saturating_sub(1).min(self.durable.entries.len()),
             };
         }
         for (index, entry) in (prev_index + 1..).zip(entries) {
             // Only a conflict may truncate the log. This message may be an old one, and later entries may be committed.
-            if self.durable_state.term_at(index) != entry.term {
+            if self.durable.term_at(index) != entry.term {
                 self.persist_change(DurableChange::Entry { index, entry: entry.clone() }, context);
             }
         }
@@ -326,22 +328,22 @@ impl<C: Clone> ReplicatedLog<C> {
     fn advance_commit_index(&mut self) {
         let Role::Leader { followers } = &self.role else { return };
         // The leader sends only durable entries, so it has stored whatever a follower has. Alone, it must wait for its disk.
-        if followers.is_empty() && self.unsynced_writes.pending_sync().is_some() {
+        if followers.is_empty() && self.unsynced.pending_sync().is_some() {
             return;
         }
         let mut stored: Vec<u64> = followers.values().map(|progress| progress.match_index).collect();
-        stored.push(self.durable_state.entries.len());
+        stored.push(self.durable.entries.len());
         stored.sort_unstable();
         let index = stored[stored.len() - self.majority_size()];
-        if self.durable_state.term_at(index) == self.durable_state.term {
+        if self.durable.term_at(index) == self.durable.term {
             self.commit_index = self.commit_index.max(index);
         }
     }
 
     fn append_to_own_log<P: Host<C>>(&mut self, command: Option<C>, context: &mut Context<'_, P>) -> u64 {
-        let index = self.durable_state.entries.len() + 1;
+        let index = self.durable.entries.len() + 1;
         self.persist_change(
-            DurableChange::Entry { index, entry: LogEntry { term: self.durable_state.term, command } },
+            DurableChange::Entry { index, entry: LogEntry { term: self.durable.term, command } },
             context,
         );
         self.replicate_to_all(context);
@@ -357,9 +359,9 @@ impl<C: Clone> ReplicatedLog<C> {
     fn send_append_entries<P: Host<C>>(&self, follower: ActorId, context: &mut Context<'_, P>) {
         let Role::Leader { followers } = &self.role else { return };
         let Some(&FollowerProgress { prev_index, .. }) = followers.get(&follower) else { return };
-        let end = self.durable_state.entries.len().min(prev_index + MAX_ENTRIES_PER_MESSAGE);
-        let entries = self.durable_state.entries.range(prev_index, end).cloned().collect();
-        let (prev_term, commit_index) = (self.durable_state.term_at(prev_index), self.commit_index);
+        let end = self.durable.entries.len().min(prev_index + MAX_ENTRIES_PER_MESSAGE);
+        let entries = self.durable.entries.range(prev_index, end).cloned().collect();
+        let (prev_term, commit_index) = (self.durable.term_at(prev_index), self.commit_index);
         self.send(
             follower,
             MessageBody::AppendEntries { prev_index, prev_term, entries, commit_index },
@@ -379,14 +381,14 @@ impl<C: Clone> ReplicatedLog<C> {
 
     fn persist_change<P: Host<C>>(&mut self, change: DurableChange<C>, context: &mut Context<'_, P>) {
         let write = DurableWrite(change);
-        self.durable_state.apply(&write);
-        self.unsynced_writes.write_and_sync(P::wrap_write(write), context);
+        self.durable.apply(&write);
+        self.unsynced.write_and_sync(P::wrap_write(write), context);
     }
 
     fn send<P: Host<C>>(&self, to: ActorId, body: MessageBody<C>, context: &mut Context<'_, P>) {
-        self.unsynced_writes.send_when_durable(
+        self.unsynced.send_after_sync(
             to,
-            P::wrap_message(Message { term: self.durable_state.term, body }),
+            P::wrap_message(Message { term: self.durable.term, body }),
             context,
         );
     }

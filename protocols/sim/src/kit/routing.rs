@@ -65,7 +65,7 @@ impl LeaderSearch {
     }
 
     /// Whether the current target came from a redirect.
-    pub fn is_redirected(self) -> bool {
+    pub fn was_redirected(self) -> bool {
         self.redirect_count > 0
     }
 }
@@ -83,13 +83,13 @@ mod tests {
             let followed = (0..10).map_while(|_| search.follow_redirect(Some(ActorId::node(1)))).count();
             assert_eq!(followed, usize::from(MAX_REDIRECTS));
             assert_eq!(search.next_node(3), ActorId::node(expected));
-            assert!(!search.is_redirected());
+            assert!(!search.was_redirected());
         }
     }
 
     #[test]
     fn random_choices_reach_every_candidate_and_nothing_else() {
-        let draws = || (0..100).map(|time| KeyedRng::new(1, RandomPurpose::Handler, 1, time, 0));
+        let draws = || (0..100).map(|time| KeyedRng::new(1, RandomPurpose::ActorHandler, 1, time, 0));
         let numbers = |nodes: Vec<ActorId>| {
             nodes.iter().map(|node| node.number()).collect::<std::collections::BTreeSet<_>>()
         };

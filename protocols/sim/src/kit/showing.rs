@@ -3,7 +3,9 @@
 use crate::ids::ActorId;
 use crate::protocol::{Cluster, Protocol};
 use crate::timeline_data::{Role, RoleCategory};
-use crate::view::{ActorView, Bar, BarChart, Emphasis, Gauge, Strip, StripBody, TableEntry, TableRow};
+use crate::view::{
+    ActorView, Bar, BarChart, Emphasis, Gauge, StatePanel, StatePanelBody, TableEntry, TableRow,
+};
 use crate::whiteboard::{ItemStyle, Panel};
 
 impl Role {
@@ -19,10 +21,10 @@ impl ActorView {
     }
 }
 
-impl Strip {
+impl StatePanel {
     /// A strip that shows these gauges side by side.
     pub fn gauges(title: &'static str, legend: &'static str, gauges: impl Into<Vec<Gauge>>) -> Self {
-        Self { title, legend, body: StripBody::Gauges(gauges.into()) }
+        Self { title, legend, body: StatePanelBody::Gauges(gauges.into()) }
     }
 
     /// A strip that shows a bar chart whose values are in `unit`.
@@ -35,7 +37,7 @@ impl Strip {
         Self {
             title,
             legend,
-            body: StripBody::Bars(BarChart { unit, bars: bars.into_iter().collect(), line: None }),
+            body: StatePanelBody::Bars(BarChart { unit, bars: bars.into_iter().collect(), line: None }),
         }
     }
 }
@@ -48,7 +50,7 @@ impl Gauge {
 
     /// Returns the gauge with the value that it should show in a correct run.
     #[must_use]
-    pub fn expecting(self, expected: f64) -> Self {
+    pub fn with_expected(self, expected: f64) -> Self {
         Self { expected: Some(expected), ..self }
     }
 }
@@ -73,7 +75,7 @@ impl Bar {
 
 impl TableRow {
     /// A row that is named after something other than an actor, such as a key. A click on it selects `actor`.
-    pub fn named(
+    pub fn with_label(
         actor: Option<ActorId>,
         name: impl ToString,
         entries: impl IntoIterator<Item = TableEntry>,
@@ -85,7 +87,7 @@ impl TableRow {
 impl Panel {
     /// Returns the panel with a note on what went wrong, if anything did.
     #[must_use]
-    pub fn with_problem(self, problem: Option<String>) -> Self {
+    pub fn with_violation_note(self, problem: Option<String>) -> Self {
         match problem {
             Some(problem) => self.with_note(&problem, ItemStyle::Violation),
             None => self,
@@ -114,15 +116,15 @@ mod tests {
     #[test]
     fn only_a_problem_adds_a_note() {
         let panel = Panel::new("Queues", Diagram::Meters(Vec::new()));
-        let panel = panel.with_problem(None).with_problem(Some("n1 is full".to_owned()));
+        let panel = panel.with_violation_note(None).with_violation_note(Some("n1 is full".to_owned()));
         assert_eq!(panel.notes, [DiagramItem::new("n1 is full", ItemStyle::Violation)]);
     }
 
     #[test]
     fn a_named_row_is_found_by_its_actor() {
         let node = ActorId::node(2);
-        let row = TableRow::named(Some(node), "milk", [TableEntry::new("3")]);
-        let strip = Strip::table("Keys", "", ["value"], [row]);
+        let row = TableRow::with_label(Some(node), "milk", [TableEntry::new("3")]);
+        let strip = StatePanel::table("Keys", "", ["value"], [row]);
         assert_eq!(strip.table_entry(node, "value"), Some(&TableEntry::new("3")));
     }
 }

@@ -63,7 +63,7 @@ pub struct LabInfo {
     /// The IDs of the guarantees that are checked only if the lab's claims name them.
     pub only_claimed: &'static [&'static str],
     /// The commands that the lab adds to the kernel's.
-    pub verbs: &'static [LabCommandSpec],
+    pub verbs: &'static [CommandSpec],
     /// The metrics that the lab computes from a run.
     pub measures: &'static [MeasureSpec],
     /// The lab's time-series charts, in addition to the standard ones for throughput and latency.
@@ -144,7 +144,7 @@ pub struct Invariant {
 
 /// A command that a lab adds to the kernel's.
 #[derive(Clone, Copy, Debug)]
-pub struct LabCommandSpec {
+pub struct CommandSpec {
     /// The command's name, such as `put`.
     pub name: &'static str,
     /// An example of its syntax, such as `put c1 list=milk`.
@@ -155,14 +155,14 @@ pub struct LabCommandSpec {
     pub client: bool,
 }
 
-impl LabCommandSpec {
+impl CommandSpec {
     /// Declares a request that a client sends.
-    pub const fn client_request(name: &'static str, usage: &'static str, doc: &'static str) -> Self {
+    pub const fn request(name: &'static str, usage: &'static str, doc: &'static str) -> Self {
         Self { name, usage, doc, client: true }
     }
 
     /// Declares an operator's command to a node.
-    pub const fn operator_command(name: &'static str, usage: &'static str, doc: &'static str) -> Self {
+    pub const fn operator(name: &'static str, usage: &'static str, doc: &'static str) -> Self {
         Self { name, usage, doc, client: false }
     }
 }
@@ -226,16 +226,16 @@ pub enum FaultClass {
 /// A guarantee that a lab offers, and the faults that it tolerates.
 #[derive(Clone, Debug)]
 pub struct GuaranteeClaim {
-    /// The ID of a consistency check, such as `linearizable` or `progress_after_healing`, or of one of the lab's invariants, such as
+    /// The ID of a consistency check, such as `linearizable` or `liveness`, or of one of the lab's invariants, such as
     /// `conservation`.
     pub guarantee: &'static str,
     /// The faults that the guarantee tolerates. Any other fault may violate it.
     pub stands: Vec<FaultClass>,
-    /// The guarantee's time bound. For `progress_after_healing`, it is the time to recover after healing. For `bounded-staleness`, it is
+    /// The guarantee's time bound. For `liveness`, it is the time to recover after healing. For `bounded-staleness`, it is
     /// the longest that a value can still be read after it was overwritten. For `convergent`, it is the time from the last
     /// write until all replicas agree.
     pub within: Option<Span>,
-    /// For `progress_after_healing`: whether healing a majority of the nodes is enough.
+    /// For `liveness`: whether healing a majority of the nodes is enough.
     pub partial_heal: bool,
 }
 
@@ -246,21 +246,13 @@ impl GuaranteeClaim {
     }
 
     /// A guarantee with a time bound; see the field [`within`](field@Claim::within).
-    pub fn within_time_bound(
-        guarantee: &'static str,
-        time_bound: Span,
-        tolerated_faults: &[FaultClass],
-    ) -> Self {
+    pub fn time_bounded(guarantee: &'static str, time_bound: Span, tolerated_faults: &[FaultClass]) -> Self {
         Self { within: Some(time_bound), ..Self::always(guarantee, tolerated_faults) }
     }
 
     /// The guarantee that clients get responses within this time after all faults heal or, with `partial_heal`, after a
     /// majority does.
-    pub fn progress_after_healing(
-        recovery_time: Span,
-        partial_heal: bool,
-        tolerated_faults: &[FaultClass],
-    ) -> Self {
+    pub fn liveness(recovery_time: Span, partial_heal: bool, tolerated_faults: &[FaultClass]) -> Self {
         Self {
             guarantee: "progress",
             stands: tolerated_faults.to_vec(),

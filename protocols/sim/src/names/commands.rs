@@ -7,7 +7,7 @@ use crate::command::{self, ActorSelector, Command, LinkSelector, MessageSelector
 
 /// Whether to translate aliases to IDs, or IDs to aliases.
 #[derive(Clone, Copy)]
-enum NameTranslationTarget {
+enum NameForm {
     Id,
     Alias,
 }
@@ -15,13 +15,13 @@ enum NameTranslationTarget {
 impl DisplayNames {
     /// Replaces the aliases in a command with IDs. Only commands with IDs are hashed, saved and compared.
     pub fn resolve_aliases(self, command: &mut Command) {
-        NameTranslator { names: self, target: NameTranslationTarget::Id }.translate_command(command);
+        NameTranslator { names: self, target: NameForm::Id }.translate_command(command);
     }
 
     /// Writes a command for a user to read or type, with aliases: `partition n1 | n2`. Files and JSON use `to_string` instead.
     pub fn format_with_aliases(self, command: &Command) -> String {
         let mut command = command.clone();
-        NameTranslator { names: self, target: NameTranslationTarget::Alias }.translate_command(&mut command);
+        NameTranslator { names: self, target: NameForm::Alias }.translate_command(&mut command);
         let text = command.to_string();
         let first = text.split(' ').next().unwrap_or_default();
         format!("{}{}", command::display_name_for_command(first), &text[first.len()..])
@@ -62,14 +62,14 @@ impl DisplayNames {
 
 struct NameTranslator {
     names: DisplayNames,
-    target: NameTranslationTarget,
+    target: NameForm,
 }
 
 impl NameTranslator {
     fn translate_word(&self, kind: NameKind, word: &mut Arc<str>) {
         let translated = match self.target {
-            NameTranslationTarget::Id => self.names.id_for_alias(kind, word),
-            NameTranslationTarget::Alias => self.names.alias_or_id(kind, word),
+            NameForm::Id => self.names.id_for_alias(kind, word),
+            NameForm::Alias => self.names.alias_or_id(kind, word),
         };
         if translated != &**word {
             *word = translated.into();
@@ -94,8 +94,8 @@ impl NameTranslator {
     fn translate_assignment(&self, setting: &mut Arc<str>, value: &mut Arc<str>) {
         let id = self.names.id_for_alias(NameKind::Setting, setting);
         *value = match self.target {
-            NameTranslationTarget::Id => self.names.choice_id_for_alias(id, value).into(),
-            NameTranslationTarget::Alias => self.names.choice_alias_or_id(id, value).into(),
+            NameForm::Id => self.names.choice_id_for_alias(id, value).into(),
+            NameForm::Alias => self.names.choice_alias_or_id(id, value).into(),
         };
         self.translate_word(NameKind::Setting, setting);
     }

@@ -8,7 +8,7 @@ pub(super) const COMMON_NAMES: &[Name] = &[
     Name::setting("sync_min", "Minimum fsync time"),
     Name::setting("sync_max", "Maximum fsync time"),
     Name::setting("work", "Processing time per event").with_alias("processing_time"),
-    Name::switch_setting("load", "Background load", "Without background load", "With background load"),
+    Name::switch("load", "Background load", "Without background load", "With background load"),
     Name::setting("think", "Client think time").with_alias("think_time"),
     Name::setting("reads_share", "Share of reads"),
     Name::setting("timeout", "Client retry timeout"),

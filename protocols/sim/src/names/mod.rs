@@ -130,8 +130,8 @@ impl DisplayNames {
         }
     }
 
-    /// The current wording of a text that a [`Name::reworded_text`] entry covers. Any other text is returned unchanged.
-    pub fn modernize_legacy_wording(self, text: &str) -> Cow<'_, str> {
+    /// The current wording of a text that a [`Name::reworded`] entry covers. Any other text is returned unchanged.
+    pub fn current_wording(self, text: &str) -> Cow<'_, str> {
         let reworded = self
             .entries_of_kind(NameKind::RewordedText)
             .find_map(|name| pattern::rewrite_if_matching(text, name.id, name.title));

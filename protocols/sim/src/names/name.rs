@@ -44,32 +44,42 @@ pub struct Name {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum NameDetail {
-    None,
-    Setting { real_system_setting: &'static str, off_heading: &'static str, on_heading: &'static str },
-    Guarantee { violation_name: &'static str, has_headline_in_sentence: bool, detects_lost_writes: bool },
-    LabCommand { sentence_template: &'static str },
+    NoDetail,
+    Setting {
+        real_system_setting: &'static str,
+        heading_when_off: &'static str,
+        heading_when_on: &'static str,
+    },
+    Guarantee {
+        violation_name: &'static str,
+        has_headline_in_sentence: bool,
+        detects_lost_writes: bool,
+    },
+    LabCommand {
+        sentence_template: &'static str,
+    },
     HigherIsBetter,
 }
 
 impl Name {
     const fn new(kind: NameKind, id: &'static str, title: &'static str) -> Self {
-        Self { kind, id, title, alias: "", detail: NameDetail::None }
+        Self { kind, id, title, alias: "", detail: NameDetail::NoDetail }
     }
 
     /// Gives a setting that holds a number, a duration or a choice its title, such as "Election timeout".
     pub const fn setting(id: &'static str, title: &'static str) -> Self {
-        Self::switch_setting(id, title, "", "")
+        Self::switch(id, title, "", "")
     }
 
     /// An on/off setting, with a heading for each state: "Pre-vote", "Without pre-vote", "With pre-vote".
-    pub const fn switch_setting(
+    pub const fn switch(
         id: &'static str,
         title: &'static str,
-        off_heading: &'static str,
-        on_heading: &'static str,
+        heading_when_off: &'static str,
+        heading_when_on: &'static str,
     ) -> Self {
         Self {
-            detail: NameDetail::Setting { real_system_setting: "", off_heading, on_heading },
+            detail: NameDetail::Setting { real_system_setting: "", heading_when_off, heading_when_on },
             ..Self::new(NameKind::Setting, id, title)
         }
     }
@@ -77,11 +87,11 @@ impl Name {
     /// A pothole, with a heading for the correct code and one for the bug: "With fencing", "Without fencing". Its title is
     /// [`Pothole::title`](crate::lab::Pothole::title).
     pub const fn pothole(id: &'static str, off_heading: &'static str, on_heading: &'static str) -> Self {
-        Self::switch_setting(id, "", off_heading, on_heading)
+        Self::switch(id, "", off_heading, on_heading)
     }
 
     /// One value of a setting. `id` is `SETTING=VALUE`; an alias is only the new value.
-    pub const fn setting_choice(id: &'static str, title: &'static str) -> Self {
+    pub const fn choice(id: &'static str, title: &'static str) -> Self {
         Self::new(NameKind::Choice, id, title)
     }
 
@@ -97,7 +107,7 @@ impl Name {
     }
 
     /// Gives a coverage goal (a `sometimes` invariant) its title, which is a statement such as "A lease expires".
-    pub const fn coverage_goal(id: &'static str, title: &'static str) -> Self {
+    pub const fn goal(id: &'static str, title: &'static str) -> Self {
         Self::new(NameKind::Guarantee, id, title)
     }
 
@@ -146,7 +156,7 @@ impl Name {
     /// In `sentence_template`, `{who}` is the actor and `{1}`, `{2}`, … are the words after it. `{rest}` is all the words after the
     /// highest numbered one. Alternatives are separated by ` | `, and the first whose words are all present is used:
     /// `"{who} reads {1} | {who} reads every key"`. A trailing `to n2` is described as "via n2", unless the sentence uses that word.
-    pub const fn lab_command(id: &'static str, title: &'static str, sentence_template: &'static str) -> Self {
+    pub const fn command(id: &'static str, title: &'static str, sentence_template: &'static str) -> Self {
         Self {
             detail: NameDetail::LabCommand { sentence_template },
             ..Self::new(NameKind::LabCommand, id, title)
@@ -155,7 +165,7 @@ impl Name {
 
     /// A text whose released wording must keep working, because it is hashed or because goals can match it. Goals accept both
     /// wordings. Each `{}` in `released` matches any text, which `current` repeats as `{}` in the same order, or as `{1}`, `{2}`.
-    pub const fn reworded_text(released: &'static str, current: &'static str) -> Self {
+    pub const fn reworded(released: &'static str, current: &'static str) -> Self {
         Self::new(NameKind::RewordedText, released, current)
     }
 
@@ -168,11 +178,14 @@ impl Name {
     ///
     /// # Panics
     /// At compile time, if this is not a setting.
-    pub const fn with_real_system_setting(self, real_system_setting: &'static str) -> Self {
-        let NameDetail::Setting { off_heading, on_heading, .. } = self.detail else {
+    pub const fn with_equivalent(self, real_system_setting: &'static str) -> Self {
+        let NameDetail::Setting { heading_when_off, heading_when_on, .. } = self.detail else {
             panic!("only a setting has a counterpart")
         };
-        Self { detail: NameDetail::Setting { real_system_setting, off_heading, on_heading }, ..self }
+        Self {
+            detail: NameDetail::Setting { real_system_setting, heading_when_off, heading_when_on },
+            ..self
+        }
     }
 
     /// Declares that the monitor's sentences for this guarantee start with a short clause and a colon, such as "offset 16 was
@@ -199,7 +212,7 @@ impl Name {
     ///
     /// # Panics
     /// At compile time, if this is not a guarantee.
-    pub const fn with_lost_write_detection(self) -> Self {
+    pub const fn detects_lost_writes(self) -> Self {
         let NameDetail::Guarantee { violation_name, has_headline_in_sentence, .. } = self.detail else {
             panic!("only a guarantee can detect lost writes")
         };
@@ -255,8 +268,8 @@ impl Name {
 
     /// The headings for a switch or pothole when it is off and when it is on.
     pub fn off_and_on_headings(&self) -> Option<(&'static str, &'static str)> {
-        let NameDetail::Setting { off_heading, on_heading, .. } = self.detail else { return None };
-        non_empty(off_heading).zip(non_empty(on_heading))
+        let NameDetail::Setting { heading_when_off, heading_when_on, .. } = self.detail else { return None };
+        non_empty(heading_when_off).zip(non_empty(heading_when_on))
     }
 
     /// The name of a guarantee's violation.
@@ -270,7 +283,7 @@ impl Name {
         matches!(self.detail, NameDetail::Guarantee { has_headline_in_sentence: true, .. })
     }
 
-    /// Whether [`Name::with_lost_write_detection`] applies.
+    /// Whether [`Name::detects_lost_writes`] applies.
     pub fn is_lost_write_guarantee(&self) -> bool {
         matches!(self.detail, NameDetail::Guarantee { detects_lost_writes: true, .. })
     }

@@ -1,4 +1,4 @@
-//! The two small template languages of [`Name::reworded_text`](super::Name::reworded_text) and [`Name::lab_command`](super::Name::lab_command).
+//! The two small template languages of [`Name::reworded`](super::Name::reworded) and [`Name::command`](super::Name::command).
 
 /// If `text` matches the pattern `pattern`, returns `replacement` with the matched parts filled in.
 pub(super) fn rewrite_if_matching(text: &str, pattern: &str, replacement: &str) -> Option<String> {

@@ -7,17 +7,17 @@ use crate::{Parameter, Parameters, Span};
 const NAMES: DisplayNames = DisplayNames::new(&[
     Name::setting("patience", "Lock TTL").with_alias("lock_ttl"),
     Name::setting("store", "Store checks"),
-    Name::setting_choice("store=numbers", "Fencing tokens").with_alias("fencing"),
+    Name::choice("store=numbers", "Fencing tokens").with_alias("fencing"),
     Name::pothole("no_numbers", "With fencing", "Without fencing").with_alias("no_fencing"),
     Name::setting("think", "Pause between requests"),
     Name::role("keeper", "controller").with_alias("controller"),
     Name::message("word", "heartbeat").with_alias("heartbeat"),
     Name::timer("stand", "election").with_alias("election"),
     Name::byzantine_behaviour("two-faced", "equivocation").with_alias("equivocate"),
-    Name::lab_command("look", "Read", "{who} reads {1} | {who} reads every key").with_alias("read"),
-    Name::lab_command("transact", "Transaction", "{who} commits {rest}"),
-    Name::reworded_text("asks for it", "requesting the lock"),
-    Name::reworded_text("{} has {}", "token {2}: {1}"),
+    Name::command("look", "Read", "{who} reads {1} | {who} reads every key").with_alias("read"),
+    Name::command("transact", "Transaction", "{who} commits {rest}"),
+    Name::reworded("asks for it", "requesting the lock"),
+    Name::reworded("{} has {}", "token {2}: {1}"),
 ]);
 
 #[test]
@@ -88,8 +88,8 @@ fn commands_are_described_with_titles() {
 
 #[test]
 fn released_wordings_still_match() {
-    assert_eq!(NAMES.modernize_legacy_wording("c1 has 7"), "token 7: c1");
-    assert_eq!(NAMES.modernize_legacy_wording("asks for it again"), "asks for it again");
+    assert_eq!(NAMES.current_wording("c1 has 7"), "token 7: c1");
+    assert_eq!(NAMES.current_wording("asks for it again"), "asks for it again");
     assert_eq!(
         NAMES.released_and_current_wordings("requesting the lock"),
         ["requesting the lock", "asks for it"]

@@ -86,7 +86,7 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
         None
     }
 
-    /// The actor whose clock the monitor treats as the reference, if any. [`MonitorReport::reference_clock`] gives that clock's reading.
+    /// The actor whose clock the monitor treats as the reference, if any. [`MonitorReport::reference_clock_time`] gives that clock's reading.
     fn reference(&self) -> Option<ActorId> {
         None
     }
@@ -126,25 +126,25 @@ impl Place for usize {
 pub struct MonitorReport {
     pub(crate) violations: SmallVec<[(u16, String); 1]>,
     pub(crate) reached_goals: SmallVec<[u16; 2]>,
-    actor_clock: Time,
-    reference_clock: Option<Time>,
+    actor_monotonic_time: Time,
+    reference_clock_time: Option<Time>,
     is_cluster_healthy: bool,
 }
 
 impl MonitorReport {
     /// Creates an empty report, given the monotonic clocks of the observed actor and of [`Monitor::reference`].
-    pub fn with_clocks(actor_clock: Time, reference_clock: Option<Time>) -> Self {
-        Self { actor_clock, reference_clock, ..Self::default() }
+    pub fn with_clocks(actor_monotonic_time: Time, reference_clock_time: Option<Time>) -> Self {
+        Self { actor_monotonic_time, reference_clock_time, ..Self::default() }
     }
 
     /// The current reading of the observed actor's monotonic clock.
-    pub fn actor_clock(&self) -> Time {
-        self.actor_clock
+    pub fn actor_monotonic_time(&self) -> Time {
+        self.actor_monotonic_time
     }
 
     /// The current reading of the monotonic clock of [`Monitor::reference`].
-    pub fn reference_clock(&self) -> Option<Time> {
-        self.reference_clock
+    pub fn reference_clock_time(&self) -> Option<Time> {
+        self.reference_clock_time
     }
 
     /// Records whether the cluster is currently free of faults.
@@ -159,7 +159,7 @@ impl MonitorReport {
     }
 
     /// Reports a violation of a guarantee, with a sentence that describes it.
-    pub fn report_violation(&mut self, invariant: impl Place, sentence: String) {
+    pub fn violation(&mut self, invariant: impl Place, sentence: String) {
         self.violations.push((invariant.place() as u16, sentence));
     }
 
@@ -169,26 +169,26 @@ impl MonitorReport {
     }
 
     /// Reports that a coverage goal was reached.
-    pub fn report_goal_reached(&mut self, invariant: impl Place) {
+    pub fn goal_reached(&mut self, invariant: impl Place) {
         self.reached_goals.push(invariant.place() as u16);
     }
 
     /// Reports a violation of the guarantee if `is_violated` is true. `sentence` runs only in that case.
-    pub fn report_violation_if(
+    pub fn violation_if(
         &mut self,
         is_violated: bool,
         invariant: impl Place,
         sentence: impl FnOnce() -> String,
     ) {
         if is_violated {
-            self.report_violation(invariant, sentence());
+            self.violation(invariant, sentence());
         }
     }
 
     /// Reports the coverage goal as reached if `is_reached` is true.
-    pub fn report_goal_reached_if(&mut self, is_reached: bool, invariant: impl Place) {
+    pub fn goal_reached_if(&mut self, is_reached: bool, invariant: impl Place) {
         if is_reached {
-            self.report_goal_reached(invariant);
+            self.goal_reached(invariant);
         }
     }
 }

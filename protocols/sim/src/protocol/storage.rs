@@ -7,10 +7,10 @@ use std::collections::VecDeque;
 /// One node's disk. The durable state results from applying a prefix of all writes; the rest are still in the cache.
 #[derive(Clone, Debug)]
 pub struct Disk<P: Protocol> {
-    durable_state: P::Durable,
-    /// The total number of writes applied to `durable_state`.
+    durable: P::Durable,
+    /// The total number of writes applied to `durable`.
     durable_write_count: u64,
-    unsynced_writes: VecDeque<P::Write>,
+    unsynced: VecDeque<P::Write>,
     /// The durable state with the pending writes applied, computed on demand.
     contents_with_unsynced: Option<P::Durable>,
 }
@@ -18,9 +18,9 @@ pub struct Disk<P: Protocol> {
 impl<P: Protocol> Default for Disk<P> {
     fn default() -> Self {
         Self {
-            durable_state: P::Durable::default(),
+            durable: P::Durable::default(),
             durable_write_count: 0,
-            unsynced_writes: VecDeque::new(),
+            unsynced: VecDeque::new(),
             contents_with_unsynced: None,
         }
     }
@@ -28,23 +28,23 @@ impl<P: Protocol> Default for Disk<P> {
 
 impl<P: Protocol> Disk<P> {
     /// The state that is guaranteed to survive a crash now.
-    pub fn durable_state(&self) -> &P::Durable {
-        &self.durable_state
+    pub fn durable(&self) -> &P::Durable {
+        &self.durable
     }
 
     /// The total number of writes, durable or not.
     pub fn total_write_count(&self) -> u64 {
-        self.durable_write_count + self.unsynced_writes.len() as u64
+        self.durable_write_count + self.unsynced.len() as u64
     }
 
     /// The number of writes that a crash may lose.
     pub fn unsynced_write_count(&self) -> u32 {
-        self.unsynced_writes.len() as u32
+        self.unsynced.len() as u32
     }
 
     /// The state that the node would read now, including unsynced writes.
     pub fn contents_with_unsynced(&mut self) -> &P::Durable {
-        let (durable, pending) = (&self.durable_state, &self.unsynced_writes);
+        let (durable, pending) = (&self.durable, &self.unsynced);
         self.contents_with_unsynced.get_or_insert_with(|| {
             let mut latest = durable.clone();
             pending.iter().for_each(|write| P::apply_write(&mut latest, write));
@@ -56,14 +56,14 @@ impl<P: Protocol> Disk<P> {
         if let Some(latest) = &mut self.contents_with_unsynced {
             P::apply_write(latest, &write);
         }
-        self.unsynced_writes.push_back(write);
+        self.unsynced.push_back(write);
     }
 
     /// Makes the first `write_count` writes durable.
     pub(crate) fn make_durable_up_to(&mut self, write_count: u64) {
         while self.durable_write_count < write_count {
-            let Some(write) = self.unsynced_writes.pop_front() else { break };
-            P::apply_write(&mut self.durable_state, &write);
+            let Some(write) = self.unsynced.pop_front() else { break };
+            P::apply_write(&mut self.durable, &write);
             self.durable_write_count += 1;
         }
     }
@@ -71,7 +71,7 @@ impl<P: Protocol> Disk<P> {
     /// Simulates a power failure in which only the first `surviving_writes` unsynced writes survive.
     pub(crate) fn crash(&mut self, surviving_writes: u32) {
         self.make_durable_up_to(self.durable_write_count + u64::from(surviving_writes));
-        self.unsynced_writes.clear();
+        self.unsynced.clear();
         self.contents_with_unsynced = None;
     }
 

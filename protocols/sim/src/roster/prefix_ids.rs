@@ -1,6 +1,6 @@
 //! Puts each actor's part before its ID in a sentence that was written with IDs alone.
 
-use super::{ActorKind, ActorRoster};
+use super::{ActorKind, Roster};
 use crate::english::capitalized;
 use crate::ids::ActorId;
 
@@ -8,7 +8,7 @@ use crate::ids::ActorId;
 const ROLE_NOUNS: &str = "node client server replica leader follower candidate primary backup learner voter member peer \
                      proposer acceptor coordinator participant owner holder head tail shard worker";
 
-impl ActorRoster {
+impl Roster {
     /// Puts an actor's part before the first mention of its ID: "n5 skips offset 3" becomes "consumer n5 skips offset 3".
     /// Use [`capitalized`](crate::kit::capitalized) to start the result with a capital letter.
     ///
@@ -104,11 +104,11 @@ fn is_id_in_list(words_before: &[&str], id: &str, words_after: &[&str]) -> bool 
 
 #[cfg(test)]
 mod tests {
-    use crate::roster::{ActorIcon, ActorRoster, node_ids};
+    use crate::roster::{ActorIcon, Roster, node_ids};
 
-    fn cast() -> ActorRoster {
-        let cast = ActorRoster::default().with_actor_kind("broker", ActorIcon::Log, &node_ids(1, 3));
-        cast.with_actor_kind("lock service", ActorIcon::Lock, &node_ids(4, 1)).with_actor_kind(
+    fn cast() -> Roster {
+        let cast = Roster::default().with_kind("broker", ActorIcon::Log, &node_ids(1, 3));
+        cast.with_kind("lock service", ActorIcon::Lock, &node_ids(4, 1)).with_kind(
             "consumer",
             ActorIcon::Worker,
             &node_ids(5, 2),

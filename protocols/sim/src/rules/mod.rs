@@ -119,7 +119,7 @@ pub struct Rule {
     /// The role that applies the rule and the event that triggers it, such as `Follower receives RequestVote`.
     pub title: String,
     /// The section of the cited paper or manual that states the rule. Empty if there is none.
-    pub source_section: String,
+    pub citation_section: String,
     /// Settings and timed commands that make the rule fire. Empty if it fires in ordinary runs.
     pub example_setup: Vec<String>,
     /// The pseudocode.

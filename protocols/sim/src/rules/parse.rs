@@ -97,7 +97,7 @@ impl RuleCard {
     fn parse_rule_line(&mut self, line: &str) -> LineParseResult {
         const EXPECTED_RULE_SYNTAX: &str = "“### ID: title”, “Section: …”, “Example: …” or a code block";
         match line.split_once(": ").ok_or(EXPECTED_RULE_SYNTAX)? {
-            ("Section", section) => self.last_rule()?.source_section = section.to_owned(),
+            ("Section", section) => self.last_rule()?.citation_section = section.to_owned(),
             ("Example", example) => {
                 self.last_rule()?.example_setup =
                     example.split(';').map(|part| part.trim().to_owned()).collect();

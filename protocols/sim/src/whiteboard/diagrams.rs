@@ -40,7 +40,7 @@ impl GridRow {
 
 /// A timeline diagram with one horizontal lane per participant. Anything outside its period is clipped.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct LaneDiagram {
+pub struct Swimlanes {
     /// The time at the left edge.
     pub start_time: Time,
     /// The time at the right edge.
@@ -53,7 +53,7 @@ pub struct LaneDiagram {
     pub time_markers: Vec<(Time, DiagramItem)>,
 }
 
-impl LaneDiagram {
+impl Swimlanes {
     /// Creates an empty timeline that covers this period.
     pub fn new((start_time, end_time): (Time, Time)) -> Self {
         Self { start_time, end_time, ..Self::default() }
@@ -132,7 +132,7 @@ pub enum GraphLayout {
     /// Each at its own [`GraphCard::column`] and [`GraphCard::row`]. A graph that is too wide scrolls.
     FixedGrid,
     /// Like `FixedGrid`, but the leftmost columns are left out if they do not fit, as suits a growing chain.
-    GridClippedLeft,
+    GridKeepRightmost,
     /// Clockwise around an ellipse, starting at the top.
     Ring,
 }

@@ -9,8 +9,8 @@ mod partitions;
 mod trace_so_far;
 
 pub use diagrams::{
-    Axis, Chart, Edge, Graph, GraphCard, GraphLayout, Grid, GridRow, IntervalBar, Lane, LaneArrow,
-    LaneDiagram, MeterBar, Series, SeriesStyle,
+    Axis, Chart, Edge, Graph, GraphCard, GraphLayout, Grid, GridRow, IntervalBar, Lane, LaneArrow, MeterBar,
+    Series, SeriesStyle, Swimlanes,
 };
 pub use trace_so_far::{TraceSoFar, Violation};
 
@@ -55,7 +55,7 @@ pub enum Diagram {
     /// Rows of cells with pointers between the columns: logs, versions of keys, a matrix of beliefs.
     Grid(Grid),
     /// Intervals, instants and arrows on a time axis: leases, locks, the phases of a protocol.
-    Lanes(LaneDiagram),
+    Lanes(Swimlanes),
     /// Boxes joined by arrows: a block tree, a ring, a chain, a state machine, a document on each device.
     Graph(Graph),
     /// Curves with limits: load, loss, throughput.
@@ -108,7 +108,7 @@ pub enum ClickAction {
     /// Runs this command.
     RunCommand(String),
     /// Asks for text, and runs this command with the text in place of `{}`. The item's detail is the prompt.
-    PromptThenRun(String),
+    PromptForCommand(String),
 }
 
 /// A labelled element of a diagram: a cell, a bar, a pointer, a line in a box.
@@ -140,15 +140,15 @@ impl DiagramItem {
 
     /// Sets the action that a click on the item performs.
     #[must_use]
-    pub fn on_click(mut self, click: ClickAction) -> Self {
+    pub fn with_click_action(mut self, click: ClickAction) -> Self {
         self.click_action = click;
         self
     }
 
     /// Makes a click select this actor.
     #[must_use]
-    pub fn select_on_click(self, actor: ActorId) -> Self {
-        self.on_click(ClickAction::SelectActor(actor))
+    pub fn selecting(self, actor: ActorId) -> Self {
+        self.with_click_action(ClickAction::SelectActor(actor))
     }
 }
 

@@ -1,7 +1,7 @@
 //! Shows network partitions in a diagram of lanes.
 
-use super::{ClickAction, DiagramItem, ItemStyle, LaneDiagram, TraceSoFar};
-use crate::english::{count_with_noun, join_with_and};
+use super::{ClickAction, DiagramItem, ItemStyle, Swimlanes, TraceSoFar};
+use crate::english::{join_and, pluralize};
 use crate::ids::ActorId;
 use crate::time::{Span, Time};
 use crate::timeline_data::{MessageArrow, MessageOutcome};
@@ -9,9 +9,9 @@ use crate::timeline_data::{MessageArrow, MessageOutcome};
 impl TraceSoFar<'_> {
     /// Adds a bar to each node's lane for every period in which a partition blocked its messages to or from other nodes. A
     /// bar runs from the first blocked message until the partition ends. A lane belongs to the actor that its heading selects.
-    pub fn add_partition_bars(&self, lanes: &mut LaneDiagram) {
+    pub fn add_partition_bars(&self, lanes: &mut Swimlanes) {
         let messages = self.messages((lanes.start_time, lanes.end_time));
-        if messages.iter().all(|(arrow, _)| arrow.end != MessageOutcome::Partitioned) {
+        if messages.iter().all(|(arrow, _)| arrow.end != MessageOutcome::LostToPartition) {
             return;
         }
         for lane in &mut lanes.lanes {
@@ -27,7 +27,7 @@ impl TraceSoFar<'_> {
                     blocked.iter().any(|it| (it.from, it.to) == (arrow.from, arrow.to))
                 };
                 match arrow {
-                    Some(arrow) if arrow.end == MessageOutcome::Partitioned => {
+                    Some(arrow) if arrow.end == MessageOutcome::LostToPartition => {
                         last = arrow.sent;
                         if !is_blocked_link(arrow) {
                             blocked.push(arrow);
@@ -70,7 +70,6 @@ fn partition_bar_label(actor: ActorId, blocked: &[&MessageArrow]) -> DiagramItem
         blocked.iter().map(|it| if it.from == actor { it.to } else { it.from }).collect();
     peers.sort_unstable();
     peers.dedup();
-    let peers =
-        if peers.len() > 2 { count_with_noun(peers.len() as u64, "node") } else { join_with_and(&peers) };
+    let peers = if peers.len() > 2 { pluralize(peers.len() as u64, "node") } else { join_and(&peers) };
     DiagramItem::new(&format!("partitioned from {peers}"), ItemStyle::Down)
 }

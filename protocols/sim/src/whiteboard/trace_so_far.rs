@@ -4,9 +4,7 @@ use super::{DiagramItem, ItemStyle, Lane};
 use crate::ids::{ActorId, EventId, OperationId};
 use crate::protocol::data::Fact;
 use crate::time::{Span, Time};
-use crate::timeline_data::{
-    ActorTimelineState, MessageArrow, MessageOutcome, OperationOutcome, OperationRecord,
-};
+use crate::timeline_data::{MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, TimelineState};
 use crate::trace::Trace;
 use std::ops::Range;
 
@@ -55,15 +53,15 @@ impl<'a> TraceSoFar<'a> {
     }
 
     /// The time that the diagram should show: that of a recent violation, or else the present.
-    pub fn violation_time_or_now(&self) -> Time {
+    pub fn focus_time(&self) -> Time {
         let recent =
             self.violation.filter(|violation| self.now.since(violation.at) <= Self::VIOLATION_FOCUS_DURATION);
         recent.map_or(self.now, |violation| violation.at)
     }
 
-    /// A period of this length that ends shortly after [`TraceSoFar::violation_time_or_now`], or that starts at time zero early in a run.
+    /// A period of this length that ends shortly after [`TraceSoFar::focus_time`], or that starts at time zero early in a run.
     pub fn time_window(&self, length: Span) -> (Time, Time) {
-        let to = (self.violation_time_or_now() + Span(length.0 / 10)).max(Time::ZERO + length);
+        let to = (self.focus_time() + Span(length.0 / 10)).max(Time::ZERO + length);
         (Time(to.0 - length.0), to)
     }
 
@@ -132,11 +130,7 @@ impl<'a> TraceSoFar<'a> {
     }
 
     /// An actor's states (its roles, crashes and pauses) that overlap a period, each with its start and its end so far.
-    pub fn actor_states(
-        &self,
-        actor: ActorId,
-        (from, to): (Time, Time),
-    ) -> Vec<(Time, Time, ActorTimelineState)> {
+    pub fn actor_states(&self, actor: ActorId, (from, to): (Time, Time)) -> Vec<(Time, Time, TimelineState)> {
         let bands = self.trace.story.lane(actor).map_or(&[][..], |lane| &lane.bands);
         let bands = &bands[..bands.partition_point(|band| band.event < self.event_count)];
         let first = bands.partition_point(|band| band.from <= from).saturating_sub(1);
@@ -147,23 +141,18 @@ impl<'a> TraceSoFar<'a> {
 
     /// Whether an actor is paused at the moment shown.
     pub fn is_paused(&self, actor: ActorId) -> bool {
-        matches!(
-            self.actor_states(actor, (self.now, self.now)).last(),
-            Some((.., ActorTimelineState::Paused))
-        )
+        matches!(self.actor_states(actor, (self.now, self.now)).last(), Some((.., TimelineState::Paused)))
     }
 
     /// Creates a timeline lane for an actor, with a bar for each of its crashes and pauses in the period.
     pub fn lane_with_downtime(&self, heading: &str, actor: ActorId, period: (Time, Time)) -> Lane {
-        let mut lane = Lane::new(DiagramItem::new(heading, ItemStyle::Plain).select_on_click(actor));
+        let mut lane = Lane::new(DiagramItem::new(heading, ItemStyle::Plain).selecting(actor));
         for (from, to, state) in self.actor_states(actor, period) {
             match state {
-                ActorTimelineState::Down if to > from => {
+                TimelineState::Down if to > from => {
                     lane.add_bar(from, to, DiagramItem::new("down", ItemStyle::Down))
                 }
-                ActorTimelineState::Paused => {
-                    lane.add_bar(from, to, DiagramItem::new("paused", ItemStyle::Down))
-                }
+                TimelineState::Paused => lane.add_bar(from, to, DiagramItem::new("paused", ItemStyle::Down)),
                 _ => {}
             }
         }

@@ -83,7 +83,7 @@ impl<P: Protocol> World<P> {
         recorder: &mut TraceRecorder<'_>,
     ) {
         match effect {
-            ProtocolDependentAction::Crash { actor_index, surviving_writes, has_torn_write } => {
+            ProtocolDependentAction::CrashActor { actor_index, surviving_writes, has_torn_write } => {
                 let sentence = format!("{} crashes", self.kernel.actor_id(actor_index));
                 self.kernel.record_kernel_fact(actor_index, event, "crashed", sentence, recorder);
                 self.crash_actor(actor_index, event, surviving_writes, has_torn_write, recorder);
@@ -99,10 +99,12 @@ impl<P: Protocol> World<P> {
                 self.copy_message(from_handle, to_handle)
             }
             // A partial heal must not start the deadlines that apply after a heal.
-            ProtocolDependentAction::Healed { is_whole_cluster: false } => {
+            ProtocolDependentAction::NotifyHealed { is_whole_cluster: false } => {
                 self.notify_monitor(0, event, &MonitorEvent::Disturbed, recorder)
             }
-            ProtocolDependentAction::Healed { is_whole_cluster: true } => self.notify_healed(event, recorder),
+            ProtocolDependentAction::NotifyHealed { is_whole_cluster: true } => {
+                self.notify_healed(event, recorder)
+            }
         }
     }
 
@@ -140,7 +142,7 @@ impl<P: Protocol> World<P> {
         let Some(timer) = set else { return false };
         self.handle_or_enqueue(
             slot,
-            QueuedActorInput::Timer { packed_id: timer.packed_timer_id, generation: timer.generation },
+            QueuedActorInput::TimerFired { packed_id: timer.packed_timer_id, generation: timer.generation },
             recorder,
         );
         true
@@ -173,7 +175,7 @@ impl<P: Protocol> World<P> {
     fn tamper_with_message(&mut self, selector: &MessageSelector, behaviour: &str) -> bool {
         let Some(at) = self.kernel.resolve_message_handle(selector) else { return false };
         let flight = *self.kernel.in_flight_messages.get(at);
-        let draw = self.kernel.actor_rng(flight.from, RandomPurpose::Tamper).random_u64();
+        let draw = self.kernel.actor_rng(flight.from, RandomPurpose::MessageTampering).random_u64();
         let to = self.kernel.actor_id(flight.to);
         match self
             .messages_and_disks

@@ -23,7 +23,7 @@ use crate::protocol::{
 use crate::random::mix_word;
 use crate::rules::RuleFiring;
 use crate::time::{RunPosition, Span, Time};
-use crate::timeline_data::{ActorTimelineState, TimelineLane};
+use crate::timeline_data::{TimelineLane, TimelineState};
 use crate::trace::{EventKind, TraceRecorder, Violation};
 use crate::view::{AbortReason, ActorStatus, ClusterView};
 use crate::whiteboard::{TraceSoFar, Whiteboard};
@@ -89,7 +89,7 @@ impl<P: Protocol> World<P> {
             (
                 self.kernel.actor_id(slot),
                 self.actors[at].as_ref(),
-                self.messages_and_disks.disks[at].durable_state(),
+                self.messages_and_disks.disks[at].durable(),
             )
         });
         let clocks = self.kernel.actors.iter().map(|state| (state.id, state.clock)).collect();
@@ -133,15 +133,15 @@ impl<P: Protocol> World<P> {
     #[inline]
     fn step_once(&mut self, until: RunPosition, recorder: &mut TraceRecorder<'_>) -> Option<StopReason> {
         match self.kernel.step(until, recorder) {
-            KernelStep::Deliver { actor_index, message_handle } => {
+            KernelStep::DeliverMessage { actor_index, message_handle } => {
                 self.deliver_message(actor_index, message_handle, recorder)
             }
             KernelStep::HandleInput { actor_index } => {
                 self.handle_input(actor_index, self.kernel.next_handler_input, recorder)
             }
-            KernelStep::HandledInternally => {}
+            KernelStep::HandledByKernel => {}
             KernelStep::FaultEnded(event) => self.notify_if_healed(event, recorder),
-            KernelStep::ReachedTarget => return Some(StopReason::ReachedTarget),
+            KernelStep::ReachedTargetTime => return Some(StopReason::ReachedTargetTime),
             KernelStep::NoMoreEvents => return Some(StopReason::NoMoreEvents),
             KernelStep::LimitExceeded => {
                 return Some(StopReason::Stuck(self.kernel.describe_exceeded_limit().into()));
@@ -149,7 +149,7 @@ impl<P: Protocol> World<P> {
             KernelStep::RunCommand { is_from_chaos, command_index } => {
                 self.execute_command(is_from_chaos, command_index, recorder)
             }
-            KernelStep::Boot { actor_index } => self.start_actor(actor_index, recorder),
+            KernelStep::BootActor { actor_index } => self.start_actor(actor_index, recorder),
             KernelStep::CompleteSync { actor_index } => {
                 if let Some(PendingSync { id, covered_write_count, triggering_event }) =
                     self.kernel.finish_sync(actor_index)
@@ -157,7 +157,7 @@ impl<P: Protocol> World<P> {
                     self.messages_and_disks.disk_mut(actor_index).make_durable_up_to(covered_write_count);
                     self.handle_or_enqueue(
                         actor_index,
-                        QueuedActorInput::Synced { id, triggering_event },
+                        QueuedActorInput::SyncCompleted { id, triggering_event },
                         recorder,
                     );
                 }
@@ -185,12 +185,12 @@ impl<P: Protocol> World<P> {
             u64::from(recovery.starts),
             recorder,
         );
-        self.kernel.start_timeline_band(slot, ActorTimelineState::Up, event, recorder);
+        self.kernel.start_timeline_band(slot, TimelineState::Up, event, recorder);
         if recovery.starts > 0 {
             let sentence = format!("{} restarts and recovers from its disk", self.kernel.actor_id(slot));
             self.kernel.record_kernel_fact(slot, event, "started", sentence, recorder);
         }
-        let durable = self.messages_and_disks.disks[usize::from(slot)].durable_state().clone();
+        let durable = self.messages_and_disks.disks[usize::from(slot)].durable().clone();
         let mut facts = SmallVec::new();
         let trace =
             TraceRecorder { trace: recorder.trace.as_deref_mut(), notes: recorder.notes.as_deref_mut() };
@@ -234,11 +234,11 @@ impl<P: Protocol> World<P> {
         }
         let (event, input) = match item {
             QueuedActorInput::Message(flight) => return self.deliver_message(slot, flight, recorder),
-            QueuedActorInput::Timer { packed_id, .. } => {
+            QueuedActorInput::TimerFired { packed_id, .. } => {
                 let event = self.kernel.fire_timer(slot, packed_id, recorder);
                 (event, Event::Timer(P::Timer::unpack(packed_id)))
             }
-            QueuedActorInput::Synced { id, triggering_event } => {
+            QueuedActorInput::SyncCompleted { id, triggering_event } => {
                 let event = self.kernel.begin_event(
                     Some(slot),
                     EventKind::DiskSynced,
@@ -265,7 +265,7 @@ impl<P: Protocol> World<P> {
             }
             QueuedActorInput::LabCommand(at) => {
                 let Some(IssuedLabCommand { command_name, args, triggering_event }) =
-                    self.kernel.issued_verb(at).cloned()
+                    self.kernel.issued_lab_command(at).cloned()
                 else {
                     return;
                 };
@@ -495,7 +495,7 @@ impl<P: Protocol> Running for World<P> {
         {
             let halted = self.kernel.halt_reason.clone().map(StopReason::Stuck);
             if let Some(stop) = halted.or_else(|| self.step_once(until, recorder)) {
-                if matches!(stop, StopReason::ReachedTarget | StopReason::NoMoreEvents) {
+                if matches!(stop, StopReason::ReachedTargetTime | StopReason::NoMoreEvents) {
                     self.check_remaining_monitor_deadlines(recorder);
                 }
                 if let Some(trace) = recorder.trace.as_deref_mut() {
@@ -520,7 +520,7 @@ impl<P: Protocol> Running for World<P> {
         let mut hash = self.kernel.trace_hash;
         for (actor, disk) in self.actors.iter().zip(&self.messages_and_disks.disks) {
             crate::digest::mix_into_hash(&mut hash, actor);
-            crate::digest::mix_into_hash(&mut hash, disk.durable_state());
+            crate::digest::mix_into_hash(&mut hash, disk.durable());
         }
         for at in self.kernel.in_flight_messages.handles_oldest_first() {
             if let Some(message) = self.messages_and_disks.get_message(at) {
@@ -592,7 +592,7 @@ impl<P: Protocol> Running for World<P> {
         let actors = self.actors.len() as u64;
         let messages = self.messages_and_disks.messages.len() as u64;
         let states = self.actors.iter().zip(&self.messages_and_disks.disks);
-        let heap: u64 = states.map(|(actor, disk)| P::heap_bytes(actor.as_ref(), disk.durable_state())).sum();
+        let heap: u64 = states.map(|(actor, disk)| P::heap_bytes(actor.as_ref(), disk.durable())).sum();
         actors * (size_of::<P::Actor>() as u64 + 600)
             + messages * (size_of::<P::Message>() as u64 + 120)
             + heap

@@ -53,7 +53,7 @@ fn build_actor_view<P: Protocol>(world: &World<P>, slot: ActorIndex) -> ActorVie
     let mut view = kernel_actor_view(&world.kernel, slot);
     view.unsynced = disk.unsynced_write_count();
     view.written = disk.total_write_count();
-    P::view(view.id, world.actors[at].as_ref(), disk.durable_state(), &mut view);
+    P::view(view.id, world.actors[at].as_ref(), disk.durable(), &mut view);
     if view.headline.is_empty() {
         view.headline = default_headline(&view, &world.kernel, crate::protocol::display_names_for::<P>());
     }
@@ -155,7 +155,7 @@ fn in_flight_message_views(
             bytes: flight.size_bytes,
             sent: flight.sent_at,
             arrives: flight.arrives_at,
-            held: flight.stage == DeliveryStage::Held,
+            held: flight.stage == DeliveryStage::HeldOnLink,
             waiting: flight.stage == DeliveryStage::QueuedAtReceiver,
             doomed: kernel.links.get(flight.from, flight.to).blocking_partition_count > 0,
         });
@@ -250,7 +250,7 @@ fn pending_drop_fault_view(kernel: &Kernel, names: DisplayNames, drop: &PendingD
     let kind = drop.message_kind.as_deref().map(|kind| names.alias_or_id(NameKind::Message, kind).into());
     let shown = MessageSelector { kind, ..which.clone() };
     ActiveFault {
-        text: match drop.remaining_count {
+        text: match drop.drops_remaining {
             1 => format!("{shown}: dropping the next message"),
             count => format!("{shown}: dropping the next {count} messages"),
         },
@@ -435,7 +435,7 @@ pub(super) fn preview_command<P: Protocol>(world: &World<P>, command: &Command) 
             let names = crate::protocol::display_names_for::<P>();
             expanded_commands
                 .iter()
-                .map(|order| describe_effect(&world.kernel, names, order, &unsynced))
+                .map(|order| describe_command_effect(&world.kernel, names, order, &unsynced))
                 .collect()
         }
     };
@@ -470,7 +470,7 @@ fn describe_reachability_after(kernel: &Kernel, expanded_commands: &[Command]) -
     if told.is_empty() { "nothing changes".to_owned() } else { told.join("; ") }
 }
 
-fn describe_effect(
+fn describe_command_effect(
     kernel: &Kernel,
     names: DisplayNames,
     order: &Command,
@@ -485,7 +485,7 @@ fn describe_effect(
                     n => {
                         format!(
                             "{node} crashes and may lose {}",
-                            crate::english::count_with_noun(n.into(), "unsynced write")
+                            crate::english::pluralize(n.into(), "unsynced write")
                         )
                     }
                 }

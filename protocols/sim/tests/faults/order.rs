@@ -211,7 +211,7 @@ fn chaos_runs_at_every_level_and_ends_healed() {
     for seed in 0..30 {
         for level in [ChaosLevel::Low, ChaosLevel::Medium, ChaosLevel::High] {
             let mut run = chatter(seed, level, &[]);
-            assert_eq!(run.to(5_000), StopReason::ReachedTarget);
+            assert_eq!(run.to(5_000), StopReason::ReachedTargetTime);
             let view = run.world.view();
             // A heal does not reset clocks, so only clock offsets may remain.
             let left = view.broken.iter().filter(|chip| !chip.text.contains("clock"));

@@ -76,7 +76,7 @@ impl Protocol for Counter {
     }
 
     fn who(_: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
-        cluster.running_actors(Actor::node).map(|(id, _)| id).next()
+        cluster.running(Actor::node).map(|(id, _)| id).next()
     }
 }
 

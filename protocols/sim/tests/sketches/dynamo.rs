@@ -3,7 +3,7 @@
 
 use crate::support::{NoFact, Run, Silent, verb};
 use serde::Serialize;
-use sim::lab::{FaultClass, Invariant, LabCommandSpec};
+use sim::lab::{CommandSpec, FaultClass, Invariant};
 use sim::network::{LatencyModel, LinkProfile, Network};
 use sim::protocol::ActorCounts;
 use sim::timeline_data::{OperationOutcome, Value};
@@ -85,7 +85,7 @@ fn preference() -> impl Iterator<Item = ActorId> {
     [2, 3, 4].into_iter().map(ActorId::node)
 }
 
-const VERBS: &[LabCommandSpec] = &[verb("put", true), verb("get", true)];
+const VERBS: &[CommandSpec] = &[verb("put", true), verb("get", true)];
 
 impl Protocol for Dynamo {
     type Settings = ();

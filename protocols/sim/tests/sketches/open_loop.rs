@@ -42,9 +42,9 @@ impl Request for Ping {
 
     fn load((): &()) -> OpenLoopPacing {
         OpenLoopPacing {
-            mean_arrival_interval: Some(Span::millis(50)),
-            initial_retry_timeout: Span::millis(100),
-            request_deadline: Span::secs(1),
+            mean_interval: Some(Span::millis(50)),
+            retry_timeout: Span::millis(100),
+            deadline: Span::secs(1),
         }
     }
     fn invoke(&self, context: &mut Context<'_, Echo>) -> OperationId {

@@ -4,7 +4,7 @@
 
 use crate::support::{Run, verb};
 use serde::Serialize;
-use sim::lab::{FaultClass, Invariant, InvariantMode, LabCommandSpec};
+use sim::lab::{CommandSpec, FaultClass, Invariant, InvariantMode};
 use sim::network::{LatencyModel, LinkProfile, Network};
 use sim::protocol::{ActorCounts, MonitorEvent, MonitorReport};
 use sim::timeline_data::Value;
@@ -75,12 +75,9 @@ impl Monitor<Pbft> for Agreement {
         let MonitorEvent::Fact(Committed(number, request)) = happening else { return };
         let first = *self.0.entry(*number).or_insert(*request);
         if first != *request {
-            report.report_violation(
-                0,
-                format!("{actor} committed {request} as number {number}, another {first}"),
-            );
+            report.violation(0, format!("{actor} committed {request} as number {number}, another {first}"));
         }
-        report.report_goal_reached(1);
+        report.goal_reached(1);
     }
 }
 
@@ -96,7 +93,7 @@ struct State {
 crate::timers!(Timer: Unused = "unused");
 
 const PARAMETERS: &[Parameter] = &[Parameter::integer("quorum", 3, 1, 4, "nodes", "How many must agree.")];
-const VERBS: &[LabCommandSpec] = &[verb("request", false)];
+const VERBS: &[CommandSpec] = &[verb("request", false)];
 
 impl Protocol for Pbft {
     type Settings = u16;

@@ -3,7 +3,7 @@
 use crate::support::{Run, setup};
 use serde::Serialize;
 use sim::chaos::ChaosLevel;
-use sim::client::{Client, LeaderSearch, OpenRequest, Requests, UniqueValueGenerator};
+use sim::client::{Client, LeaderSearch, OpenRequest, Requests, UniqueValues};
 use sim::kit::monitor::ClusterHealth;
 use sim::kit::replicated_log::{self, DurableState, DurableWrite, Host, NotLeader, ReplicatedLog};
 use sim::lab::{FaultClass, RunSetup};
@@ -112,7 +112,7 @@ fn handle_at_member(log: &mut ReplicatedLog<Command>, event: Event<Ledger>, cont
 #[derive(Clone, Debug, Default, Serialize)]
 struct Writer {
     search: LeaderSearch,
-    values: UniqueValueGenerator,
+    values: UniqueValues,
 }
 
 impl Requests for Writer {
@@ -148,7 +148,7 @@ impl Requests for Writer {
             Message::Done { number } => {
                 let Some(open) = client.take_request_if_current(number, context) else { return };
                 context.report_fact(Fact::Acknowledged);
-                client.record_response_and_finish_request(open.id, OperationOutcome::Ok, None, from, context);
+                client.complete_request(open.id, OperationOutcome::Ok, None, from, context);
             }
             Message::Redirect { number, leader }
                 if client.open_request_if_current(number, context).is_some() =>
@@ -200,13 +200,12 @@ impl sim::Monitor<Ledger> for Monitor {
         report: &mut MonitorReport,
     ) {
         let &Fact::Applied { index, value } = fact else {
-            return report
-                .report_goal_reached_if(at > HEALED && !self.health.is_faulty(), Invariant::Progress);
+            return report.goal_reached_if(at > HEALED && !self.health.is_faulty(), Invariant::Progress);
         };
         let count = self.counts.entry(actor).or_default();
         match self.applied.get(*count) {
             None => self.applied.push((index, value)),
-            Some(first) => report.report_violation_if(*first != (index, value), Invariant::Agreement, || {
+            Some(first) => report.violation_if(*first != (index, value), Invariant::Agreement, || {
                 format!("{actor} applied {value} at index {index}, but another member applied {first:?}")
             }),
         }

@@ -3,7 +3,7 @@
 
 use crate::support::{NoFact, Run, Silent, verb};
 use serde::Serialize;
-use sim::lab::{FaultClass, Invariant, LabCommandSpec};
+use sim::lab::{CommandSpec, FaultClass, Invariant};
 use sim::network::{LatencyModel, LinkProfile, Network};
 use sim::protocol::ActorCounts;
 use sim::{ActorId, Context, Event, Message, Parameters, Protocol, RecoveryInfo, Span};
@@ -59,7 +59,7 @@ crate::timers!(Timer: Ask = "ask");
 
 const PARTICIPANTS: [ActorId; 2] = [ActorId::node(2), ActorId::node(3)];
 const COORDINATOR: ActorId = ActorId::node(1);
-const VERBS: &[LabCommandSpec] = &[verb("commit", false)];
+const VERBS: &[CommandSpec] = &[verb("commit", false)];
 
 impl Protocol for Commit {
     type Settings = ();

@@ -118,7 +118,7 @@ impl Protocol for Chatter {
             }
             Event::Message { message: Talk::Answer(_), .. } => talker.answered += 1,
             Event::DiskFailed { .. } => {
-                context.assert_or_abort_node(false, || "no disk".to_owned());
+                context.assert_or_abort(false, || "no disk".to_owned());
             }
             Event::Synced(_) | Event::Verb { .. } => {}
         }

@@ -128,8 +128,8 @@ macro_rules! timers {
 }
 
 /// Defines an undocumented verb for a client or a node.
-pub const fn verb(name: &'static str, client: bool) -> sim::lab::LabCommandSpec {
-    sim::lab::LabCommandSpec { name, usage: "", doc: "", client }
+pub const fn verb(name: &'static str, client: bool) -> sim::lab::CommandSpec {
+    sim::lab::CommandSpec { name, usage: "", doc: "", client }
 }
 
 /// A cluster and its trace.

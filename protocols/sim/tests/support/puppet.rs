@@ -7,7 +7,7 @@
 
 use super::{NoFact, Silent, verb};
 use serde::Serialize;
-use sim::lab::{FaultClass, Invariant, LabCommandSpec};
+use sim::lab::{CommandSpec, FaultClass, Invariant};
 use sim::network::{LatencyModel, LinkProfile, Network};
 use sim::protocol::{ActorCounts, Cluster};
 use sim::{ActorId, Context, Event, Message, Parameter, Parameters, Protocol, RecoveryInfo, Span};
@@ -68,7 +68,7 @@ const PARAMETERS: &[Parameter] = &[
     Parameter::switch("live", false, "May change.").changeable_during_run(),
 ];
 
-const VERBS: &[LabCommandSpec] = &[
+const VERBS: &[CommandSpec] = &[
     verb("say", false),
     verb("cry", false),
     verb("store", false),
@@ -230,7 +230,7 @@ fn obey(puppet: &mut Puppet, verb: &str, words: &[Arc<str>], context: &mut Conte
         }
         "spin" => context.send(context.me(), Speech::Spin),
         "doubt" => {
-            context.assert_or_abort_node(false, || "it doubts".to_owned());
+            context.assert_or_abort(false, || "it doubts".to_owned());
         }
         "ask" => context.send(ActorId::node(1), Speech::Say(word(0))),
         _ => {}

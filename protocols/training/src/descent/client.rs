@@ -4,7 +4,7 @@ use super::message::{ClientRequest, Message, ServerResponse};
 use super::settings::{MAX_STEPS_PER_REQUEST, Settings};
 use super::{Context, DistributedTraining, Fact, Timer};
 use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, truncate_for_error};
+use sim::client::{Client, OpenRequest, Requests, excerpt};
 use sim::rand::RngExt;
 use sim::timeline_data::{OperationOutcome, OperationRecord, Value};
 use sim::{ActorId, Message as _, OperationId, Span};
@@ -30,7 +30,7 @@ impl Requests for TrainingClient {
                 }
                 _ => Err(format!(
                     "“{}” is not a valid number of steps. Use a number from 1 to {MAX_STEPS_PER_REQUEST}.",
-                    truncate_for_error(steps)
+                    excerpt(steps)
                 )),
             },
             _ => Err("expected a command such as “train c1 5”".to_owned()),
@@ -55,7 +55,7 @@ impl Requests for TrainingClient {
             ClientRequest::ReadTrainingProgress => ("read", None),
         };
         let label = super::fact::reword_trace_text(&ask.label()).into_owned();
-        (context.invoke_operation(function, "", input, label), Settings::PARAMETER_SERVER_ID)
+        (context.invoke_operation(function, "", input, label), Settings::SERVER_NODE)
     }
 
     fn send(
@@ -88,7 +88,7 @@ impl Requests for TrainingClient {
         };
         context.report_fact(Fact::Answered { text, answer: told, node: from, step });
         let output = (open.request == ClientRequest::ReadTrainingProgress).then(|| Value::from(step));
-        client.record_response_and_finish_request(open.id, outcome, output, from, context);
+        client.complete_request(open.id, outcome, output, from, context);
     }
 }
 

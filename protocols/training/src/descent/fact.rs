@@ -5,7 +5,7 @@ use super::model::Model;
 use super::names::NAMES;
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::names::DisplayNames;
 use sim::timeline_data::{Role, RoleCategory};
 use std::borrow::Cow;
@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 pub(super) const SERVER_ROLE: Role = Role::new(RoleCategory::Leader, "server", 0);
 pub(super) const WORKER_ROLE: Role = Role::new(RoleCategory::Follower, "worker", 0);
-pub(super) const WORKER_AWAITING_JOIN_ROLE: Role = Role::new(RoleCategory::Candidate, "apart", 0);
+pub(super) const JOINING_WORKER_ROLE: Role = Role::new(RoleCategory::Candidate, "apart", 0);
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
@@ -21,7 +21,7 @@ pub enum Fact {
     #[says("{me} starts as the parameter server, with {} saved", format_step_count(*step))]
     #[role(SERVER_ROLE)]
     Opens { step: u64 },
-    #[says("{me} starts generation {generation} with {}, from step {}", count_with_noun(*workers, "worker"), step + 1)]
+    #[says("{me} starts generation {generation} with {}, from step {}", pluralize(*workers, "worker"), step + 1)]
     #[matters]
     Begins { workers: u64, step: u64, generation: u32 },
     /// The server has removed a worker that timed out or restarted.
@@ -38,11 +38,11 @@ pub enum Fact {
     #[values(model.step, model.loss())]
     #[matters]
     Saves { model: Arc<Model> },
-    #[says("{me} accepts a request to train for {}, which raises the target to step {goal}", count_with_noun(*steps, "more step"))]
+    #[says("{me} accepts a request to train for {}, which raises the target to step {goal}", pluralize(*steps, "more step"))]
     Goal { steps: u64, goal: u64 },
 
     #[says("{me} starts and waits to receive the model")]
-    #[role(WORKER_AWAITING_JOIN_ROLE)]
+    #[role(JOINING_WORKER_ROLE)]
     #[minor]
     Starts { life: u32 },
     #[says("{me} joins the training at step {}", step + 1)]
@@ -89,11 +89,11 @@ pub enum Fact {
 
 /// The current wording of a hashed request or response.
 pub(super) fn reword_trace_text(text: &str) -> Cow<'_, str> {
-    DisplayNames::new(NAMES).modernize_legacy_wording(text)
+    DisplayNames::new(NAMES).current_wording(text)
 }
 
 fn describe_sample_count(count: u32) -> String {
-    if count == 0 { "an empty batch".to_owned() } else { count_with_noun(count.into(), "sample") }
+    if count == 0 { "an empty batch".to_owned() } else { pluralize(count.into(), "sample") }
 }
 
 fn describe_weight_staleness(step: u64, weights_step: u64) -> String {

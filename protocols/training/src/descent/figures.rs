@@ -2,10 +2,10 @@
 
 use super::measure::measure;
 use sim::Span;
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 
-const MAX_LEARNING_RATE_CURVE_NAME: &str = "the largest that learns";
+const MAX_STABLE_RATE_CURVE: &str = "the largest that learns";
 
 sim::figures! {
     /// A stale gradient points downhill from where the model used to be. If the loss has the same curvature
@@ -18,14 +18,14 @@ sim::figures! {
         provenance: DerivedFromPublishedFormula,
         x: Axis::linear("staleness", "steps"),
         y: Axis::linear("learning rate", ""),
-        published: &[ReferenceCurve { name: MAX_LEARNING_RATE_CURVE_NAME, points: &[(0.0, 2.0), (1.0, 1.0), (2.0, 0.618), (3.0, 0.445)] }],
-        ours: FigureComputationMethod::Computed { names: &[MAX_LEARNING_RATE_CURVE_NAME], parts: 4, part: max_stable_learning_rate_point },
+        published: &[ReferenceCurve { name: MAX_STABLE_RATE_CURVE, points: &[(0.0, 2.0), (1.0, 1.0), (2.0, 0.618), (3.0, 0.445)] }],
+        ours: FigureMethod::Computed { names: &[MAX_STABLE_RATE_CURVE], parts: 4, part: max_stable_rate_point },
         tolerance: "within 0.03",
     }
 }
 
 /// Finds the largest learning rate that converges at this staleness, by binary search.
-fn max_stable_learning_rate_point(staleness: u32) -> Vec<CurveIndexAndPoint> {
+fn max_stable_rate_point(staleness: u32) -> Vec<CurvePoint> {
     let (mut learns, mut explodes) = (10, 300);
     while explodes - learns > 1 {
         let rate = u32::midpoint(learns, explodes);
@@ -53,7 +53,7 @@ mod tests {
         for (part, (late, published)) in
             testkit::every_nth_unless_deep((0..4).zip(FIGURES[0].published[0].points), 4)
         {
-            let [(_, at, ours)] = max_stable_learning_rate_point(part)[..] else { panic!("no point") };
+            let [(_, at, ours)] = max_stable_rate_point(part)[..] else { panic!("no point") };
             assert_eq!(at, *late);
             assert!(
                 (ours - published).abs() <= 0.03,

@@ -15,7 +15,7 @@ pub enum Invariant {
     CheckpointSurvivesCrash,
     /// The saved model is exactly what a single machine would learn if it applied each gradient late by the configured staleness.
     #[always("as with delayed gradients", only_claimed)]
-    WeightsMatchDelayedGradientDescent,
+    WeightsMatchDelayedSgd,
     /// A gradient is late, and a worker has to wait for it and ask again.
     #[sometimes("all wait for one", when = Fact::Waits { .. })]
     WaitForLateGradientObserved,
@@ -27,13 +27,13 @@ pub enum Invariant {
     CorruptGradientDetected,
     /// A batch has fewer samples than there are workers, so one worker gets none.
     #[sometimes("a worker has no samples")]
-    WorkerWithoutSamplesObserved,
+    EmptyBatchShareObserved,
     /// Steps are repeated because they were finished after the last checkpoint.
     #[sometimes("steps are done again")]
-    StepsRedoneFromCheckpointObserved,
+    RedoneStepsObserved,
     /// The server rejects a training request because too many steps are pending.
     #[sometimes("a request is refused")]
-    RejectedTrainingRequestObserved,
+    TrainRejectionObserved,
     /// A client gives up on a request without knowing whether it took effect.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
     ClientGiveUpObserved,

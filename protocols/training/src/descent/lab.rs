@@ -25,17 +25,13 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request(
         "train",
         "train c1 5",
         "The client requests this many more training steps and waits until they are saved.",
     ),
-    LabCommandSpec::client_request(
-        "read",
-        "read c1",
-        "The client asks how many training steps have been saved.",
-    ),
+    CommandSpec::request("read", "read c1", "The client asks how many training steps have been saved."),
 ];
 
 /// The fault classes that the lab tolerates and that chaos mode injects. One worker may corrupt its sums.
@@ -49,15 +45,15 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let model = if settings.staleness == 0 {
         Invariant::WeightsMatchSingleMachine
     } else {
-        Invariant::WeightsMatchDelayedGradientDescent
+        Invariant::WeightsMatchDelayedSgd
     };
     let invariants = [model, Invariant::SampleProcessedOncePerStep, Invariant::CheckpointSurvivesCrash]
         .map(Invariant::name);
     let always = invariants.into_iter().chain(["interval-counter"]);
     let mut claims: Vec<GuaranteeClaim> =
         always.map(|guarantee| GuaranteeClaim::always(guarantee, faults)).collect();
-    if settings.do_timeouts_allow_progress() {
-        claims.push(GuaranteeClaim::progress_after_healing(settings.recovery_time_bound(), false, faults));
+    if settings.timeouts_allow_progress() {
+        claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, faults));
     }
     claims
 }
@@ -68,20 +64,20 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
         GradientExchange::RingAllReduce => ClusterLayout::Circle,
         GradientExchange::ParameterServer => ClusterLayout::Columns(vec![
             client_ids(settings.clients),
-            vec![Settings::PARAMETER_SERVER_ID],
+            vec![Settings::SERVER_NODE],
             settings.worker_ids().collect(),
         ]),
     }
 }
 
 /// Every actor talks to the server. In a ring, each worker also talks to its neighbours.
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let workers = node_ids(2, settings.workers);
-    let mut cast = ActorRoster::default()
-        .with_actor_kind("parameter server", ActorIcon::Database, &[Settings::PARAMETER_SERVER_ID])
-        .with_actor_kind("worker", ActorIcon::Accelerator, &workers)
-        .with_connections(&[Settings::PARAMETER_SERVER_ID], &client_ids(settings.clients))
-        .with_connections(&[Settings::PARAMETER_SERVER_ID], &workers);
+    let mut cast = Roster::default()
+        .with_kind("parameter server", ActorIcon::Database, &[Settings::SERVER_NODE])
+        .with_kind("worker", ActorIcon::Accelerator, &workers)
+        .with_connections(&[Settings::SERVER_NODE], &client_ids(settings.clients))
+        .with_connections(&[Settings::SERVER_NODE], &workers);
     if settings.exchange == GradientExchange::RingAllReduce {
         for (worker, next) in workers.iter().zip(workers.iter().cycle().skip(1)) {
             cast = cast.with_connections(&[*worker], &[*next]);

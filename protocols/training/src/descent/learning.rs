@@ -46,7 +46,7 @@ crate::deprecated::aliases!(descent::learning);
 
 #[cfg(test)]
 mod tests {
-    use super::super::model::{FIXED_POINT_ONE, GROUND_TRUTH_WEIGHTS};
+    use super::super::model::{FIXED_POINT_SCALE, GROUND_TRUTH_WEIGHTS};
     use super::*;
     use sim::Parameters;
 
@@ -64,7 +64,10 @@ mod tests {
         (0..40).for_each(|_| model.train_single_machine_step(&settings));
         assert!(start > 300 && model.loss() < 8, "{start}, then {}", model.loss());
         for (weight, right) in model.weights().iter().zip(GROUND_TRUTH_WEIGHTS) {
-            assert!((weight - right * FIXED_POINT_ONE).abs() < 3 * FIXED_POINT_ONE, "{weight} for {right}");
+            assert!(
+                (weight - right * FIXED_POINT_SCALE).abs() < 3 * FIXED_POINT_SCALE,
+                "{weight} for {right}"
+            );
         }
     }
 

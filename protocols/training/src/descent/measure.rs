@@ -7,7 +7,7 @@ use sim::{Trace, count_facts};
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::of_successes(trace, end);
+    let answers = ResponseStats::from_successes(trace, end);
     let (saved, loss) = last_saved_step_and_loss(trace).unwrap_or((0.0, f64::NAN));
 
     /// Training steps saved per second.

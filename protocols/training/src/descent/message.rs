@@ -10,7 +10,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum ClientRequest {
     #[says("train {steps}")]
-    #[detail("train for {}", sim::kit::count_with_noun(*steps, "more step"))]
+    #[detail("train for {}", sim::kit::pluralize(*steps, "more step"))]
     Train { steps: u64 },
     #[says("get progress")]
     #[named("read")]
@@ -73,7 +73,7 @@ pub enum Message {
     #[says("start at step {}", model.step + 1)]
     #[detail(
         "generation {generation} starts at step {} with {}; the target is step {goal}",
-        model.step + 1, sim::kit::join_with_and(workers.iter())
+        model.step + 1, sim::kit::join_and(workers.iter())
     )]
     #[asks]
     Begin { generation: u32, workers: Arc<[ActorId]>, model: Arc<Model>, goal: u64 },
@@ -86,7 +86,7 @@ pub enum Message {
     #[says("step {}", step + 1)]
     #[detail(
         "a gradient chunk for step {}, hop {}, summed over {}",
-        step + 1, hop + 1, sim::kit::count_with_noun(sum.of.into(), "worker")
+        step + 1, hop + 1, sim::kit::pluralize(sum.of.into(), "worker")
     )]
     #[bytes(wire_size_bytes(sum))]
     Part { generation: u32, step: u64, hop: u16, sum: Arc<GradientSum> },
@@ -123,7 +123,7 @@ pub enum Message {
 
 /// Formats a number of steps, such as `1 step` or `5 steps`.
 pub(super) fn format_step_count(count: u64) -> String {
-    sim::kit::count_with_noun(count, "step")
+    sim::kit::pluralize(count, "step")
 }
 
 fn wire_size_bytes(sum: &GradientSum) -> u32 {

@@ -122,7 +122,7 @@ impl Protocol for DistributedTraining {
     fn start(store: &ServerDurableState, recovery: RecoveryInfo, context: &mut Context<'_>) -> Actor {
         if context.me().is_client() {
             Actor::Client(Box::new(Client::start(TrainingClient, context)))
-        } else if context.me() == Settings::PARAMETER_SERVER_ID {
+        } else if context.me() == Settings::SERVER_NODE {
             Actor::Server(Box::new(ParameterServer::start(store, context)))
         } else {
             Actor::Worker(Box::new(Worker::start(recovery, context)))
@@ -143,7 +143,7 @@ impl Protocol for DistributedTraining {
     }
 
     fn who(role: &str, _: &Cluster<'_, Self>) -> Option<ActorId> {
-        (role == "server").then_some(Settings::PARAMETER_SERVER_ID)
+        (role == "server").then_some(Settings::SERVER_NODE)
     }
 }
 

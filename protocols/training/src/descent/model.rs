@@ -1,6 +1,6 @@
 //! The model and its training: a linear regression that predicts the price of a flat from eight features, by gradient descent.
 //!
-//! All numbers are fixed-point with the scale [`FIXED_POINT_ONE`]. Sums therefore do not depend on the order of addition, and a model trained
+//! All numbers are fixed-point with the scale [`FIXED_POINT_SCALE`]. Sums therefore do not depend on the order of addition, and a model trained
 //! by several workers can be compared bit for bit with one trained on a single machine.
 
 use serde::Serialize;
@@ -14,7 +14,7 @@ pub const NAMES: [&str; WEIGHT_COUNT] =
 /// The true weights from which the samples are generated, in thousands.
 pub const GROUND_TRUTH_WEIGHTS: [i64; WEIGHT_COUNT] = [300, 45, 30, -25, 20, 12, -15, 6];
 /// The fixed-point representation of 1, which stands for a price of one thousand.
-pub const FIXED_POINT_ONE: i64 = 1 << 16;
+pub const FIXED_POINT_SCALE: i64 = 1 << 16;
 /// The magnitude to which weights are clamped, so that sums do not overflow when training diverges.
 pub(super) const MAX_WEIGHT_MAGNITUDE: i64 = 1 << 40;
 
@@ -35,7 +35,7 @@ pub(super) fn sample_features_and_label(number: u64) -> (Weights, i64) {
     let price: i64 = features.iter().zip(GROUND_TRUTH_WEIGHTS).map(|(feature, right)| feature * right).sum();
     // Noise of up to 8 thousand in either direction.
     let noise = number.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 60;
-    (features, (price * 2 + i64::try_from(noise).unwrap_or_default() * 2 - 15) * FIXED_POINT_ONE / 2)
+    (features, (price * 2 + i64::try_from(noise).unwrap_or_default() * 2 - 15) * FIXED_POINT_SCALE / 2)
 }
 
 /// The predicted price minus the actual price for one sample.
@@ -57,7 +57,7 @@ pub fn gradient(weights: &Weights, samples: impl Iterator<Item = u64>) -> Weight
 pub(super) fn loss(weights: &Weights) -> u64 {
     const SAMPLES_PER_LOSS_EVALUATION: u64 = 64;
     let squares = (0..SAMPLES_PER_LOSS_EVALUATION).map(sample_features_and_label).map(|(features, price)| {
-        let error = prediction_error(weights, &features, price) as f64 / FIXED_POINT_ONE as f64;
+        let error = prediction_error(weights, &features, price) as f64 / FIXED_POINT_SCALE as f64;
         error * error
     });
     (squares.sum::<f64>() / SAMPLES_PER_LOSS_EVALUATION as f64).sqrt().round() as u64

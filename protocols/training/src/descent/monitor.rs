@@ -21,15 +21,15 @@ pub struct Monitor {
     /// The single-machine reference, advanced as far as the latest checkpoint.
     single_machine_reference: ReferenceTrainer,
     /// A second reference that applies delayed gradients, if the run has stale gradients.
-    delayed_gradient_reference: Option<ReferenceTrainer>,
+    stale_reference_trainer: Option<ReferenceTrainer>,
     /// The steps in the server's newest checkpoint.
     newest_checkpoint_step: u64,
     /// The samples that each worker used, as a bit mask, by generation and step.
-    sample_masks_by_generation_step: SortedMap<(u32, u64), SortedMap<ActorId, u64>>,
+    sample_masks_by_step: SortedMap<(u32, u64), SortedMap<ActorId, u64>>,
     /// The highest step that any client has been told is saved.
-    max_step_acknowledged_to_clients: u64,
+    max_acknowledged_step: u64,
     /// The highest step that any worker has finished in this generation.
-    max_step_finished_by_workers: u64,
+    max_finished_step: u64,
 }
 
 impl sim::Monitor<DistributedTraining> for Monitor {
@@ -37,12 +37,12 @@ impl sim::Monitor<DistributedTraining> for Monitor {
         Self {
             settings: settings.clone(),
             single_machine_reference: ReferenceTrainer::new(0),
-            delayed_gradient_reference: (settings.staleness > 0)
+            stale_reference_trainer: (settings.staleness > 0)
                 .then(|| ReferenceTrainer::new(settings.staleness)),
             newest_checkpoint_step: 0,
-            sample_masks_by_generation_step: SortedMap::new(),
-            max_step_acknowledged_to_clients: 0,
-            max_step_finished_by_workers: 0,
+            sample_masks_by_step: SortedMap::new(),
+            max_acknowledged_step: 0,
+            max_finished_step: 0,
         }
     }
 
@@ -58,29 +58,24 @@ impl sim::Monitor<DistributedTraining> for Monitor {
         match fact {
             Fact::Opens { step } => {
                 self.newest_checkpoint_step = *step;
-                self.check_acknowledged_steps_checkpointed(report);
+                self.check_acked_steps_saved(report);
             }
             Fact::Begins { step, .. } => {
-                report.report_goal_reached_if(
-                    self.max_step_finished_by_workers > *step,
-                    Invariant::StepsRedoneFromCheckpointObserved,
-                );
-                self.max_step_finished_by_workers = *step;
+                report.goal_reached_if(self.max_finished_step > *step, Invariant::RedoneStepsObserved);
+                self.max_finished_step = *step;
             }
-            Fact::Learns { step, .. } => {
-                self.max_step_finished_by_workers = self.max_step_finished_by_workers.max(*step)
-            }
+            Fact::Learns { step, .. } => self.max_finished_step = self.max_finished_step.max(*step),
             Fact::Computes { step, generation, share: sample_mask, .. } => {
                 self.check_samples_disjoint(actor, (*generation, *step), *sample_mask, report);
             }
-            Fact::Saves { model } => self.check_checkpoint_against_references(model, report),
+            Fact::Saves { model } => self.check_checkpoint(model, report),
             Fact::Answered { step, answer, .. } => {
-                self.max_step_acknowledged_to_clients = self.max_step_acknowledged_to_clients.max(*step);
+                self.max_acknowledged_step = self.max_acknowledged_step.max(*step);
                 // The reply may have been in flight while the server restarted.
-                self.check_acknowledged_steps_checkpointed(report);
-                report.report_goal_reached_if(
+                self.check_acked_steps_saved(report);
+                report.goal_reached_if(
                     **answer == ServerResponse::TooManyPendingSteps.stable_trace_text(),
-                    Invariant::RejectedTrainingRequestObserved,
+                    Invariant::TrainRejectionObserved,
                 );
             }
             _ => {}
@@ -96,21 +91,21 @@ impl Monitor {
         sample_mask: u64,
         report: &mut MonitorReport,
     ) {
-        report.report_goal_reached_if(sample_mask == 0, Invariant::WorkerWithoutSamplesObserved);
-        let shares = self.sample_masks_by_generation_step.entry(step).or_default();
+        report.goal_reached_if(sample_mask == 0, Invariant::EmptyBatchShareObserved);
+        let shares = self.sample_masks_by_step.entry(step).or_default();
         // A restarted worker may compute the same share again.
         shares.insert(worker, sample_mask);
         let twice = shares.iter().find(|(other, theirs)| **other != worker && **theirs & sample_mask != 0);
         if let Some((other, _)) = twice {
             let sentence = format!("{worker} and {other} processed the same samples in step {}", step.1 + 1);
-            report.report_violation(Invariant::SampleProcessedOncePerStep, sentence);
+            report.violation(Invariant::SampleProcessedOncePerStep, sentence);
         }
-        keep_highest_keys(&mut self.sample_masks_by_generation_step, MAX_TRACKED_TRAINING_STEPS);
+        keep_highest_keys(&mut self.sample_masks_by_step, MAX_TRACKED_TRAINING_STEPS);
     }
 
-    fn check_acknowledged_steps_checkpointed(&self, report: &mut MonitorReport) {
-        let (told, saved) = (self.max_step_acknowledged_to_clients, self.newest_checkpoint_step);
-        report.report_violation_if(saved < told, Invariant::CheckpointSurvivesCrash, || {
+    fn check_acked_steps_saved(&self, report: &mut MonitorReport) {
+        let (told, saved) = (self.max_acknowledged_step, self.newest_checkpoint_step);
+        report.violation_if(saved < told, Invariant::CheckpointSurvivesCrash, || {
             format!(
                 "a client was told that step {told} was saved, but the server's checkpoint has only {}",
                 format_step_count(saved)
@@ -118,31 +113,24 @@ impl Monitor {
         });
     }
 
-    fn check_checkpoint_against_references(&mut self, model: &Model, report: &mut MonitorReport) {
+    fn check_checkpoint(&mut self, model: &Model, report: &mut MonitorReport) {
         self.newest_checkpoint_step = model.step;
-        if let Some(sentence) = describe_mismatch_with_reference(
-            model,
-            &mut self.single_machine_reference,
-            "a single machine",
-            &self.settings,
-        ) {
-            report.report_violation(Invariant::WeightsMatchSingleMachine, sentence);
-        }
-        if let Some(delayed) = &mut self.delayed_gradient_reference
-            && let Some(sentence) = describe_mismatch_with_reference(
-                model,
-                delayed,
-                "a single machine with delayed gradients",
-                &self.settings,
-            )
+        if let Some(sentence) =
+            describe_divergence(model, &mut self.single_machine_reference, "a single machine", &self.settings)
         {
-            report.report_violation(Invariant::WeightsMatchDelayedGradientDescent, sentence);
+            report.violation(Invariant::WeightsMatchSingleMachine, sentence);
+        }
+        if let Some(delayed) = &mut self.stale_reference_trainer
+            && let Some(sentence) =
+                describe_divergence(model, delayed, "a single machine with delayed gradients", &self.settings)
+        {
+            report.violation(Invariant::WeightsMatchDelayedSgd, sentence);
         }
     }
 }
 
 /// Describes how a model differs from the reference after the same number of steps, if it does.
-fn describe_mismatch_with_reference(
+fn describe_divergence(
     model: &Model,
     reference: &mut ReferenceTrainer,
     name: &str,

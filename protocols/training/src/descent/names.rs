@@ -3,23 +3,20 @@
 use sim::names::Name;
 
 pub(super) const NAMES: &[Name] = &[
-    Name::setting("workers", "Workers").with_real_system_setting("PyTorch: world_size"),
+    Name::setting("workers", "Workers").with_equivalent("PyTorch: world_size"),
     Name::setting("exchange", "Gradient exchange"),
-    Name::setting_choice("exchange=ring", "Ring all-reduce"),
-    Name::setting_choice("exchange=server", "Parameter server"),
+    Name::choice("exchange=ring", "Ring all-reduce"),
+    Name::choice("exchange=server", "Parameter server"),
     Name::setting("gradient_size", "Gradient size"),
     Name::setting("bandwidth", "Bandwidth per node"),
-    Name::setting("staleness", "Gradient staleness")
-        .with_real_system_setting("SSP paper: staleness threshold s"),
-    Name::setting("rate", "Learning rate")
-        .with_alias("learning_rate")
-        .with_real_system_setting("PyTorch: lr"),
-    Name::setting("batch", "Batch size").with_real_system_setting("Megatron-LM: --global-batch-size"),
+    Name::setting("staleness", "Gradient staleness").with_equivalent("SSP paper: staleness threshold s"),
+    Name::setting("rate", "Learning rate").with_alias("learning_rate").with_equivalent("PyTorch: lr"),
+    Name::setting("batch", "Batch size").with_equivalent("Megatron-LM: --global-batch-size"),
     Name::setting("samples", "Training set size"),
     Name::setting("sample", "Compute time per sample").with_alias("sample_time"),
     Name::setting("checkpoint", "Steps between checkpoints")
         .with_alias("checkpoint_every")
-        .with_real_system_setting("Hugging Face Trainer: save_steps"),
+        .with_equivalent("Hugging Face Trainer: save_steps"),
     Name::setting("save", "Checkpoint write time").with_alias("save_time"),
     Name::setting("beat", "Heartbeat interval").with_alias("heartbeat"),
     Name::setting("patience", "Worker timeout").with_alias("worker_timeout"),
@@ -45,14 +42,13 @@ pub(super) const NAMES: &[Name] = &[
         "Stale gradients gave the wrong model",
     )
     .with_alias("delayed-gradient-equivalence"),
-    Name::coverage_goal("all wait for one", "A worker waits for a straggler").with_alias("straggler"),
-    Name::coverage_goal("a worker is given up", "A failed worker is removed").with_alias("worker-removed"),
-    Name::coverage_goal("a wrong sum is found", "A corrupt gradient is detected")
-        .with_alias("corruption-detected"),
-    Name::coverage_goal("a worker has no samples", "A worker gets no samples for a step"),
-    Name::coverage_goal("steps are done again", "Steps are repeated after a failure"),
-    Name::coverage_goal("a request is refused", "A request is rejected"),
-    Name::coverage_goal("a client gives up", "A client gives up"),
+    Name::goal("all wait for one", "A worker waits for a straggler").with_alias("straggler"),
+    Name::goal("a worker is given up", "A failed worker is removed").with_alias("worker-removed"),
+    Name::goal("a wrong sum is found", "A corrupt gradient is detected").with_alias("corruption-detected"),
+    Name::goal("a worker has no samples", "A worker gets no samples for a step"),
+    Name::goal("steps are done again", "Steps are repeated after a failure"),
+    Name::goal("a request is refused", "A request is rejected"),
+    Name::goal("a client gives up", "A client gives up"),
     Name::measure("steps", "Steps per second"),
     Name::measure("off", "Final loss").with_alias("loss"),
     Name::measure("lost", "Steps lost").with_alias("steps_lost"),
@@ -109,19 +105,19 @@ pub(super) const NAMES: &[Name] = &[
     Name::timer("sent", "gradient-send"),
     Name::timer("received", "gradient-receive"),
     Name::byzantine_behaviour("miscount", "silent data corruption").with_alias("corrupt"),
-    Name::lab_command("train", "Train", "{who} requests a {1}-step training run"),
-    Name::lab_command("read", "Get progress", "{who} asks how many steps are saved"),
+    Name::command("train", "Train", "{who} requests a {1}-step training run"),
+    Name::command("read", "Get progress", "{who} asks how many steps are saved"),
     // Hashed requests and responses.
-    Name::reworded_text("train 1", "train for 1 step"),
-    Name::reworded_text("train {}", "train for {} steps"),
-    Name::reworded_text("how far?", "get progress"),
-    Name::reworded_text("after {} it is off by {}", "{} saved, loss {}"),
-    Name::reworded_text("no, too many steps are still to be done", "rejected, too many steps are pending"),
+    Name::reworded("train 1", "train for 1 step"),
+    Name::reworded("train {}", "train for {} steps"),
+    Name::reworded("how far?", "get progress"),
+    Name::reworded("after {} it is off by {}", "{} saved, loss {}"),
+    Name::reworded("no, too many steps are still to be done", "rejected, too many steps are pending"),
     // Columns that goals can match.
-    Name::reworded_text("off by", "loss"),
-    Name::reworded_text("learned", "steps done"),
-    Name::reworded_text("part {}", "chunk {}"),
+    Name::reworded("off by", "loss"),
+    Name::reworded("learned", "steps done"),
+    Name::reworded("part {}", "chunk {}"),
     // Legends of figures and charts, which are IDs.
-    Name::reworded_text("the largest that learns", "largest stable learning rate"),
-    Name::reworded_text("refused or given up", "rejected or abandoned"),
+    Name::reworded("the largest that learns", "largest stable learning rate"),
+    Name::reworded("refused or given up", "rejected or abandoned"),
 ];

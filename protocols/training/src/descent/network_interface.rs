@@ -11,7 +11,7 @@ use std::collections::VecDeque;
 
 /// A gradient, or a part of one, in a queue.
 #[derive(Clone, Debug, Serialize)]
-struct QueuedGradientTransfer {
+struct GradientTransfer {
     peer: ActorId,
     message: Message,
     transmission_time: Span,
@@ -20,8 +20,8 @@ struct QueuedGradientTransfer {
 /// In each queue, the first transfer is in progress.
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct NetworkInterface {
-    outgoing_transfers: VecDeque<QueuedGradientTransfer>,
-    incoming_transfers: VecDeque<QueuedGradientTransfer>,
+    outgoing_transfers: VecDeque<GradientTransfer>,
+    incoming_transfers: VecDeque<GradientTransfer>,
     /// The generation that the node trains in, and the number of its workers.
     membership_generation: u32,
     worker_count: u64,
@@ -39,12 +39,9 @@ fn generation_step_and_hop(message: &Message) -> Option<(u32, u64, u16)> {
 }
 
 /// Appends a transfer unless the queue already holds it. Returns true if the queue was idle.
-fn enqueue_transfer_unless_duplicate(
-    queue: &mut VecDeque<QueuedGradientTransfer>,
-    transfer: QueuedGradientTransfer,
-) -> bool {
+fn enqueue_deduplicated(queue: &mut VecDeque<GradientTransfer>, transfer: GradientTransfer) -> bool {
     let was_idle = queue.is_empty();
-    let key = |transfer: &QueuedGradientTransfer| (transfer.peer, generation_step_and_hop(&transfer.message));
+    let key = |transfer: &GradientTransfer| (transfer.peer, generation_step_and_hop(&transfer.message));
     if queue.iter().all(|queued| key(queued) != key(&transfer)) {
         queue.push_back(transfer);
     }
@@ -53,7 +50,7 @@ fn enqueue_transfer_unless_duplicate(
 
 impl NetworkInterface {
     /// Begins a generation, and abandons the transfers of the previous one.
-    pub(super) fn reset_for_new_generation(
+    pub(super) fn reset_for_generation(
         &mut self,
         membership_generation: u32,
         worker_count: u64,
@@ -77,15 +74,15 @@ impl NetworkInterface {
         let Some(transmission_time) = self.transmission_time(&message, context) else {
             return context.send(to, message);
         };
-        if enqueue_transfer_unless_duplicate(
+        if enqueue_deduplicated(
             &mut self.outgoing_transfers,
-            QueuedGradientTransfer { peer: to, message, transmission_time },
+            GradientTransfer { peer: to, message, transmission_time },
         ) {
-            self.start_next_outgoing_transfer(context);
+            self.start_next_send(context);
         }
     }
 
-    fn start_next_outgoing_transfer(&self, context: &mut Context<'_>) {
+    fn start_next_send(&self, context: &mut Context<'_>) {
         if let Some(transfer) = self.outgoing_transfers.front() {
             context.send(transfer.peer, transfer.message.clone());
             context.set_timer(Timer::GradientSendFinished, transfer.transmission_time);
@@ -93,19 +90,15 @@ impl NetworkInterface {
     }
 
     /// Sees each event before the node does, and returns the event that the node should handle, if any.
-    pub(super) fn queue_or_forward_event(
-        &mut self,
-        event: Event,
-        context: &mut Context<'_>,
-    ) -> Option<Event> {
+    pub(super) fn intercept_event(&mut self, event: Event, context: &mut Context<'_>) -> Option<Event> {
         match event {
             Event::Message { from, message } => {
                 let Some(transmission_time) = self.transmission_time(&message, context) else {
                     return Some(Event::Message { from, message });
                 };
-                if enqueue_transfer_unless_duplicate(
+                if enqueue_deduplicated(
                     &mut self.incoming_transfers,
-                    QueuedGradientTransfer { peer: from, message, transmission_time },
+                    GradientTransfer { peer: from, message, transmission_time },
                 ) {
                     context.set_timer(Timer::GradientReceiveFinished, transmission_time);
                 }
@@ -113,11 +106,11 @@ impl NetworkInterface {
             }
             Event::Timer(Timer::GradientSendFinished) => {
                 self.outgoing_transfers.pop_front();
-                self.start_next_outgoing_transfer(context);
+                self.start_next_send(context);
                 None
             }
             Event::Timer(Timer::GradientReceiveFinished) => {
-                let QueuedGradientTransfer { peer, message, .. } = self.incoming_transfers.pop_front()?;
+                let GradientTransfer { peer, message, .. } = self.incoming_transfers.pop_front()?;
                 if let Some(next) = self.incoming_transfers.front() {
                     context.set_timer(Timer::GradientReceiveFinished, next.transmission_time);
                 }

@@ -10,7 +10,7 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let notes = [
         (batch > settings.samples).then(|| {
             format!("batch is larger than samples, \
-                 so each step uses only {} and its update is scaled down.", sim::kit::count_with_noun(settings.samples, "sample"))
+                 so each step uses only {} and its update is scaled down.", sim::kit::pluralize(settings.samples, "sample"))
         }),
         (batch < u64::from(settings.workers))
             .then(|| "The batch size is smaller than the number of workers, so some workers get no samples.".to_owned()),

@@ -16,18 +16,18 @@ pub(super) struct ReferenceTrainer {
     next_sample_number: u64,
     weights: Weights,
     /// The weights for the next `staleness_steps` gradients, oldest first.
-    weights_for_upcoming_gradients: VecDeque<Weights>,
+    stale_weights: VecDeque<Weights>,
 }
 
 impl ReferenceTrainer {
     pub(super) fn new(staleness: u64) -> Self {
-        let weights_for_upcoming_gradients = (0..staleness).map(|_| [0; WEIGHT_COUNT]).collect();
+        let stale_weights = (0..staleness).map(|_| [0; WEIGHT_COUNT]).collect();
         Self {
             staleness_steps: staleness,
             steps_taken: 0,
             next_sample_number: 0,
             weights: [0; WEIGHT_COUNT],
-            weights_for_upcoming_gradients,
+            stale_weights,
         }
     }
 
@@ -43,8 +43,8 @@ impl ReferenceTrainer {
     }
 
     fn train_step(&mut self, settings: &Settings) {
-        self.weights_for_upcoming_gradients.push_back(self.weights);
-        let basis = self.weights_for_upcoming_gradients.pop_front().unwrap_or(self.weights);
+        self.stale_weights.push_back(self.weights);
+        let basis = self.stale_weights.pop_front().unwrap_or(self.weights);
         let end = settings.samples.min(self.next_sample_number + u64::from(settings.batch));
         let mut gradient = [0; WEIGHT_COUNT];
         for (features, price) in (self.next_sample_number..end).map(sample_features_and_label) {

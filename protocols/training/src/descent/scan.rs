@@ -8,8 +8,7 @@ use sim::protocol::Cluster;
 
 /// Returns the violation if the current checkpoint differs from a single machine's model.
 pub(super) fn find_violations(cluster: &Cluster<'_, DistributedTraining>) -> Option<(Invariant, String)> {
-    let saved =
-        cluster.running_actors(Actor::server).find_map(|(_, server)| server.stored_state().saved.clone())?;
+    let saved = cluster.running(Actor::server).find_map(|(_, server)| server.stored_state().saved.clone())?;
     let synchronous = Settings { staleness: 0, ..cluster.settings.clone() };
     let mut alone = Model::default();
     (0..saved.step).for_each(|_| alone.train_single_machine_step(&synchronous));

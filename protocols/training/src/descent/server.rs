@@ -39,13 +39,13 @@ pub struct ParameterServer {
     started_at: Time,
     last_heartbeat_by_worker: SortedMap<ActorId, LastHeartbeat>,
     /// The workers in the current generation, with their incarnation numbers.
-    incarnation_by_active_worker: SortedMap<ActorId, u32>,
+    active_incarnations: SortedMap<ActorId, u32>,
     /// The model that this generation starts from. All workers must get this one, even if a newer checkpoint is saved first.
     generation_start_model: Arc<Model>,
     /// The workers that are quarantined for corrupt gradients, and when each quarantine ends.
     quarantine_end_by_worker: SortedMap<ActorId, Time>,
     /// The checkpoint being written, and the number of its pieces written so far.
-    writing_checkpoint_and_part_count: Option<(Arc<Model>, u8)>,
+    checkpoint_in_progress: Option<(Arc<Model>, u8)>,
     /// The checkpoint to write next.
     queued_checkpoint: Option<Arc<Model>>,
     /// The clients that are waiting for their steps to be saved.
@@ -66,12 +66,12 @@ impl ParameterServer {
     }
 
     pub fn active_workers(&self) -> impl ExactSizeIterator<Item = ActorId> {
-        self.incarnation_by_active_worker.keys().copied()
+        self.active_incarnations.keys().copied()
     }
 
     /// The step of the checkpoint that is being written, if any.
-    pub fn step_of_unfinished_checkpoint(&self) -> Option<u64> {
-        self.writing_checkpoint_and_part_count.as_ref().map(|(model, _)| model.step)
+    pub fn pending_checkpoint_step(&self) -> Option<u64> {
+        self.checkpoint_in_progress.as_ref().map(|(model, _)| model.step)
     }
 
     fn persist(&mut self, write: ServerDiskRecord, context: &mut Context<'_>) {
@@ -80,7 +80,7 @@ impl ParameterServer {
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
-        let Some(event) = self.network_interface.queue_or_forward_event(event, context) else { return };
+        let Some(event) = self.network_interface.intercept_event(event, context) else { return };
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
@@ -111,13 +111,13 @@ impl ParameterServer {
             Message::Here { life: incarnation, generation, goal, .. } => {
                 self.last_heartbeat_by_worker
                     .insert(from, LastHeartbeat { received_at: context.monotonic_time(), incarnation });
-                if self.incarnation_by_active_worker.get(&from) != Some(&incarnation) {
+                if self.active_incarnations.get(&from) != Some(&incarnation) {
                     self.update_active_workers(false, context);
                 } else if generation < current {
                     self.send_generation_start(from, context);
                 } else if goal < self.stored_state.goal {
                     let goal = Message::Goal { generation: current, goal: self.stored_state.goal };
-                    self.unsynced_writes.send_when_durable(from, goal, context);
+                    self.unsynced_writes.send_after_sync(from, goal, context);
                 }
             }
             Message::Push { generation, step, sum } if generation == current => {
@@ -140,7 +140,7 @@ impl ParameterServer {
             step: self.stored_state.checkpoint_step(),
             off: self.stored_state.checkpoint_loss(),
         };
-        self.unsynced_writes.send_when_durable(
+        self.unsynced_writes.send_after_sync(
             client,
             Message::Reply { number: request_number, answer },
             context,
@@ -169,8 +169,8 @@ impl ParameterServer {
             if let Some(goal) = until {
                 context.report_fact(Fact::Goal { steps, goal });
                 let generation = self.stored_state.generation;
-                for worker in self.incarnation_by_active_worker.keys() {
-                    self.unsynced_writes.send_when_durable(
+                for worker in self.active_incarnations.keys() {
+                    self.unsynced_writes.send_after_sync(
                         *worker,
                         Message::Goal { generation, goal },
                         context,
@@ -187,7 +187,7 @@ impl ParameterServer {
                 }
             }
             Some((newest, None)) if *newest == request_number => {
-                self.unsynced_writes.send_when_durable(
+                self.unsynced_writes.send_after_sync(
                     client,
                     Message::Reply { number: request_number, answer: ServerResponse::TooManyPendingSteps },
                     context,
@@ -214,10 +214,7 @@ impl ParameterServer {
         if alive.is_empty() {
             return;
         }
-        let lost = self
-            .incarnation_by_active_worker
-            .iter()
-            .filter(|(worker, life)| alive.get(*worker) != Some(*life));
+        let lost = self.active_incarnations.iter().filter(|(worker, life)| alive.get(*worker) != Some(*life));
         let lost: Vec<ActorId> = lost.map(|(worker, _)| *worker).collect();
         for node in lost.iter().filter(|node| !self.quarantine_end_by_worker.contains_key(*node)) {
             context.report_fact(Fact::Misses { node: *node });
@@ -225,12 +222,11 @@ impl ParameterServer {
                 format!("removes {node}, which has restarted or has sent no heartbeat for {patience}")
             });
         }
-        let begins = if self.incarnation_by_active_worker.is_empty() {
+        let begins = if self.active_incarnations.is_empty() {
             alive.len() == usize::from(context.settings().workers) || now.since(self.started_at) >= patience
         } else {
             let is_idle = self.stored_state.checkpoint_step() >= self.stored_state.goal;
-            !lost.is_empty()
-                || alive.len() > self.incarnation_by_active_worker.len() && (is_idle || just_checkpointed)
+            !lost.is_empty() || alive.len() > self.active_incarnations.len() && (is_idle || just_checkpointed)
         };
         if begins {
             self.start_membership_generation(alive, context);
@@ -238,17 +234,16 @@ impl ParameterServer {
     }
 
     fn start_membership_generation(&mut self, members: SortedMap<ActorId, u32>, context: &mut Context<'_>) {
-        self.incarnation_by_active_worker = members;
+        self.active_incarnations = members;
         self.generation_start_model = self.stored_state.saved.clone().unwrap_or_default();
         self.partial_sums_by_step.clear();
         let generation = self.stored_state.generation + 1;
         self.persist(ServerDiskRecord::Generation(generation), context);
-        let (workers, step) =
-            (self.incarnation_by_active_worker.len() as u64, self.stored_state.checkpoint_step());
-        self.network_interface.reset_for_new_generation(generation, workers, context);
+        let (workers, step) = (self.active_incarnations.len() as u64, self.stored_state.checkpoint_step());
+        self.network_interface.reset_for_generation(generation, workers, context);
         context.report_fact(Fact::Begins { workers, step, generation });
         context.rule("members", || {
-            let workers = sim::kit::join_with_and(self.active_workers());
+            let workers = sim::kit::join_and(self.active_workers());
             format!("starts generation {generation} with {workers}, from the checkpoint at step {step}")
         });
         self.active_workers().for_each(|worker| self.send_generation_start(worker, context));
@@ -261,14 +256,12 @@ impl ParameterServer {
             model: Arc::clone(&self.generation_start_model),
             goal: self.stored_state.goal,
         };
-        self.unsynced_writes.send_when_durable(worker, start_generation, context);
+        self.unsynced_writes.send_after_sync(worker, start_generation, context);
     }
 
     /// Quarantines a worker whose gradient was corrupt. A sole worker is kept, because it exchanges no gradients.
     fn quarantine_worker(&mut self, node: ActorId, context: &mut Context<'_>) {
-        if self.incarnation_by_active_worker.len() > 1
-            && self.incarnation_by_active_worker.contains_key(&node)
-        {
+        if self.active_incarnations.len() > 1 && self.active_incarnations.contains_key(&node) {
             context.report_fact(Fact::ShutsOut { node });
             context.rule("members", || {
                 format!("excludes {node} for {QUARANTINE_DURATION}, because its gradient failed the checksum")
@@ -282,15 +275,15 @@ impl ParameterServer {
 
     fn on_checkpoint_request(&mut self, from: ActorId, model: Arc<Model>, context: &mut Context<'_>) {
         if model.step <= self.stored_state.checkpoint_step() {
-            return self.unsynced_writes.send_when_durable(
+            return self.unsynced_writes.send_after_sync(
                 from,
                 Message::Saved { step: self.stored_state.checkpoint_step() },
                 context,
             );
         }
-        if self.writing_checkpoint_and_part_count.is_none() {
+        if self.checkpoint_in_progress.is_none() {
             self.begin_checkpoint(model, context);
-        } else if self.step_of_unfinished_checkpoint().is_some_and(|step| step < model.step) {
+        } else if self.pending_checkpoint_step().is_some_and(|step| step < model.step) {
             self.queued_checkpoint = Some(model);
         }
     }
@@ -302,25 +295,25 @@ impl ParameterServer {
             let place = if over { "over the previous checkpoint" } else { "to a new file" };
             format!("starts writing the checkpoint for step {} {place}", model.step)
         });
-        self.writing_checkpoint_and_part_count = Some((model, 0));
+        self.checkpoint_in_progress = Some((model, 0));
         self.write_next_checkpoint_part(context);
     }
 
     /// Writes the next piece of the checkpoint. After the last piece, notifies the workers and clients once it is durable.
     fn write_next_checkpoint_part(&mut self, context: &mut Context<'_>) {
-        let Some((model, piece)) = self.writing_checkpoint_and_part_count.take() else { return };
+        let Some((model, piece)) = self.checkpoint_in_progress.take() else { return };
         let over = context.settings().potholes.overwrite_checkpoint;
         self.persist(ServerDiskRecord::Piece { model: Arc::clone(&model), piece, over }, context);
         if piece + 1 < PARTS_PER_CHECKPOINT {
-            self.writing_checkpoint_and_part_count = Some((model, piece + 1));
+            self.checkpoint_in_progress = Some((model, piece + 1));
             let pause = Span(context.settings().save.0 / u64::from(PARTS_PER_CHECKPOINT - 1));
             return context.set_timer(Timer::WriteNextCheckpointPart, pause.max(Span::micros(1)));
         }
         let step = model.step;
         context.report_fact(Fact::Saves { model });
         context.rule("checkpoint", || format!("has written all {PARTS_PER_CHECKPOINT} pieces of the checkpoint for step {step}, and reports it once they are durable"));
-        for worker in self.incarnation_by_active_worker.keys() {
-            self.unsynced_writes.send_when_durable(*worker, Message::Saved { step }, context);
+        for worker in self.active_incarnations.keys() {
+            self.unsynced_writes.send_after_sync(*worker, Message::Saved { step }, context);
         }
         for client in std::mem::take(&mut self.clients_awaiting_response) {
             match self.stored_state.asked.get(&client) {
@@ -348,10 +341,10 @@ impl ParameterServer {
         if should_discard_gradient(sum, from, step, context) {
             return self.quarantine_worker(from, context);
         }
-        if !self.incarnation_by_active_worker.contains_key(&from) {
+        if !self.active_incarnations.contains_key(&from) {
             return;
         }
-        let members = self.incarnation_by_active_worker.len();
+        let members = self.active_incarnations.len();
         let new = || PartialGradientSum { contributors: SortedSet::new(), sum: Arc::clone(sum) };
         let adding = self.partial_sums_by_step.entry(step).or_insert_with(new);
         let is_first = adding.contributors.is_empty();
@@ -376,7 +369,7 @@ impl ParameterServer {
         if !is_new {
             return self.network_interface.send(from, total, context);
         }
-        for worker in self.incarnation_by_active_worker.keys() {
+        for worker in self.active_incarnations.keys() {
             self.network_interface.send(*worker, total.clone(), context);
         }
         // No worker can lag by more than the staleness bound, so older sums are no longer needed.

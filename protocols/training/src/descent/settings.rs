@@ -100,7 +100,7 @@ pub struct Potholes {
     #[breaks(
         "Unweighted average of averages",
         Invariant::WeightsMatchSingleMachine,
-        Invariant::WeightsMatchDelayedGradientDescent
+        Invariant::WeightsMatchDelayedSgd
     )]
     pub mean_of_means: bool,
     /// All workers sample the data with the same seed, so they process the same samples.
@@ -108,7 +108,7 @@ pub struct Potholes {
         "Same seed on every worker",
         Invariant::SampleProcessedOncePerStep,
         Invariant::WeightsMatchSingleMachine,
-        Invariant::WeightsMatchDelayedGradientDescent
+        Invariant::WeightsMatchDelayedSgd
     )]
     pub same_seed: bool,
     /// Each checkpoint overwrites the previous one, so a crash during the write leaves no valid checkpoint.
@@ -118,7 +118,7 @@ pub struct Potholes {
     #[breaks(
         "Gradient checksums not verified",
         Invariant::WeightsMatchSingleMachine,
-        Invariant::WeightsMatchDelayedGradientDescent
+        Invariant::WeightsMatchDelayedSgd
     )]
     pub no_checksum: bool,
 }
@@ -130,7 +130,7 @@ pub const QUARANTINE_DURATION: Span = Span::secs(1);
 
 impl Settings {
     /// The parameter server's node.
-    pub const PARAMETER_SERVER_ID: ActorId = ActorId::node(1);
+    pub const SERVER_NODE: ActorId = ActorId::node(1);
 
     pub fn worker_ids(&self) -> impl Iterator<Item = ActorId> + Clone + use<> {
         (2..2 + self.workers).map(ActorId::node)
@@ -189,7 +189,7 @@ impl Settings {
     }
 
     /// Returns true if clients wait long enough for a response, and a worker that is merely busy cannot time out.
-    pub fn do_timeouts_allow_progress(&self) -> bool {
+    pub fn timeouts_allow_progress(&self) -> bool {
         let max_silence = self.beat * 2 + self.latency_max * 2 + self.max_step_time() * (self.staleness + 1);
         self.give_up >= self.recovery_time_bound()
             && self.patience >= max_silence

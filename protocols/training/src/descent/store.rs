@@ -26,7 +26,7 @@ pub struct ServerDurableState {
     /// The latest complete checkpoint.
     pub saved: Option<Arc<Model>>,
     /// The step of the incomplete checkpoint, and the number of its pieces stored.
-    partial_checkpoint_step_and_parts: Option<(u64, u8)>,
+    partial_checkpoint: Option<(u64, u8)>,
     /// The ID and target step of each client's latest request.
     pub asked: SortedMap<ActorId, (u64, Option<u64>)>,
     /// The highest target step that any client has requested.
@@ -56,14 +56,14 @@ impl ServerDurableState {
                     self.saved = None;
                 }
                 let before = self
-                    .partial_checkpoint_step_and_parts
+                    .partial_checkpoint
                     .filter(|(step, _)| *step == model.step)
                     .map_or(0, |(_, pieces)| pieces);
-                self.partial_checkpoint_step_and_parts =
+                self.partial_checkpoint =
                     (*piece == 0 || before == *piece).then_some((model.step, piece + 1));
-                if self.partial_checkpoint_step_and_parts == Some((model.step, PARTS_PER_CHECKPOINT)) {
+                if self.partial_checkpoint == Some((model.step, PARTS_PER_CHECKPOINT)) {
                     self.saved = Some(Arc::clone(model));
-                    self.partial_checkpoint_step_and_parts = None;
+                    self.partial_checkpoint = None;
                 }
             }
         }

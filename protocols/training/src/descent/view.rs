@@ -1,7 +1,7 @@
 //! The lab-specific inspector fields, and strips that show the model's weights and the progress of the current gradient sum.
 
 use super::message::format_step_count;
-use super::model::{FIXED_POINT_ONE, GROUND_TRUTH_WEIGHTS, Model, NAMES};
+use super::model::{FIXED_POINT_SCALE, GROUND_TRUTH_WEIGHTS, Model, NAMES};
 use super::server::ParameterServer;
 use super::settings::Settings;
 use super::store::ServerDurableState;
@@ -34,7 +34,7 @@ fn describe_server(server: &ParameterServer, view: &mut ActorView) {
     view.add_field("saved", "steps saved", store.checkpoint_step(), "saves");
     view.add_field("off", "loss", store.checkpoint_loss(), "saves");
     view.add_field("goal", "target step", store.goal, "goal");
-    if let Some(step) = server.step_of_unfinished_checkpoint() {
+    if let Some(step) = server.pending_checkpoint_step() {
         view.subline = format!("Writing the checkpoint for step {step}");
         view.add_field("writes", "checkpoint in progress", step, "");
     }
@@ -45,11 +45,8 @@ fn describe_server(server: &ParameterServer, view: &mut ActorView) {
 
 fn describe_worker(me: ActorId, worker: &Worker, view: &mut ActorView) {
     let step = worker.model.step;
-    view.role = Some(if worker.has_joined_generation() {
-        fact::WORKER_ROLE
-    } else {
-        fact::WORKER_AWAITING_JOIN_ROLE
-    });
+    view.role =
+        Some(if worker.has_joined_generation() { fact::WORKER_ROLE } else { fact::JOINING_WORKER_ROLE });
     view.headline = match (worker.has_joined_generation(), worker.is_idle()) {
         (false, _) => "Waiting to join the training".to_owned(),
         (true, true) => format!("Idle after {}", format_step_count(step)),
@@ -65,53 +62,51 @@ fn describe_worker(me: ActorId, worker: &Worker, view: &mut ActorView) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, DistributedTraining>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, DistributedTraining>) -> Vec<StatePanel> {
     vec![model_weights_strip(cluster), chunk_contributors_strip(cluster)]
 }
 
 /// A table of how many workers have contributed to each chunk of each worker's current step.
-fn chunk_contributors_strip(cluster: &Cluster<'_, DistributedTraining>) -> Strip {
+fn chunk_contributors_strip(cluster: &Cluster<'_, DistributedTraining>) -> StatePanel {
     let all = cluster
-        .running_actors(Actor::worker)
+        .running(Actor::worker)
         .map(|(_, worker)| worker.contributors_per_chunk().count())
         .max()
         .unwrap_or_default();
     let columns = ["steps done".to_owned()].into_iter().chain((1..=all).map(|part| format!("chunk {part}")));
-    let rows = cluster.running_actors(Actor::worker).map(|(id, worker)| {
+    let rows = cluster.running(Actor::worker).map(|(id, worker)| {
         let mut entries = vec![TableEntry::new(worker.model.step.to_string())];
         let most = cluster.settings.workers;
         entries.extend(worker.contributors_per_chunk().map(|of| {
             let entry = TableEntry::new(format!("{of} of {most}"));
-            entry.with_emphasis(if of == 1 { Emphasis::Faint } else { Emphasis::InTransition })
+            entry.emphasised(if of == 1 { Emphasis::Faint } else { Emphasis::InTransition })
         }));
         entries.resize(all + 1, TableEntry::default());
         TableRow::for_actor(id, entries)
     });
     let legend = "How many workers have contributed to each chunk of the next gradient sum. Coloured chunks include \
         other workers' gradients.";
-    Strip::table("Sums", legend, columns, rows)
+    StatePanel::table("Sums", legend, columns, rows)
 }
 
 /// A table of the checkpoint's weights, the most advanced worker's weights and the true weights.
-fn model_weights_strip(cluster: &Cluster<'_, DistributedTraining>) -> Strip {
+fn model_weights_strip(cluster: &Cluster<'_, DistributedTraining>) -> StatePanel {
     let row = |name: &str, model: &Model, actor: Option<ActorId>| {
         let weights =
-            model.weights().iter().map(|weight| TableEntry::new((weight / FIXED_POINT_ONE).to_string()));
+            model.weights().iter().map(|weight| TableEntry::new((weight / FIXED_POINT_SCALE).to_string()));
         let entries = weights.chain([TableEntry::new(model.loss().to_string())]).collect();
         TableRow { actor, name: name.into(), entries }
     };
-    let saved =
-        cluster.running_actors(Actor::server).find_map(|(_, server)| server.stored_state().saved.clone());
-    let mut rows = vec![row("saved", &saved.unwrap_or_default(), Some(Settings::PARAMETER_SERVER_ID))];
-    let ahead = cluster
-        .running_actors(Actor::worker)
-        .max_by_key(|(id, worker)| (worker.model.step, std::cmp::Reverse(*id)));
+    let saved = cluster.running(Actor::server).find_map(|(_, server)| server.stored_state().saved.clone());
+    let mut rows = vec![row("saved", &saved.unwrap_or_default(), Some(Settings::SERVER_NODE))];
+    let ahead =
+        cluster.running(Actor::worker).max_by_key(|(id, worker)| (worker.model.step, std::cmp::Reverse(*id)));
     rows.extend(ahead.map(|(id, worker)| row(&id.to_string(), &worker.model, Some(id))));
     let right = GROUND_TRUTH_WEIGHTS
         .iter()
-        .map(|right| TableEntry::new(right.to_string()).with_emphasis(Emphasis::Faint));
+        .map(|right| TableEntry::new(right.to_string()).emphasised(Emphasis::Faint));
     let entries = right.chain([TableEntry::default()]).collect();
     rows.push(TableRow { actor: None, name: "true values".into(), entries });
     let legend = "The model's weights, in thousands: the base price of a flat, and how much each feature adds or subtracts.";
-    Strip::table("Model", legend, NAMES.into_iter().chain(["loss"]), rows)
+    StatePanel::table("Model", legend, NAMES.into_iter().chain(["loss"]), rows)
 }

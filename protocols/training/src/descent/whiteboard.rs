@@ -5,9 +5,9 @@ use super::model::Model;
 use super::server::ParameterServer;
 use super::settings::{GradientExchange, Settings};
 use super::store::ServerDurableState;
-use super::worker::{StepGradientExchange, Worker};
+use super::worker::{StepExchangeState, Worker};
 use super::{Actor, DistributedTraining, Fact, baseline};
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::prelude::drawing::*;
 
 /// How many steps the loss curve shows.
@@ -19,7 +19,7 @@ struct ShownWorker<'a> {
     /// The worker's state, or `None` while it is down.
     state_if_running: Option<&'a Worker>,
     /// The worker's exchange state for the step shown, once it has computed its gradient.
-    step_exchange: Option<&'a StepGradientExchange>,
+    step_exchange: Option<&'a StepExchangeState>,
 }
 
 /// The exchange of gradients in one step.
@@ -27,7 +27,7 @@ struct ShownGradientExchange<'a> {
     /// The number of the step, counting from 0.
     step_number: u64,
     /// The workers that take part, in ring order.
-    workers_in_ring_order: Vec<ShownWorker<'a>>,
+    ring_workers: Vec<ShownWorker<'a>>,
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -35,17 +35,16 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar
     let is_ring = cluster.settings.exchange == GradientExchange::RingAllReduce;
     let server = cluster.nodes_with_disks(Actor::server).next();
     let store = server.map(|(_, server, disk)| server.map_or(disk, ParameterServer::stored_state));
-    let state = if cluster.actor_state(Settings::PARAMETER_SERVER_ID).is_some() { "" } else { " (down)" };
+    let state = if cluster.actor_state(Settings::SERVER_NODE).is_some() { "" } else { " (down)" };
     let (server, saved) = (
-        format!("server {}{state}", Settings::PARAMETER_SERVER_ID),
+        format!("server {}{state}", Settings::SERVER_NODE),
         store.map_or(0, ServerDurableState::checkpoint_step),
     );
     let mut exchange =
         if is_ring { round.ring_panel(past) } else { round.parameter_server_panel(past, &server, saved) };
-    let outside =
-        cluster.settings.worker_ids().filter(|id| round.workers_in_ring_order.iter().all(|it| it.id != *id));
-    let outside = sim::kit::join_with_and(outside);
-    if round.workers_in_ring_order.len() < usize::from(cluster.settings.workers) {
+    let outside = cluster.settings.worker_ids().filter(|id| round.ring_workers.iter().all(|it| it.id != *id));
+    let outside = sim::kit::join_and(outside);
+    if round.ring_workers.len() < usize::from(cluster.settings.workers) {
         exchange.add_note(&format!("Not taking part: {outside}."), ItemStyle::InTransition);
     }
     exchange.notes.extend(
@@ -60,7 +59,7 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar
 }
 
 /// The workers' recent steps with their losses, newest first, and an earlier checkpoint if it must equal a single machine's model.
-fn recent_losses_and_checkpoint<'a>(
+fn losses_and_checkpoint<'a>(
     settings: &Settings,
     past: &TraceSoFar<'a>,
 ) -> (Vec<(u64, u64)>, Option<&'a Model>) {
@@ -90,7 +89,7 @@ fn recent_losses_and_checkpoint<'a>(
 /// The workers' loss after each recent step, and a single machine's.
 fn loss_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
     let (violation, initial) = (past.violation(), Model::default().loss());
-    let (mut curve, checkpoint) = recent_losses_and_checkpoint(settings, past);
+    let (mut curve, checkpoint) = losses_and_checkpoint(settings, past);
     let (last, actual) = curve.first().copied().unwrap_or((0, initial));
     let first = last.saturating_sub(LOSS_CURVE_STEP_COUNT);
     curve.extend((first == 0).then_some((0, initial)));
@@ -100,7 +99,7 @@ fn loss_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
     // Stale gradients are meant to give another model, so only a loss that is far higher counts as wrong.
     let differs = violation.is_some_and(|it| match settings.staleness {
         0 => it.id == Invariant::WeightsMatchSingleMachine.name() || alone != actual,
-        _ => it.id == Invariant::WeightsMatchDelayedGradientDescent.name() || actual > alone.max(initial),
+        _ => it.id == Invariant::WeightsMatchDelayedSgd.name() || actual > alone.max(initial),
     });
     let points = |losses: &[(u64, u64)]| {
         losses.iter().map(|(step, loss)| (*step as f64, (*loss).max(1) as f64)).collect()
@@ -111,7 +110,7 @@ fn loss_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
     chart.y_axis.range = Some((1.0, highest as f64 * 1.5));
     let style = if differs { ItemStyle::Violation } else { ItemStyle::SeriesColour(0) };
     chart.add_curve(
-        DiagramItem::new(&count_with_noun(settings.workers.into(), "worker"), style),
+        DiagramItem::new(&pluralize(settings.workers.into(), "worker"), style),
         SeriesStyle::Line,
         points(&curve),
     );
@@ -138,14 +137,14 @@ fn loss_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
             ItemStyle::Faint,
         );
     }
-    panel.notes.extend(
-        describe_lost_checkpoint_violation(past).map(|text| DiagramItem::new(&text, ItemStyle::Violation)),
-    );
+    panel
+        .notes
+        .extend(describe_lost_checkpoint(past).map(|text| DiagramItem::new(&text, ItemStyle::Violation)));
     panel
 }
 
 /// Describes a recent violation in which the server lost its checkpoint.
-fn describe_lost_checkpoint_violation(past: &TraceSoFar<'_>) -> Option<String> {
+fn describe_lost_checkpoint(past: &TraceSoFar<'_>) -> Option<String> {
     let is_meant = |id| id == Invariant::CheckpointSurvivesCrash.name() || id == "interval-counter";
     let violation = past.shown_violation().filter(|it| is_meant(it.id))?;
     let mut found = None;
@@ -184,38 +183,36 @@ impl<'a> ShownGradientExchange<'a> {
                 current(*id).and_then(|it| it.steps.get(&step_number)).filter(|it| !it.parts.is_empty());
             ShownWorker { id: *id, state_if_running: worker(*id), step_exchange }
         };
-        Self { step_number, workers_in_ring_order: ring.iter().map(member).collect() }
+        Self { step_number, ring_workers: ring.iter().map(member).collect() }
     }
 
     fn worker_card(member: &ShownWorker<'_>, past: &TraceSoFar<'_>) -> GraphCard {
         let (state, style) = match (member.state_if_running, member.step_exchange) {
             (None, _) => ("down", ItemStyle::Down),
             _ if past.is_paused(member.id) => ("paused", ItemStyle::Down),
-            (_, Some(step)) if step.complete_gradient_sum().is_some() => ("has the sum", ItemStyle::Plain),
+            (_, Some(step)) if step.complete_sum().is_some() => ("has the sum", ItemStyle::Plain),
             (_, Some(_)) => ("exchanging", ItemStyle::InTransition),
             _ => ("no gradient", ItemStyle::Faint),
         };
         GraphCard::new(
-            DiagramItem::new(&format!("worker {}\n{state}", member.id), style).select_on_click(member.id),
+            DiagramItem::new(&format!("worker {}\n{state}", member.id), style).selecting(member.id),
         )
     }
 
     /// Each worker, paired with the next worker in the ring.
     fn ring_links(&self) -> impl Iterator<Item = (&ShownWorker<'a>, &ShownWorker<'a>)> {
-        self.workers_in_ring_order.iter().zip(self.workers_in_ring_order.iter().cycle().skip(1))
+        self.ring_workers.iter().zip(self.ring_workers.iter().cycle().skip(1))
     }
 
     /// The workers in their ring, with the chunk that each has sent and the next has not handled yet.
     fn ring_panel(&self, past: &TraceSoFar<'_>) -> Panel {
-        let count = self.workers_in_ring_order.len();
+        let count = self.ring_workers.len();
         let mut graph = Graph { layout: GraphLayout::Ring, ..Graph::default() };
         for (index, (member, next)) in self.ring_links().enumerate() {
             graph.cards.push(Self::worker_card(member, past));
-            let hop = next.step_exchange.map_or(0, StepGradientExchange::received_chunk_count);
+            let hop = next.step_exchange.map_or(0, StepExchangeState::received_chunk_count);
             let item = match member.step_exchange.and_then(|step| step.sent_chunks().get(hop)) {
-                _ if was_chunk_corrupted_between(member, next) => {
-                    DiagramItem::new("corrupt", ItemStyle::Violation)
-                }
+                _ if is_corrupting_link(member, next) => DiagramItem::new("corrupt", ItemStyle::Violation),
                 Some(_) => {
                     let chunk = (index + 2 * count - hop) % count;
                     DiagramItem::new(
@@ -244,12 +241,11 @@ impl<'a> ShownGradientExchange<'a> {
             &format!("parameter {server_label}\ncheckpoint of step {checkpoint_step}"),
             ItemStyle::Leader,
         );
-        graph.cards.push(GraphCard::new(head.select_on_click(Settings::PARAMETER_SERVER_ID)).placed_at(1, 1));
-        for (index, (member, (column, row))) in
-            (1..).zip(self.workers_in_ring_order.iter().zip(WORKER_CARD_POSITIONS))
+        graph.cards.push(GraphCard::new(head.selecting(Settings::SERVER_NODE)).placed_at(1, 1));
+        for (index, (member, (column, row))) in (1..).zip(self.ring_workers.iter().zip(WORKER_CARD_POSITIONS))
         {
             graph.cards.push(Self::worker_card(member, past).placed_at(column, row));
-            match member.step_exchange.map(StepGradientExchange::complete_gradient_sum) {
+            match member.step_exchange.map(StepExchangeState::complete_sum) {
                 Some(Some(sum)) if !sum.has_valid_checksum() => {
                     graph.add_edge(0, index, DiagramItem::new("corrupt", ItemStyle::Violation))
                 }
@@ -263,12 +259,11 @@ impl<'a> ShownGradientExchange<'a> {
 
     /// How many workers' gradients each worker has summed in each chunk.
     fn chunk_contributors_panel(&self) -> Panel {
-        let count = self.workers_in_ring_order.len();
+        let count = self.ring_workers.len();
         let mut grid = Grid::with_columns("chunk", 1..=count);
-        for member in &self.workers_in_ring_order {
+        for member in &self.ring_workers {
             let mut row = GridRow::new(
-                DiagramItem::new(&format!("worker {}", member.id), ItemStyle::Plain)
-                    .select_on_click(member.id),
+                DiagramItem::new(&format!("worker {}", member.id), ItemStyle::Plain).selecting(member.id),
             );
             for (chunk, sum) in
                 (0..).zip(member.step_exchange.iter().flat_map(|step| &step.parts).take(count))
@@ -291,7 +286,7 @@ impl<'a> ShownGradientExchange<'a> {
     /// What is wrong with the exchange: corruption, duplicate samples, or a worker that the others wait for.
     fn describe_exchange_problem(&self, past: &TraceSoFar<'_>) -> Option<String> {
         if let Some((member, next)) =
-            self.ring_links().find(|(member, next)| was_chunk_corrupted_between(member, next))
+            self.ring_links().find(|(member, next)| is_corrupting_link(member, next))
         {
             let (sender, receiver) = (member.id, next.id);
             return Some(format!(
@@ -301,11 +296,11 @@ impl<'a> ShownGradientExchange<'a> {
         let violation = past.violation()?;
         if violation.id == "progress" {
             let absent = self
-                .workers_in_ring_order
+                .ring_workers
                 .iter()
                 .find(|member| member.step_exchange.is_none() && member.state_if_running.is_some())?;
-            let is_awaited = violation.at == past.violation_time_or_now()
-                && self.workers_in_ring_order.iter().any(|it| it.step_exchange.is_some());
+            let is_awaited = violation.at == past.focus_time()
+                && self.ring_workers.iter().any(|it| it.step_exchange.is_some());
             return is_awaited.then(|| {
                 format!("The others wait forever for worker {}, which sends no gradient.", absent.id)
             });
@@ -325,7 +320,7 @@ impl<'a> ShownGradientExchange<'a> {
 }
 
 /// Whether a chunk that was intact at `sender` was corrupt when `receiver` forwarded it.
-fn was_chunk_corrupted_between(sender: &ShownWorker<'_>, receiver: &ShownWorker<'_>) -> bool {
+fn is_corrupting_link(sender: &ShownWorker<'_>, receiver: &ShownWorker<'_>) -> bool {
     let (Some(sender), Some(receiver)) = (sender.step_exchange, receiver.step_exchange) else { return false };
     let mut hops = sender.sent_chunks().iter().zip(receiver.sent_chunks().iter().skip(1));
     hops.any(|(sent, next)| sent.has_valid_checksum() && !next.has_valid_checksum())

@@ -20,7 +20,7 @@ use std::sync::Arc;
 
 /// A worker's state for the gradient exchange of one step.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct StepGradientExchange {
+pub struct StepExchangeState {
     /// The partial sum of each chunk. Empty until the worker has computed its own gradient.
     pub parts: Vec<Arc<GradientSum>>,
     /// The next hop to receive.
@@ -30,10 +30,10 @@ pub struct StepGradientExchange {
     /// The chunks sent so far, by hop, kept for retransmission.
     sent_chunks: Vec<Arc<GradientSum>>,
     /// The complete sum, once it is known.
-    complete_gradient_sum: Option<Arc<GradientSum>>,
+    complete_sum: Option<Arc<GradientSum>>,
 }
 
-impl StepGradientExchange {
+impl StepExchangeState {
     /// How many chunks the worker has received and handled.
     pub(super) fn received_chunk_count(&self) -> usize {
         usize::from(self.next_hop_to_receive)
@@ -45,16 +45,16 @@ impl StepGradientExchange {
     }
 
     /// The sum of all workers' gradients, once it is complete.
-    pub(super) fn complete_gradient_sum(&self) -> Option<&GradientSum> {
-        self.complete_gradient_sum.as_deref()
+    pub(super) fn complete_sum(&self) -> Option<&GradientSum> {
+        self.complete_sum.as_deref()
     }
 }
 
 /// What a worker is waiting for: a (step, hop) of the exchange, and the acknowledgement of a checkpoint.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-struct AwaitedHopAndCheckpoint {
-    awaited_step_and_hop: Option<(u64, u16)>,
-    unacknowledged_checkpoint_step: Option<u64>,
+struct WaitTargets {
+    step_and_hop: Option<(u64, u16)>,
+    checkpoint_step: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -68,11 +68,11 @@ pub struct Worker {
     /// The next step whose gradient the worker will compute.
     next_step_to_compute: u64,
     /// The state of the gradient exchange for each current and recent step.
-    pub steps: SortedMap<u64, StepGradientExchange>,
+    pub steps: SortedMap<u64, StepExchangeState>,
     /// A checkpoint that the server has not acknowledged yet.
-    unacknowledged_checkpoint: Option<Arc<Model>>,
+    unacked_checkpoint: Option<Arc<Model>>,
     /// What the worker was waiting for at its last resend timeout.
-    awaited_at_last_resend_timeout: AwaitedHopAndCheckpoint,
+    awaited_at_last_resend: WaitTargets,
     network_interface: NetworkInterface,
 }
 
@@ -116,17 +116,17 @@ impl Worker {
     fn send_heartbeat(&self, context: &mut Context<'_>) {
         let (life, generation, step, goal) =
             (self.incarnation, self.membership_generation, self.model.step, self.target_step);
-        context.send(Settings::PARAMETER_SERVER_ID, Message::Here { life, generation, step, goal });
+        context.send(Settings::SERVER_NODE, Message::Here { life, generation, step, goal });
         context.set_timer(Timer::Heartbeat, context.settings().beat);
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
-        let Some(event) = self.network_interface.queue_or_forward_event(event, context) else { return };
+        let Some(event) = self.network_interface.intercept_event(event, context) else { return };
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(Timer::Heartbeat) => self.send_heartbeat(context),
             Event::Timer(Timer::ResendTimeout) => self.on_resend_timeout(context),
-            Event::Timer(Timer::StartNextStep) => self.compute_gradients_within_staleness_bound(context),
+            Event::Timer(Timer::StartNextStep) => self.compute_allowed_steps(context),
             _ => {}
         }
     }
@@ -140,18 +140,17 @@ impl Worker {
                     (generation, workers, goal);
                 (self.next_step_to_compute, self.model) = (model.step, (*model).clone());
                 self.steps.clear();
-                self.network_interface.reset_for_new_generation(
+                self.network_interface.reset_for_generation(
                     generation,
                     self.ring_members.len() as u64,
                     context,
                 );
-                (self.unacknowledged_checkpoint, self.awaited_at_last_resend_timeout) =
-                    (None, AwaitedHopAndCheckpoint::default());
-                self.compute_gradients_within_staleness_bound(context);
+                (self.unacked_checkpoint, self.awaited_at_last_resend) = (None, WaitTargets::default());
+                self.compute_allowed_steps(context);
             }
             Message::Goal { generation, goal } if generation == current => {
                 self.target_step = self.target_step.max(goal);
-                self.compute_gradients_within_staleness_bound(context);
+                self.compute_allowed_steps(context);
             }
             Message::Part { generation, step, hop, sum } if generation == current => {
                 self.on_gradient_chunk(from, step, hop, sum, context);
@@ -163,12 +162,10 @@ impl Worker {
                 }
             }
             Message::Total { generation, step, sum } if generation == current && step >= self.model.step => {
-                self.steps.entry(step).or_default().complete_gradient_sum = Some(sum);
-                self.apply_completed_gradient_sums(context);
+                self.steps.entry(step).or_default().complete_sum = Some(sum);
+                self.apply_completed_sums(context);
             }
-            Message::Saved { step } => {
-                drop(self.unacknowledged_checkpoint.take_if(|model| model.step <= step))
-            }
+            Message::Saved { step } => drop(self.unacked_checkpoint.take_if(|model| model.step <= step)),
             _ => {}
         }
     }
@@ -176,7 +173,7 @@ impl Worker {
     // --- a step ---
 
     /// Computes gradients for the next step, and for as many further steps as the staleness bound allows.
-    fn compute_gradients_within_staleness_bound(&mut self, context: &mut Context<'_>) {
+    fn compute_allowed_steps(&mut self, context: &mut Context<'_>) {
         while self.next_step_to_compute < self.target_step
             && self.next_step_to_compute <= self.model.step + context.settings().staleness
         {
@@ -189,7 +186,7 @@ impl Worker {
                 break;
             }
         }
-        if (!self.is_idle() || self.unacknowledged_checkpoint.is_some())
+        if (!self.is_idle() || self.unacked_checkpoint.is_some())
             && !context.is_timer_set(Timer::ResendTimeout)
         {
             context.set_timer(Timer::ResendTimeout, context.settings().resend_interval());
@@ -221,7 +218,7 @@ impl Worker {
         }
         context.rule("compute", || {
 let scale = if potholes.mean_of_means { ", scaled as if all shares were equal" } else { "" };
-format!("computes the gradient for step {} from share {} of {workers} ({samples} of {}), with the weights after step {seen}{scale}", step + 1, index + 1, sim::kit::count_with_noun(count, "sample"))
+format!("computes the gradient for step {} from share {} of {workers} ({samples} of {}), with the weights after step {seen}{scale}", step + 1, index + 1, sim::kit::pluralize(count, "sample"))
 });
         match settings.exchange {
             GradientExchange::ParameterServer if workers > 1 => {
@@ -236,14 +233,14 @@ format!("computes the gradient for step {} from share {} of {workers} ({samples}
                     .map(|number| Arc::new(GradientSum::new(&own[weight_range_of_chunk(number, parts)])));
                 self.steps.entry(step).or_default().parts = cut.collect();
                 self.send_gradient_chunk(step, self.ring_index(context.me()), context);
-                self.process_buffered_ring_chunks(step, context);
+                self.drain_buffered_chunks(step, context);
             }
         }
     }
 
     fn push_gradient(&mut self, step: u64, sum: Arc<GradientSum>, context: &mut Context<'_>) {
         let push = Message::Push { generation: self.membership_generation, step, sum };
-        self.network_interface.send(Settings::PARAMETER_SERVER_ID, push, context);
+        self.network_interface.send(Settings::SERVER_NODE, push, context);
     }
 
     // --- the ring ---
@@ -261,17 +258,17 @@ format!("computes the gradient for step {} from share {} of {workers} ({samples}
         }
         if should_discard_gradient(&sum, from, step, context) {
             let wrong = Message::Wrong { generation: self.membership_generation, node: from };
-            return context.send(Settings::PARAMETER_SERVER_ID, wrong);
+            return context.send(Settings::SERVER_NODE, wrong);
         }
         let known = self.steps.entry(step).or_default();
         if hop >= known.next_hop_to_receive {
             known.buffered_chunks_by_hop.insert(hop, sum);
-            self.process_buffered_ring_chunks(step, context);
+            self.drain_buffered_chunks(step, context);
         }
     }
 
     /// Processes the received chunks in hop order, and completes the step after the last hop.
-    fn process_buffered_ring_chunks(&mut self, step_number: u64, context: &mut Context<'_>) {
+    fn drain_buffered_chunks(&mut self, step_number: u64, context: &mut Context<'_>) {
         let (me, worker_count) = (self.ring_index(context.me()), self.ring_members.len());
         loop {
             let Some(step) = self.steps.get_mut(&step_number).filter(|step| !step.parts.is_empty()) else {
@@ -306,13 +303,11 @@ format!("computes the gradient for step {} from share {} of {workers} ({samples}
                 self.send_gradient_chunk(step_number, index, context);
             }
         }
-        if let Some(step) =
-            self.steps.get_mut(&step_number).filter(|step| step.complete_gradient_sum.is_none())
-        {
+        if let Some(step) = self.steps.get_mut(&step_number).filter(|step| step.complete_sum.is_none()) {
             let values: Vec<i64> = step.parts.iter().flat_map(|part| part.values.iter().copied()).collect();
-            step.complete_gradient_sum =
+            step.complete_sum =
                 Some(Arc::new(GradientSum { of: worker_count as u16, ..GradientSum::new(&values) }));
-            self.apply_completed_gradient_sums(context);
+            self.apply_completed_sums(context);
         }
     }
 
@@ -330,10 +325,8 @@ format!("computes the gradient for step {} from share {} of {workers} ({samples}
     // --- updating the model ---
 
     /// Applies the updates of all steps whose sums are complete, in order.
-    fn apply_completed_gradient_sums(&mut self, context: &mut Context<'_>) {
-        while let Some(sum) =
-            self.steps.get(&self.model.step).and_then(|step| step.complete_gradient_sum.clone())
-        {
+    fn apply_completed_sums(&mut self, context: &mut Context<'_>) {
+        while let Some(sum) = self.steps.get(&self.model.step).and_then(|step| step.complete_sum.clone()) {
             let settings = context.settings();
             let (staleness, every) = (settings.staleness, settings.checkpoint);
             self.model.apply_gradient(&sum.to_weights(), settings);
@@ -344,23 +337,21 @@ format!("computes the gradient for step {} from share {} of {workers} ({samples}
             });
             let is_due = step % every == 0 || step == self.target_step;
             if is_due && self.ring_members.first() == Some(&context.me()) {
-                self.unacknowledged_checkpoint = Some(Arc::new(self.model.clone()));
+                self.unacked_checkpoint = Some(Arc::new(self.model.clone()));
                 self.request_checkpoint(context);
             }
             // Keep recent steps, because the next worker in the ring may still ask for their chunks.
             self.steps.retain(|number, _| number + staleness + 2 >= step);
         }
         if self.ring_members.len() > 1 {
-            self.compute_gradients_within_staleness_bound(context);
+            self.compute_allowed_steps(context);
         }
     }
 
     fn request_checkpoint(&self, context: &mut Context<'_>) {
-        if let Some(model) = self.unacknowledged_checkpoint.clone() {
-            context.send(
-                Settings::PARAMETER_SERVER_ID,
-                Message::Save { generation: self.membership_generation, model },
-            );
+        if let Some(model) = self.unacked_checkpoint.clone() {
+            context
+                .send(Settings::SERVER_NODE, Message::Save { generation: self.membership_generation, model });
         }
     }
 
@@ -368,17 +359,17 @@ format!("computes the gradient for step {} from share {} of {workers} ({samples}
     fn on_resend_timeout(&mut self, context: &mut Context<'_>) {
         let (number, me) = (self.model.step, context.me());
         let step = self.steps.get(&number).filter(|step| !step.parts.is_empty());
-        let awaits = AwaitedHopAndCheckpoint {
-            awaited_step_and_hop: step.map(|step| (number, step.next_hop_to_receive)),
-            unacknowledged_checkpoint_step: self.unacknowledged_checkpoint.as_ref().map(|model| model.step),
+        let awaits = WaitTargets {
+            step_and_hop: step.map(|step| (number, step.next_hop_to_receive)),
+            checkpoint_step: self.unacked_checkpoint.as_ref().map(|model| model.step),
         };
-        let before = std::mem::replace(&mut self.awaited_at_last_resend_timeout, awaits);
-        if awaits.unacknowledged_checkpoint_step == before.unacknowledged_checkpoint_step {
+        let before = std::mem::replace(&mut self.awaited_at_last_resend, awaits);
+        if awaits.checkpoint_step == before.checkpoint_step {
             self.request_checkpoint(context);
         }
-        if let Some(step) = step.filter(|_| awaits.awaited_step_and_hop == before.awaited_step_and_hop) {
+        if let Some(step) = step.filter(|_| awaits.step_and_hop == before.step_and_hop) {
             let is_ring = context.settings().exchange == GradientExchange::RingAllReduce;
-            let node = if is_ring { self.previous_in_ring(me) } else { Settings::PARAMETER_SERVER_ID };
+            let node = if is_ring { self.previous_in_ring(me) } else { Settings::SERVER_NODE };
             if is_ring {
                 let (generation, hop) = (self.membership_generation, step.next_hop_to_receive);
                 context.send(node, Message::Missing { generation, step: number, hop });
@@ -391,7 +382,7 @@ format!("computes the gradient for step {} from share {} of {workers} ({samples}
                 format!("asks {node} again, because step {step} has made no progress since the last timeout")
             });
         }
-        if !self.is_idle() || self.unacknowledged_checkpoint.is_some() {
+        if !self.is_idle() || self.unacked_checkpoint.is_some() {
             context.set_timer(Timer::ResendTimeout, context.settings().resend_interval());
         }
     }

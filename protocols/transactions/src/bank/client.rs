@@ -1,7 +1,7 @@
 //! The bank's clients, built on [`sim::client`]. A request is always retried at the server that it was first
 //! sent to, because only that server knows whether it has already been executed.
 
-use super::names::{expand_request_shorthand, reword_response};
+use super::names::{expand_shorthand, reword_response};
 use super::response::BankResponse;
 use super::{Account, Coins};
 use serde::Serialize;
@@ -17,17 +17,14 @@ use std::sync::Arc;
 /// The events that clients record in the trace.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum ClientFact {
-    #[says("client {me} asks {node} to {}", expand_request_shorthand(text))]
+    #[says("client {me} asks {node} to {}", expand_shorthand(text))]
     Asked { text: Arc<str>, node: ActorId },
-    #[says("client {me} retries, asking {node} to {}", expand_request_shorthand(text))]
+    #[says("client {me} retries, asking {node} to {}", expand_shorthand(text))]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("client {me} receives “{}” from {node} in response to its request to {}", reword_response(answer).replace('“', "‘").replace('”', "’"), expand_request_shorthand(text))]
+    #[says("client {me} receives “{}” from {node} in response to its request to {}", reword_response(answer).replace('“', "‘").replace('”', "’"), expand_shorthand(text))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
-    #[says(
-        "client {me} gives up on its request to {}, without learning the outcome",
-        expand_request_shorthand(text)
-    )]
+    #[says("client {me} gives up on its request to {}, without learning the outcome", expand_shorthand(text))]
     #[matters]
     GaveUp { text: Arc<str> },
 }
@@ -105,7 +102,7 @@ impl<B: Bank> Requests for BankCustomer<B> {
     fn begin(&mut self, request: &Self::Request, context: &mut Context<'_, B>) -> (OperationId, ActorId) {
         let ask = &request.ask;
         let node = request.node.unwrap_or_else(|| B::server(context.settings(), context.me()));
-        let label = DisplayNames::new(B::NAMES).modernize_legacy_wording(&ask.label()).into_owned();
+        let label = DisplayNames::new(B::NAMES).current_wording(&ask.label()).into_owned();
         let id = context.invoke_operation(ask.kind(), "", B::input(ask), label);
         context.report_fact(B::FACT(ClientFact::Asked { text: ask.label().into(), node }));
         (id, node)
@@ -155,7 +152,7 @@ impl<B: Bank> Requests for BankCustomer<B> {
         let Some(open) = client.take_request_if_current(number, context) else { return };
         let (text, answer) = (open.request.ask.label().into(), answer.detail().into());
         context.report_fact(B::FACT(ClientFact::Answered { text, answer, node: from }));
-        client.record_response_and_finish_request(open.id, outcome, output, from, context);
+        client.complete_request(open.id, outcome, output, from, context);
     }
 }
 

@@ -14,7 +14,7 @@ pub use response::{BankResponse, RejectionReason};
 pub use write_ahead_log::{Fold, WriteAheadLog};
 
 use serde::Serialize;
-use sim::client::truncate_for_error;
+use sim::client::excerpt;
 use sim::kit::{Setting, join_with};
 use sim::{ActorId, Parameters};
 use std::iter::Sum;
@@ -153,16 +153,13 @@ pub fn parse_account(text: &str) -> Result<Account, String> {
 
 pub(crate) fn unknown_account_error(name: &str, known_names: &[&str]) -> String {
     let examples = join_with(known_names.iter().take(6), ", ");
-    format!("there is no account “{}”. The first few accounts are {examples}", truncate_for_error(name))
+    format!("there is no account “{}”. The first few accounts are {examples}", excerpt(name))
 }
 
 pub fn parse_coins(text: &str) -> Result<Coins, String> {
     match text.parse::<i64>() {
         Ok(amount) if (1..=1_000_000).contains(&amount) => Ok(Coins(amount)),
-        _ => Err(format!(
-            "“{}” is not a valid amount. Use a whole number from 1 to 1000000",
-            truncate_for_error(text)
-        )),
+        _ => Err(format!("“{}” is not a valid amount. Use a whole number from 1 to 1000000", excerpt(text))),
     }
 }
 

@@ -3,10 +3,10 @@
 use sim::names::{DisplayNames, Name};
 
 /// The names that all four labs use.
-pub(crate) const ALL_TRANSACTION_LAB_NAMES: &[Name] = &[
+pub(crate) const TRANSACTION_DISPLAY_NAMES: &[Name] = &[
     Name::setting("opening", "Initial balance").with_alias("initial_balance"),
     Name::guarantee("atomic", "Atomicity", "Partial transaction"),
-    Name::coverage_goal("a client gives up", "A client gives up"),
+    Name::goal("a client gives up", "A client gives up"),
     Name::measure("refused", "Rejected requests").with_alias("rejected"),
     Name::fact("asked", "Request sent").with_alias("requested"),
     Name::fact("retried", "Request retried"),
@@ -16,15 +16,15 @@ pub(crate) const ALL_TRANSACTION_LAB_NAMES: &[Name] = &[
 ];
 
 /// The names that two-phase commit and sagas use.
-pub(crate) const TWO_PHASE_AND_SAGA_NAMES: &[Name] = &[
+pub(crate) const BANK_DISPLAY_NAMES: &[Name] = &[
     Name::setting("shards", "Participants"),
     Name::setting("accounts", "Accounts"),
     Name::setting("audits", "Share of audits"),
     Name::guarantee("no account is overdrawn", "No overdrafts", "Negative balance")
         .with_alias("no-overdraft"),
-    Name::coverage_goal("there is not enough money", "An account has insufficient funds")
+    Name::goal("there is not enough money", "An account has insufficient funds")
         .with_alias("insufficient-funds"),
-    Name::coverage_goal("an unsynced record is lost", "An unsynced log record is lost"),
+    Name::goal("an unsynced record is lost", "An unsynced log record is lost"),
     Name::measure("availability", "Availability"),
     Name::fact("keeps", "Participant started").with_alias("participant-started"),
     Name::fact("recognised", "Retry recognised"),
@@ -32,8 +32,8 @@ pub(crate) const TWO_PHASE_AND_SAGA_NAMES: &[Name] = &[
     Name::message("read", "audit request"),
     Name::role("shard", "participant"),
     Name::state_panel("Logs", "Logs"),
-    Name::lab_command("audit", "Audit", "{who} audits all accounts"),
-    Name::reworded_text("nothing", "none"),
+    Name::command("audit", "Audit", "{who} audits all accounts"),
+    Name::reworded("nothing", "none"),
 ];
 
 /// The inspector's field for each account.
@@ -41,66 +41,66 @@ pub(crate) const ACCOUNT_FIELD_NAMES: &[Name] = &crate::names::field_names_from_
 
 /// The display wording of responses and reasons that are part of the trace hash. The first match wins.
 pub(crate) const RESPONSE_REWORDINGS: &[Name] = &[
-    Name::reworded_text("{} in all: {}", "total {} ({})"),
-    Name::reworded_text("no, not enough in {}", "rejected because account “{}” has insufficient funds"),
-    Name::reworded_text("no, {} is locked", "aborted because account “{}” is locked"),
-    Name::reworded_text("no, it took too long", "aborted because the deadline passed"),
-    Name::reworded_text(
+    Name::reworded("{} in all: {}", "total {} ({})"),
+    Name::reworded("no, not enough in {}", "rejected because account “{}” has insufficient funds"),
+    Name::reworded("no, {} is locked", "aborted because account “{}” is locked"),
+    Name::reworded("no, it took too long", "aborted because the deadline passed"),
+    Name::reworded(
         "no, {} has forgotten it",
         "aborted because participant {} no longer had a record of the transaction",
     ),
-    Name::reworded_text("no, there is no account {}", "rejected because account “{}” does not exist"),
-    Name::reworded_text("no, {} is sold out", "rejected because the “{}” show is sold out"),
-    Name::reworded_text("no, there is no show {}", "rejected because there is no “{}” show"),
-    Name::reworded_text("not enough in {}", "account “{}” has insufficient funds"),
-    Name::reworded_text("{} is locked", "account “{}” is locked"),
-    Name::reworded_text("it took too long", "the deadline passed"),
-    Name::reworded_text("{} has forgotten it", "participant {} no longer had a record of the transaction"),
-    Name::reworded_text("there is no account {}", "account “{}” does not exist"),
-    Name::reworded_text("{} is sold out", "the “{}” show is sold out"),
-    Name::reworded_text("there is no show {}", "there is no “{}” show"),
+    Name::reworded("no, there is no account {}", "rejected because account “{}” does not exist"),
+    Name::reworded("no, {} is sold out", "rejected because the “{}” show is sold out"),
+    Name::reworded("no, there is no show {}", "rejected because there is no “{}” show"),
+    Name::reworded("not enough in {}", "account “{}” has insufficient funds"),
+    Name::reworded("{} is locked", "account “{}” is locked"),
+    Name::reworded("it took too long", "the deadline passed"),
+    Name::reworded("{} has forgotten it", "participant {} no longer had a record of the transaction"),
+    Name::reworded("there is no account {}", "account “{}” does not exist"),
+    Name::reworded("{} is sold out", "the “{}” show is sold out"),
+    Name::reworded("there is no show {}", "there is no “{}” show"),
 ];
 
 /// Like [`RESPONSE_REWORDINGS`], for Percolator and Spanner.
-pub(crate) const HOUSEHOLD_RESPONSES: &[Name] = &[
-    Name::reworded_text(
+pub(crate) const HOUSEHOLD_REWORDINGS: &[Name] = &[
+    Name::reworded(
         "no, there are only {} coins in both accounts together",
         "declined because the household's balance is only {}",
     ),
-    Name::reworded_text(
+    Name::reworded(
         "no, it was tried as often as it may be, and the last time somebody has written there since it began",
         "the last attempt failed because a concurrent transaction wrote to the same account",
     ),
-    Name::reworded_text(
+    Name::reworded(
         "no, it was tried as often as it may be, and the last time somebody else is at it",
         "the last attempt failed because another transaction held the lock",
     ),
-    Name::reworded_text(
+    Name::reworded(
         "no, it was tried as often as it may be, and the last time it was taken for dead, and rolled back",
         "the last attempt failed because another transaction rolled it back",
     ),
-    Name::reworded_text(
+    Name::reworded(
         "no, it was tried as often as it may be, and the last time it and others would each have missed what the next one wrote",
         "the last attempt failed because committing could have violated serializability",
     ),
-    Name::reworded_text(
+    Name::reworded(
         "no, it was tried as often as it may be, and the last time the oracle no longer knows what has committed since it began",
         "the last attempt failed because the oracle no longer had enough commit history to check for conflicts",
     ),
-    Name::reworded_text(
+    Name::reworded(
         "somebody has written there since it began",
         "a concurrent transaction wrote to the same account",
     ),
-    Name::reworded_text("somebody else is at it", "another transaction holds the lock"),
-    Name::reworded_text(
+    Name::reworded("somebody else is at it", "another transaction holds the lock"),
+    Name::reworded(
         "it was taken for dead, and rolled back",
         "another transaction presumed that the worker had crashed and rolled the attempt back",
     ),
-    Name::reworded_text(
+    Name::reworded(
         "it and others would each have missed what the next one wrote",
         "committing could violate serializability",
     ),
-    Name::reworded_text(
+    Name::reworded(
         "the oracle no longer knows what has committed since it began",
         "the oracle no longer has enough commit history to check for conflicts",
     ),
@@ -108,35 +108,35 @@ pub(crate) const HOUSEHOLD_RESPONSES: &[Name] = &[
 
 /// Rewords a hashed response or reason, from any of the four labs, for display.
 pub(crate) fn reword_response(text: &str) -> String {
-    let household = DisplayNames::new(HOUSEHOLD_RESPONSES).modernize_legacy_wording(text);
+    let household = DisplayNames::new(HOUSEHOLD_REWORDINGS).current_wording(text);
     if household == text {
-        DisplayNames::new(RESPONSE_REWORDINGS).modernize_legacy_wording(text).into_owned()
+        DisplayNames::new(RESPONSE_REWORDINGS).current_wording(text).into_owned()
     } else {
         household.into_owned()
     }
 }
 
 /// Describes a transfer, however its accounts are separated: `rent -> food 20`, `rent food 20` or `rent→food 20`.
-pub(crate) const TRANSFER_DESCRIPTION_TEMPLATE: &str = "{who} transfers {4} from account “{1}” to account “{3}” | \
+pub(crate) const TRANSFER_TEMPLATE: &str = "{who} transfers {4} from account “{1}” to account “{3}” | \
     {who} transfers {3} from account “{1}” to account “{2}” | \
     {who} transfers {2} from one account to another ({1})";
 
 /// The label of a transfer on the timeline.
 pub(crate) const TRANSFER_LABEL_REWORDINGS: &[Name] =
-    &[Name::reworded_text("{}→{} {}", "move {3} from {1} to {2}")];
+    &[Name::reworded("{}→{} {}", "move {3} from {1} to {2}")];
 
 /// Expands the hashed shorthand of a request into a verb phrase: `ann -40` becomes "withdraw 40 from account “ann”".
-pub(crate) fn expand_request_shorthand(request: &str) -> String {
+pub(crate) fn expand_shorthand(request: &str) -> String {
     const REQUEST_REWORDINGS: DisplayNames = DisplayNames::new(&[
-        Name::reworded_text("audit", "audit all accounts"),
-        Name::reworded_text("read {} and {}", "read accounts “{}” and “{}”"),
-        Name::reworded_text("{}→{} {}", "transfer {3} from account “{1}” to account “{2}”"),
-        Name::reworded_text("{} from {}", "buy a seat at the “{}” show and charge it to account “{}”"),
-        Name::reworded_text("{} {} -{}", "withdraw {3} from each of several accounts ({1} {2})"),
-        Name::reworded_text("{} -{}", "withdraw {2} from account “{1}”"),
-        Name::reworded_text("{} +{}", "deposit {2} into account “{1}”"),
+        Name::reworded("audit", "audit all accounts"),
+        Name::reworded("read {} and {}", "read accounts “{}” and “{}”"),
+        Name::reworded("{}→{} {}", "transfer {3} from account “{1}” to account “{2}”"),
+        Name::reworded("{} from {}", "buy a seat at the “{}” show and charge it to account “{}”"),
+        Name::reworded("{} {} -{}", "withdraw {3} from each of several accounts ({1} {2})"),
+        Name::reworded("{} -{}", "withdraw {2} from account “{1}”"),
+        Name::reworded("{} +{}", "deposit {2} into account “{1}”"),
     ]);
-    REQUEST_REWORDINGS.modernize_legacy_wording(request).into_owned()
+    REQUEST_REWORDINGS.current_wording(request).into_owned()
 }
 
 #[cfg(test)]

@@ -17,7 +17,8 @@ pub fn money_gauge(in_accounts: Coins, in_transit: Coins, total: Coins) -> Gauge
         amount if amount > 0 => format!("{in_accounts} in accounts, {amount} in transit"),
         amount => format!("{in_accounts} in accounts, including {} about to be debited", -amount),
     };
-    Gauge::new("total money", (in_accounts + in_transit).0 as f64, "coins", &detail).expecting(total.0 as f64)
+    Gauge::new("total money", (in_accounts + in_transit).0 as f64, "coins", &detail)
+        .with_expected(total.0 as f64)
 }
 
 /// Returns an actor's in-memory log and its number of durable records, or `None` for a client.
@@ -40,7 +41,7 @@ pub fn node_logs<'a, P: Protocol>(
 pub fn log_strip<'a, R: Clone + 'a>(
     logs: impl Iterator<Item = (ActorId, &'a ChunkedVec<R>, u64)>,
     describe: impl Fn(&R) -> (u64, String),
-) -> Strip {
+) -> StatePanel {
     let row = |(actor, records, durable_count): (ActorId, &ChunkedVec<R>, u64)| {
         let newest = (1..=records.len()).rev().zip(records.iter().rev()).take(MAX_SHOWN_RECORDS);
         let cell = |(column, record)| {
@@ -54,12 +55,12 @@ pub fn log_strip<'a, R: Clone + 'a>(
     };
     let legend =
         "Each transaction has its own colour. A thin outline marks a record that is not yet durable.";
-    Strip::cells("Logs", legend, logs.map(row))
+    StatePanel::cells("Logs", legend, logs.map(row))
 }
 
 /// Returns statistics on the answered operations of a run, and the percentage of them that were rejected.
-pub fn response_stats_and_rejected_percent(trace: &Trace, end: Time) -> (ResponseStats, f64) {
-    let answers = ResponseStats::of_definite_responses(trace, end);
+pub fn stats_and_reject_percent(trace: &Trace, end: Time) -> (ResponseStats, f64) {
+    let answers = ResponseStats::from_definite_responses(trace, end);
     let refused = percent(trace.count_outcomes(OperationOutcome::Failed), answers.success_count());
     (answers, refused)
 }
@@ -76,7 +77,7 @@ pub fn spans(trace: &Trace, end: Time, begins: &[&str], ends: &[&str]) -> Vec<u6
             intervals.close((fact.actor, name.clone()), fact.at);
         }
     }
-    intervals.lengths(end).map(|length| length.0).collect()
+    intervals.durations(end).map(|length| length.0).collect()
 }
 
 #[doc(hidden)]

@@ -23,18 +23,14 @@ pub trait Fold: Clone + Serialize {
 pub struct WriteAheadLog<L> {
     log: L,
     /// The syncs in progress, each with the number of records that are durable once it completes.
-    pending_syncs_with_record_counts: VecDeque<(SyncId, u64)>,
+    pending_syncs: VecDeque<(SyncId, u64)>,
     durable_record_count: u64,
 }
 
 impl<L: Fold> WriteAheadLog<L> {
     /// Starts from the log recovered from disk, all of which is durable.
     pub fn new(log: &L) -> Self {
-        Self {
-            durable_record_count: log.written(),
-            log: log.clone(),
-            pending_syncs_with_record_counts: VecDeque::new(),
-        }
+        Self { durable_record_count: log.written(), log: log.clone(), pending_syncs: VecDeque::new() }
     }
 
     /// The whole log, including records that are not yet durable.
@@ -49,11 +45,11 @@ impl<L: Fold> WriteAheadLog<L> {
 
     /// The sync that makes all forced records durable, or `None` if they already are.
     pub fn pending_sync(&self) -> Option<SyncId> {
-        self.pending_syncs_with_record_counts.back().map(|(sync, _)| *sync)
+        self.pending_syncs.back().map(|(sync, _)| *sync)
     }
 
     /// Appends a record without syncing. It becomes durable with the next forced write.
-    pub fn append_without_sync<P: Protocol<Write = L::Record>>(
+    pub fn append_unsynced<P: Protocol<Write = L::Record>>(
         &mut self,
         record: L::Record,
         context: &mut Context<'_, P>,
@@ -67,19 +63,17 @@ impl<L: Fold> WriteAheadLog<L> {
     where
         P: Protocol<Write = L::Record>,
     {
-        self.append_without_sync(record, context);
+        self.append_unsynced(record, context);
         let sync = context.sync();
-        self.pending_syncs_with_record_counts.push_back((sync, self.log.written()));
+        self.pending_syncs.push_back((sync, self.log.written()));
         sync
     }
 
     /// Marks the records covered by a completed sync as durable.
     pub fn on_synced(&mut self, sync: SyncId) {
-        while let Some((_, upto)) =
-            self.pending_syncs_with_record_counts.front().copied().filter(|(of, _)| *of <= sync)
-        {
+        while let Some((_, upto)) = self.pending_syncs.front().copied().filter(|(of, _)| *of <= sync) {
             self.durable_record_count = upto;
-            self.pending_syncs_with_record_counts.pop_front();
+            self.pending_syncs.pop_front();
         }
     }
 

@@ -14,7 +14,7 @@ pub(super) const NAMES: [&str; 24] = [
 
 /// The largest numeric suffix that a command may use. Names repeat with a suffix (`ann2`) once the list is
 /// exhausted.
-const MAX_ACCOUNT_NAME_SUFFIX: u32 = 1_000_000;
+const MAX_NAME_SUFFIX: u32 = 1_000_000;
 
 /// An account. Accounts `2n` and `2n + 1` form household `n`, which may spend up to their combined balance.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, sim::ToValue)]
@@ -50,9 +50,7 @@ impl Account {
         let index = NAMES.iter().zip(0..).find(|(known, _)| **known == name).map(|(_, index)| index);
         let round = match &text[name.len()..] {
             "" => Some(1),
-            number => {
-                number.parse::<u32>().ok().filter(|round| (2..=MAX_ACCOUNT_NAME_SUFFIX).contains(round))
-            }
+            number => number.parse::<u32>().ok().filter(|round| (2..=MAX_NAME_SUFFIX).contains(round)),
         };
         let account =
             index.zip(round).map(|(index, round)| Account(index + (round - 1) * NAMES.len() as u32));

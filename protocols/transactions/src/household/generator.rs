@@ -40,7 +40,7 @@ pub struct HouseholdWorkload {
     /// The index of the first household still in use.
     first_active_household: u32,
     /// The value of `request_count` when the client moved to `first_active_household`.
-    request_count_at_household_switch: u64,
+    household_first_request: u64,
 }
 
 impl HouseholdWorkload {
@@ -65,8 +65,8 @@ impl HouseholdWorkload {
         let client_index = u64::from(client.number()) - 1;
         self.what = unique_value(self.request_count * u64::from(mix.clients.max(1)) + client_index);
         self.request_count += 1;
-        if self.request_count - self.request_count_at_household_switch > MAX_REQUESTS_PER_HOUSEHOLD {
-            (self.first_active_household, self.request_count_at_household_switch) =
+        if self.request_count - self.household_first_request > MAX_REQUESTS_PER_HOUSEHOLD {
+            (self.first_active_household, self.household_first_request) =
                 (self.first_active_household + 1, self.request_count);
         }
     }
@@ -82,12 +82,12 @@ impl HouseholdWorkload {
         let (left, entry_count) = values_read.iter().fold((Coins(0), 0), |(left, entry_count), (_, cell)| {
             (left + balance(cell, mix.opening), entry_count + cell.len())
         });
-        self.leave_household_if_exhausted(order, left, entry_count, mix);
+        self.skip_exhausted_household(order, left, entry_count, mix);
         let found =
             values_read.iter().map(|(account, cell)| format!("{account} {}", balance(cell, mix.opening)));
         let response =
             if order.is_read_only() { found.collect::<Vec<_>>().join(", ") } else { "ok".to_owned() };
-        (order.to_history_micro_ops(&self.what, Some(values_read)), response)
+        (order.to_history_ops(&self.what, Some(values_read)), response)
     }
 
     /// Records a transaction that was declined because the household has only `balance`. Returns the history
@@ -100,13 +100,13 @@ impl HouseholdWorkload {
         values_read: &[(Account, LedgerEntries)],
         mix: WorkloadMix,
     ) -> (Vec<Value>, String) {
-        self.leave_household_if_exhausted(order, balance, 0, mix);
+        self.skip_exhausted_household(order, balance, 0, mix);
         let response = insufficient_funds_text(balance);
-        ([response.to_value()].into_iter().chain(order.to_history_read_ops(values_read)).collect(), response)
+        ([response.to_value()].into_iter().chain(order.to_read_ops(values_read)).collect(), response)
     }
 
     /// Moves past the order's household if it is in use and has run out of money or has too many entries.
-    fn leave_household_if_exhausted(
+    fn skip_exhausted_household(
         &mut self,
         order: &TransactionRequest,
         balance: Coins,
@@ -120,8 +120,7 @@ impl HouseholdWorkload {
             && let Some(pair) =
                 order.looks.last().map(|account| account.household()).filter(|pair| own.contains(pair))
         {
-            (self.first_active_household, self.request_count_at_household_switch) =
-                (pair + 1, self.request_count);
+            (self.first_active_household, self.household_first_request) = (pair + 1, self.request_count);
         }
     }
 }

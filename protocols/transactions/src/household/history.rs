@@ -73,7 +73,7 @@ impl ClientTransaction {
     }
 
     /// An account in which this transaction saw the write of `other` if `has_seen_write` is true, or missed it if `has_seen_write` is false.
-    fn find_account_by_write_visibility(&self, other: &Self, has_seen_write: bool) -> Option<Account> {
+    fn visibility_witness(&self, other: &Self, has_seen_write: bool) -> Option<Account> {
         let is_meant = |(account, entry): &&(Account, Value)| {
             self.reads
                 .iter()
@@ -105,7 +105,7 @@ impl ShownTransactions {
     pub fn select(past: &TraceSoFar<'_>, suspect: Option<Account>, count: usize) -> Self {
         let is_recent = past.shown_violation().is_some();
         let operations =
-            past.operations((crate::whiteboard_helpers::recent_period(past).0, past.violation_time_or_now()));
+            past.operations((crate::whiteboard_helpers::diagram_time_range(past).0, past.focus_time()));
         let mut transactions: Vec<ClientTransaction> = operations
             .into_iter()
             .rev()
@@ -140,7 +140,7 @@ impl ShownTransactions {
                     .map(|transaction| ClientTransaction { is_part_of_anomaly: true, ..transaction })
                     .collect(),
             ),
-            None => (None, newest_transactions_including_a_write(transactions, count)),
+            None => (None, newest_with_a_write(transactions, count)),
         };
         transactions.truncate(count + 1);
         transactions.sort_by_key(|transaction| transaction.operation.invoked_by);
@@ -160,10 +160,7 @@ impl ShownTransactions {
 }
 
 /// The last `count` transactions, at least one. If all are read-only, the latest earlier write replaces the oldest.
-fn newest_transactions_including_a_write(
-    mut all: Vec<ClientTransaction>,
-    count: usize,
-) -> Vec<ClientTransaction> {
+fn newest_with_a_write(mut all: Vec<ClientTransaction>, count: usize) -> Vec<ClientTransaction> {
     let mut newest = all.split_off(all.len().saturating_sub(count));
     let write = all.into_iter().rfind(|transaction| !transaction.writes.is_empty());
     if let Some(write) = write.filter(|_| newest.iter().all(|transaction| transaction.writes.is_empty())) {
@@ -179,11 +176,11 @@ fn transactions_in_anomaly(
     missed: &ClientTransaction,
     recent: &[ClientTransaction],
 ) -> Vec<ClientTransaction> {
-    let is_mutual = missed.find_account_by_write_visibility(reader, false).is_some()
+    let is_mutual = missed.visibility_witness(reader, false).is_some()
         && missed.completed_at() > reader.operation.invoked;
     let seen = recent.iter().find(|transaction| {
         transaction.operation.invoked > missed.completed_at()
-            && reader.find_account_by_write_visibility(transaction, true).is_some()
+            && reader.visibility_witness(transaction, true).is_some()
     });
     let both = [
         ClientTransaction { is_part_of_anomaly: true, ..reader.clone() },
@@ -194,13 +191,13 @@ fn transactions_in_anomaly(
 
 /// The anomaly in which `reading` missed a write of `writing`, if the two are enough to show it.
 fn describe_pairwise_anomaly(reading: &ClientTransaction, writing: &ClientTransaction) -> Option<String> {
-    let account = reading.find_account_by_write_visibility(writing, false)?;
+    let account = reading.visibility_witness(writing, false)?;
     let both_committed = reading.operation.outcome == OperationOutcome::Ok
         && writing.operation.outcome == OperationOutcome::Ok;
     let (reader, writer) = (reading.describe(), writing.describe());
     let shared =
         reading.writes.iter().find(|(account, _)| writing.writes.iter().any(|(its, _)| its == account));
-    if let Some(seen) = reading.find_account_by_write_visibility(writing, true) {
+    if let Some(seen) = reading.visibility_witness(writing, true) {
         Some(format!(
             "Read skew: {reader} saw the write of {writer} to {seen}, but not its write to {account}."
         ))
@@ -211,7 +208,7 @@ fn describe_pairwise_anomaly(reading: &ClientTransaction, writing: &ClientTransa
             "Stale read: {reader} missed the write of {writer} to {account}, which was acknowledged before it began."
         ))
     } else {
-        writing.find_account_by_write_visibility(reading, false).filter(|_| both_committed)?;
+        writing.visibility_witness(reading, false).filter(|_| both_committed)?;
         Some(match shared {
             Some((account, _)) => format!(
                 "Lost update: {reader} and {writer} read the same version of {account}, and both committed a write to it."
@@ -227,14 +224,12 @@ fn describe_pairwise_anomaly(reading: &ClientTransaction, writing: &ClientTransa
 fn describe_dependency_cycle(proof: &[ClientTransaction]) -> Option<String> {
     let mut edges = Vec::new();
     for (one, other) in proof.iter().flat_map(|one| proof.iter().map(move |other| (one, other))) {
-        let missed = one
-            .find_account_by_write_visibility(other, false)
-            .filter(|_| other.find_account_by_write_visibility(one, true).is_none());
-        let edge =
-            one.find_account_by_write_visibility(other, true).map(|_| "saw").or(missed.map(|_| "missed"));
+        let missed =
+            one.visibility_witness(other, false).filter(|_| other.visibility_witness(one, true).is_none());
+        let edge = one.visibility_witness(other, true).map(|_| "saw").or(missed.map(|_| "missed"));
         edges.extend(edge.map(|verb| format!("{} {verb} {}", one.describe(), other.describe())));
     }
     edges.truncate(4);
     (!edges.is_empty())
-        .then(|| format!("No serial order fits these transactions: {}.", sim::kit::join_with_and(&edges)))
+        .then(|| format!("No serial order fits these transactions: {}.", sim::kit::join_and(&edges)))
 }

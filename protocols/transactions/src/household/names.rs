@@ -7,37 +7,32 @@ pub(crate) const HOUSEHOLD_DISPLAY_NAMES: &[Name] = &[
     Name::measure("messages", "Messages per request"),
     Name::field("open", "Open transactions"),
     Name::state_panel("Accounts", "Accounts"),
-    Name::lab_command(
+    Name::command(
         "take",
         "Withdraw",
         "{who} withdraws from several accounts ({1} {2} {rest}) | {who} withdraws {2} from account “{1}”",
     )
     .with_alias("withdraw"),
-    Name::lab_command("add", "Deposit", "{who} deposits {2} into account “{1}”").with_alias("deposit"),
-    Name::lab_command("pay", "Transfer", crate::bank::names::TRANSFER_DESCRIPTION_TEMPLATE)
-        .with_alias("transfer"),
-    Name::lab_command(
-        "read",
-        "Read",
-        "{who} reads account “{1}” and the other account in the same household",
-    ),
-    Name::reworded_text("holds", "balance"),
-    Name::reworded_text("locked for", "locked by"),
-    Name::reworded_text("last bookings", "latest entries"),
+    Name::command("add", "Deposit", "{who} deposits {2} into account “{1}”").with_alias("deposit"),
+    Name::command("pay", "Transfer", crate::bank::names::TRANSFER_TEMPLATE).with_alias("transfer"),
+    Name::command("read", "Read", "{who} reads account “{1}” and the other account in the same household"),
+    Name::reworded("holds", "balance"),
+    Name::reworded("locked for", "locked by"),
+    Name::reworded("last bookings", "latest entries"),
     // The current wording comes first here, because a pattern cannot require two equal numbers.
-    Name::reworded_text("{} (unchanged)", "{1} or {1}?"),
+    Name::reworded("{} (unchanged)", "{1} or {1}?"),
 ];
 
 /// The labels of operations on the timeline.
 pub(crate) const OPERATION_LABELS: &[Name] = &[
     crate::bank::names::TRANSFER_LABEL_REWORDINGS[0],
-    Name::reworded_text("{} -{}", "withdraw {2} from {1}"),
-    Name::reworded_text("{} +{}", "deposit {2} into {1}"),
+    Name::reworded("{} -{}", "withdraw {2} from {1}"),
+    Name::reworded("{} +{}", "deposit {2} into {1}"),
 ];
 
 /// Turns the hashed shorthand of a request into its label on the timeline.
 pub(crate) fn operation_label(request: &str) -> String {
-    DisplayNames::new(OPERATION_LABELS).modernize_legacy_wording(request).into_owned()
+    DisplayNames::new(OPERATION_LABELS).current_wording(request).into_owned()
 }
 
 /// The inspector's field for each account.

@@ -61,7 +61,7 @@ impl TransactionRequest {
 
     /// Checks the balances in `values_read` for insufficient funds. Returns the lowest combined balance among the
     /// households that the transaction would overdraw, or `None` if it overdraws none.
-    pub fn lowest_insufficient_household_balance(
+    pub fn overdrawn_balance(
         &self,
         values_read: &SortedMap<Account, LedgerEntries>,
         opening: Coins,
@@ -123,7 +123,7 @@ impl TransactionRequest {
 
     /// The transaction's reads and appends, as recorded in the history. The reads include their results if
     /// `values_read` is given.
-    pub fn to_history_micro_ops(
+    pub fn to_history_ops(
         &self,
         name: &Arc<str>,
         values_read: Option<&[(Account, LedgerEntries)]>,
@@ -133,21 +133,18 @@ impl TransactionRequest {
             Some(Value::List(["append".into(), account.to_value(), booking.to_value()].into()))
         };
         let books = self.books.iter().filter_map(|(account, _)| booked(*account));
-        self.to_history_read_ops(values_read.unwrap_or_default()).chain(books).collect()
+        self.to_read_ops(values_read.unwrap_or_default()).chain(books).collect()
     }
 
     /// The transaction's read steps, with the results found in `values_read`.
-    pub fn to_history_read_ops(
-        &self,
-        values_read: &[(Account, LedgerEntries)],
-    ) -> impl Iterator<Item = Value> {
+    pub fn to_read_ops(&self, values_read: &[(Account, LedgerEntries)]) -> impl Iterator<Item = Value> {
         self.looks.iter().map(|account| {
             let found = values_read.iter().find(|(of, _)| of == account).map(|(_, cell)| cell.to_value());
             Value::List(["r".into(), account.to_value()].into_iter().chain(found).collect())
         })
     }
 
-    /// The inverse of [`TransactionRequest::to_history_micro_ops`]: returns the verb and arguments of the equivalent command, without the
+    /// The inverse of [`TransactionRequest::to_history_ops`]: returns the verb and arguments of the equivalent command, without the
     /// client.
     pub fn command_from_micro_ops(steps: &[Value]) -> Option<(&'static str, String)> {
         let of = |step: &Value| match step {
@@ -207,7 +204,7 @@ mod tests {
             ("pay", "eva→ann2 1"),
         ] {
             let read = order(verb, words).unwrap();
-            let steps = read.to_history_micro_ops(&"milk".into(), None);
+            let steps = read.to_history_ops(&"milk".into(), None);
             assert_eq!(
                 TransactionRequest::command_from_micro_ops(&steps),
                 Some((verb, words.to_owned())),

@@ -5,7 +5,7 @@ use crate::bank::Coins;
 use sim::ActorId;
 use sim::kit::join_with;
 use sim::ordered::SortedMap;
-use sim::view::{Emphasis, Strip, TableEntry, TableRow};
+use sim::view::{Emphasis, StatePanel, TableEntry, TableRow};
 use std::sync::Arc;
 
 /// The maximum number of households shown.
@@ -33,7 +33,7 @@ pub fn accounts_strip(
     shown: &SortedMap<Account, ShownAccount>,
     shard_of: impl Fn(Account) -> ActorId,
     opening: Coins,
-) -> Strip {
+) -> StatePanel {
     let mut pairs: Vec<u32> = shown.keys().rev().map(|account| account.household()).collect();
     pairs.dedup();
     if pairs.is_empty() {
@@ -44,33 +44,30 @@ pub fn accounts_strip(
         let holds = balance(&cell, opening);
         let holds = match lock.as_ref().map(|lock| lock.would) {
             None => TableEntry::new(holds.to_string()),
-            Some(None) => TableEntry::new(format!("{holds}?")).with_emphasis(Emphasis::InTransition),
+            Some(None) => TableEntry::new(format!("{holds}?")).emphasised(Emphasis::InTransition),
             Some(Some(would)) if would == holds => TableEntry::new(format!("{holds} (unchanged)")),
             Some(Some(would)) => {
-                TableEntry::new(format!("{holds} or {would}?")).with_emphasis(Emphasis::InTransition)
+                TableEntry::new(format!("{holds} or {would}?")).emphasised(Emphasis::InTransition)
             }
         };
         let locked = lock
             .map_or_else(TableEntry::default, |lock| TableEntry::new(lock.what).with_tooltip(lock.detail));
         let entries = TableEntry::new(join_with(cell.iter().rev(), ", ")).with_tooltip(format_entries(&cell));
-        TableRow::named(Some(shard_of(account)), account, [holds, locked, entries])
+        TableRow::with_label(Some(shard_of(account)), account, [holds, locked, entries])
     };
     let of_pair = |pair: u32| {
         let both = Account::of_household(pair);
         let holds = |account: &Account| shown.get(account).map_or(opening, |it| balance(&it.cell, opening));
         let sum: Coins = both.iter().map(holds).sum();
         let tone = if sum < Coins(0) { Emphasis::Divergent } else { Emphasis::Plain };
-        let together = [
-            TableEntry::new(sum.to_string()).with_emphasis(tone),
-            TableEntry::default(),
-            TableEntry::default(),
-        ];
-        both.into_iter().map(of_account).chain([TableRow::named(None, "household total", together)])
+        let together =
+            [TableEntry::new(sum.to_string()).emphasised(tone), TableEntry::default(), TableEntry::default()];
+        both.into_iter().map(of_account).chain([TableRow::with_label(None, "household total", together)])
     };
     let rows = pairs.into_iter().take(MAX_SHOWN_HOUSEHOLDS).flat_map(of_pair);
     let legend =
         "Each transaction is named after a purchase, such as “milk”. A coloured balance is not final yet.";
-    Strip::table("Accounts", legend, ["balance", "locked by", "latest entries"], rows)
+    StatePanel::table("Accounts", legend, ["balance", "locked by", "latest entries"], rows)
 }
 
 crate::deprecated::aliases!(household::view);

@@ -61,7 +61,7 @@ impl Requests for HouseholdClient {
         let id = context.invoke_operation(
             "txn",
             "",
-            request.ask.to_history_micro_ops(&self.workload.what, None),
+            request.ask.to_history_ops(&self.workload.what, None),
             operation_label(&text),
         );
         context.report_fact(Fact::Client(ClientFact::Asked { text: text.into(), node }));
@@ -105,13 +105,7 @@ impl Requests for HouseholdClient {
             // The worker has restarted, so the outcome of the request is unknown.
             client.memory.record_incarnation(from, life);
             client.memory.gave_up(&open, context);
-            return client.record_response_and_finish_request(
-                open.id,
-                OperationOutcome::Unknown,
-                None,
-                from,
-                context,
-            );
+            return client.complete_request(open.id, OperationOutcome::Unknown, None, from, context);
         }
         let habits = context.settings().workload_mix();
         let (outcome, output, response) = match &answer {
@@ -128,6 +122,6 @@ impl Requests for HouseholdClient {
         };
         let (text, answer) = (order.to_string().into(), response.into());
         context.report_fact(Fact::Client(ClientFact::Answered { text, answer, node: from }));
-        client.record_response_and_finish_request(open.id, outcome, output, from, context);
+        client.complete_request(open.id, outcome, output, from, context);
     }
 }

@@ -3,7 +3,7 @@
 
 use super::message::AbortReason;
 use super::timestamp::Timestamp;
-use crate::bank::names::expand_request_shorthand;
+use crate::bank::names::expand_shorthand;
 use crate::bank::{ClientFact, Coins};
 use crate::household::Account;
 use serde::Serialize;
@@ -27,10 +27,7 @@ pub enum Fact {
     #[role(SHARD_ROLE)]
     Keeps { locked: u64 },
 
-    #[says(
-        "worker {me} begins transaction “{what}” at timestamp {start}, to {}",
-        expand_request_shorthand(text)
-    )]
+    #[says("worker {me} begins transaction “{what}” at timestamp {start}, to {}", expand_shorthand(text))]
     #[values(what, start, text)]
     Begins { what: Arc<str>, start: Timestamp, text: Arc<str> },
     /// A read is blocked by a lock whose transaction may still commit before the reader's snapshot.
@@ -105,6 +102,6 @@ fn describe_locks(locked_count: u64) -> String {
     if locked_count == 0 {
         String::new()
     } else {
-        format!(" with {}", sim::kit::count_with_noun(locked_count, "locked account"))
+        format!(" with {}", sim::kit::pluralize(locked_count, "locked account"))
     }
 }

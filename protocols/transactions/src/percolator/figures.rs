@@ -1,12 +1,12 @@
 //! The lab's figure: the measured round trips per commit, compared with the paper's pseudocode.
 
 use sim::Span;
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::timeline_data::OperationRecord;
 
 const NAMES: &[&str] = &["one after the other", "all at once"];
-const COMMIT_MODE_SETTINGS: [&str; 2] = ["pace=one-by-one", "pace=together"];
+const COMMIT_MODE_OVERRIDES: [&str; 2] = ["pace=one-by-one", "pace=together"];
 /// The largest number of accounts written by one transaction in the figure.
 const MAX_ACCOUNTS_WRITTEN: u32 = 6;
 
@@ -28,22 +28,22 @@ sim::figures! {
             },
             ReferenceCurve { name: NAMES[1], points: &[(1.0, 4.0), (6.0, 4.0)] },
         ],
-        ours: FigureComputationMethod::Computed { names: NAMES, parts: 2 * MAX_ACCOUNTS_WRITTEN, part: round_trip_curve_points },
+        ours: FigureMethod::Computed { names: NAMES, parts: 2 * MAX_ACCOUNTS_WRITTEN, part: round_trip_curve_points },
         tolerance: "equal",
     }
 }
 
 /// Counts the round trips of one withdrawal, in a run where only messages take time. `part_index` selects the
 /// commit mode and the number of accounts.
-fn round_trip_curve_points(part_index: u32) -> Vec<CurveIndexAndPoint> {
+fn round_trip_curve_points(part_index: u32) -> Vec<CurvePoint> {
     let (curve, accounts) = (
-        (part_index / MAX_ACCOUNTS_WRITTEN) as usize % COMMIT_MODE_SETTINGS.len(),
+        (part_index / MAX_ACCOUNTS_WRITTEN) as usize % COMMIT_MODE_OVERRIDES.len(),
         part_index % MAX_ACCOUNTS_WRITTEN + 1,
     );
     let names = ["ann", "bob", "cleo", "dan", "eva", "finn"];
     let trace = Experiment::new(&super::LAB)
         .set("load=off latency_min=10ms latency_max=10ms sync_min=0s sync_max=0s work=0s resend=1s")
-        .set(COMMIT_MODE_SETTINGS[curve])
+        .set(COMMIT_MODE_OVERRIDES[curve])
         .command(&format!("1s take c1 {} 10", names[..accounts as usize].join(" ")))
         .run(Span::secs(3));
     let latencies =

@@ -22,10 +22,10 @@ pub enum Invariant {
     /// A reader finds a leftover lock of a transaction that never committed and rolls it back (Peng and Dabek 2010,
     /// section 2.2).
     #[sometimes("a reader rolls back what another left", when = Fact::Clears { .. })]
-    LockRollbackByReaderObserved,
+    ReaderRollbackObserved,
     /// A slow worker finds that another transaction has rolled back its locks.
     #[sometimes("a live worker finds its lock gone", when = Fact::Anew { why: AbortReason::RolledBackByReader, .. })]
-    LiveWorkerLockRollbackObserved,
+    SlowWorkerRolledBack,
     /// A transaction aborts, for example because of a write conflict, and its worker retries it.
     #[sometimes("a transaction begins anew", when = Fact::Anew { .. })]
     TransactionRetryObserved,

@@ -22,28 +22,20 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request(
         "take",
         "withdraw c1 ann 60 [to n2]",
         "The client withdraws money from an account if the household's two accounts cover the amount. \
          Add “to n2” to choose the worker.",
     ),
-    LabCommandSpec::client_request(
-        "add",
-        "deposit c1 ann 20 [to n2]",
-        "The client deposits money into an account.",
-    ),
-    LabCommandSpec::client_request(
+    CommandSpec::request("add", "deposit c1 ann 20 [to n2]", "The client deposits money into an account."),
+    CommandSpec::request(
         "pay",
         "transfer c1 ann→bob 20 [to n2]",
         "The client transfers money between two accounts.",
     ),
-    LabCommandSpec::client_request(
-        "read",
-        "read c1 ann [to n2]",
-        "The client reads both accounts of a household.",
-    ),
+    CommandSpec::request("read", "read c1 ann [to n2]", "The client reads both accounts of a household."),
 ];
 
 /// The faults that the protocol tolerates, and that chaos mode injects.
@@ -67,8 +59,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.extend(["serializable", Invariant::NoHouseholdOverdrawn.name()].map(always));
     }
     claims.extend(["snapshot-isolation", Invariant::Atomicity.name()].map(always));
-    if settings.do_timeouts_allow_progress() {
-        claims.push(GuaranteeClaim::progress_after_healing(settings.recovery_time_bound(), false, faults));
+    if settings.timeouts_allow_progress() {
+        claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, faults));
     }
     claims
 }
@@ -85,14 +77,14 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
 }
 
 /// Workers talk to every other actor. Shards and the oracle only respond to workers.
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let nodes = settings.node_layout();
     let (workers, shards): (Vec<ActorId>, Vec<ActorId>) =
         (nodes.workers().collect(), nodes.shards().collect());
-    ActorRoster::default()
-        .with_actor_kind("timestamp oracle", ActorIcon::Clock, &[nodes.oracle()])
-        .with_actor_kind("worker", ActorIcon::Worker, &workers)
-        .with_actor_kind("shard", ActorIcon::Database, &shards)
+    Roster::default()
+        .with_kind("timestamp oracle", ActorIcon::Clock, &[nodes.oracle()])
+        .with_kind("worker", ActorIcon::Worker, &workers)
+        .with_kind("shard", ActorIcon::Database, &shards)
         .with_connections(&workers, &[client_ids(settings.clients), vec![nodes.oracle()], shards].concat())
 }
 

@@ -10,7 +10,7 @@ use sim::protocol::Place;
 
 sim::measures! {
     |trace, end|
-    let (answers, refused) = views_and_metrics::response_stats_and_rejected_percent(trace, end);
+    let (answers, refused) = views_and_metrics::stats_and_reject_percent(trace, end);
 
     /// Responses per second, including rejections.
     answered in "1/s" = answers.successes_per_second();

@@ -17,35 +17,35 @@ use std::sync::Arc;
 
 /// The maximum number of transactions, and of accounts, that the monitor tracks. Older ones are no longer in
 /// use.
-const MAX_TRACKED_TRANSACTIONS_OR_ACCOUNTS: usize = 1_024;
+const MAX_TRACKED_ENTRIES: usize = 1_024;
 
 /// An account's committed balance and lock at its shard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct AccountState {
     committed_balance: Coins,
     /// The lock holder's start timestamp, and the balance if it commits.
-    lock_timestamp_and_pending_balance: Option<(Timestamp, Coins)>,
+    lock_ts_and_balance: Option<(Timestamp, Coins)>,
 }
 
 /// The accounts on which a transaction was committed (`true`) or rolled back (`false`).
-type IsCommittedByAccount = SmallVec<[(Account, bool); 2]>;
+type AccountOutcomes = SmallVec<[(Account, bool); 2]>;
 
 #[derive(Clone, Debug)]
 pub struct Monitor {
     layout: NodeLayout,
     initial_balance: Coins,
     accounts: Arc<SortedMap<Account, AccountState>>,
-    outcomes_by_start_timestamp: Arc<SortedMap<Timestamp, IsCommittedByAccount>>,
+    outcomes_by_start_ts: Arc<SortedMap<Timestamp, AccountOutcomes>>,
 }
 
 impl sim::Monitor<Percolator> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
-        let (accounts, outcomes_by_start_timestamp) = Default::default();
+        let (accounts, outcomes_by_start_ts) = Default::default();
         Self {
             layout: settings.node_layout(),
             initial_balance: settings.opening,
             accounts,
-            outcomes_by_start_timestamp,
+            outcomes_by_start_ts,
         }
     }
 
@@ -53,20 +53,18 @@ impl sim::Monitor<Percolator> for Monitor {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Locks { account, start, holds, .. } => {
-                self.account_mut(*account).lock_timestamp_and_pending_balance = Some((*start, *holds));
+                self.account_mut(*account).lock_ts_and_balance = Some((*start, *holds));
             }
             Fact::Commits { account, start, what, .. } => {
                 let tracked = self.account_mut(*account);
-                if let Some((_, holds)) =
-                    tracked.lock_timestamp_and_pending_balance.take_if(|(by, _)| by == start)
-                {
+                if let Some((_, holds)) = tracked.lock_ts_and_balance.take_if(|(by, _)| by == start) {
                     tracked.committed_balance = holds;
                 }
                 self.record_outcome(*start, *account, true, what, report);
                 self.check_overdrafts(*start, *account, report);
             }
             Fact::RollsBack { account, start, what } => {
-                self.account_mut(*account).lock_timestamp_and_pending_balance.take_if(|(by, _)| by == start);
+                self.account_mut(*account).lock_ts_and_balance.take_if(|(by, _)| by == start);
                 self.record_outcome(*start, *account, false, what, report);
             }
 
@@ -84,10 +82,9 @@ impl sim::Monitor<Percolator> for Monitor {
             let last = row.and_then(|row| row.versions.last());
             tracked.committed_balance = last.map_or(opening, |version| balance(&version.cell, opening));
             let lock = row.and_then(|row| row.lock.as_ref());
-            tracked.lock_timestamp_and_pending_balance =
-                lock.map(|lock| (lock.start, balance(&lock.cell, opening)));
+            tracked.lock_ts_and_balance = lock.map(|lock| (lock.start, balance(&lock.cell, opening)));
         }
-        for (start, outcomes) in Arc::make_mut(&mut self.outcomes_by_start_timestamp).iter_mut() {
+        for (start, outcomes) in Arc::make_mut(&mut self.outcomes_by_start_ts).iter_mut() {
             outcomes.retain(|(account, committed)| {
                 let Some(row) = shard.store().row(*account).filter(|_| is_here(account)) else {
                     return !is_here(account);
@@ -105,10 +102,10 @@ impl sim::Monitor<Percolator> for Monitor {
 impl Monitor {
     fn account_mut(&mut self, account: Account) -> &mut AccountState {
         let (accounts, opening) = (Arc::make_mut(&mut self.accounts), self.initial_balance);
-        keep_highest_keys(accounts, MAX_TRACKED_TRANSACTIONS_OR_ACCOUNTS);
+        keep_highest_keys(accounts, MAX_TRACKED_ENTRIES);
         accounts
             .entry(account)
-            .or_insert(AccountState { committed_balance: opening, lock_timestamp_and_pending_balance: None })
+            .or_insert(AccountState { committed_balance: opening, lock_ts_and_balance: None })
     }
 
     fn record_outcome(
@@ -119,15 +116,15 @@ impl Monitor {
         transaction: &str,
         report: &mut MonitorReport,
     ) {
-        let outcomes = Arc::make_mut(&mut self.outcomes_by_start_timestamp);
-        keep_highest_keys(outcomes, MAX_TRACKED_TRANSACTIONS_OR_ACCOUNTS);
+        let outcomes = Arc::make_mut(&mut self.outcomes_by_start_ts);
+        keep_highest_keys(outcomes, MAX_TRACKED_ENTRIES);
         let fate = outcomes.entry(start).or_default();
         if let Some((other, _)) = fate.iter().find(|(_, committed)| *committed != is_committed) {
             let (one, other) = if is_committed { (account, *other) } else { (*other, account) };
             let sentence = format!(
                 "transaction “{transaction}” was committed on account “{one}” but rolled back on account “{other}”"
             );
-            report.report_violation(Invariant::Atomicity, sentence);
+            report.violation(Invariant::Atomicity, sentence);
         }
         fate.push((account, is_committed));
     }
@@ -136,8 +133,8 @@ impl Monitor {
     /// any account.
     fn balance_visible_to_readers(&self, account: Account) -> Coins {
         let Some(tracked) = self.accounts.get(&account) else { return self.initial_balance };
-        let done = tracked.lock_timestamp_and_pending_balance.filter(|(start, _)| {
-            self.outcomes_by_start_timestamp
+        let done = tracked.lock_ts_and_balance.filter(|(start, _)| {
+            self.outcomes_by_start_ts
                 .get(start)
                 .is_some_and(|outcomes| outcomes.iter().any(|(_, committed)| *committed))
         });
@@ -146,13 +143,14 @@ impl Monitor {
 
     /// Checks for an overdraft in each household that the transaction writes.
     fn check_overdrafts(&self, start: Timestamp, account: Account, report: &mut MonitorReport) {
-        let locked = self.accounts.iter().filter(|(_, tracked)| {
-            tracked.lock_timestamp_and_pending_balance.is_some_and(|(by, _)| by == start)
-        });
+        let locked = self
+            .accounts
+            .iter()
+            .filter(|(_, tracked)| tracked.lock_ts_and_balance.is_some_and(|(by, _)| by == start));
         for pair in locked.map(|(account, _)| account.household()).chain([account.household()]) {
             let [one, other] = Account::of_household(pair);
             let sum = self.balance_visible_to_readers(one) + self.balance_visible_to_readers(other);
-            report.report_violation_if(sum < Coins(0), Invariant::NoHouseholdOverdrawn, || {
+            report.violation_if(sum < Coins(0), Invariant::NoHouseholdOverdrawn, || {
                 format!("accounts “{one}” and “{other}” have a combined balance of {sum}")
             });
         }

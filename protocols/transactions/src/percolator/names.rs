@@ -1,6 +1,6 @@
 //! Titles and aliases for the IDs of this lab.
 
-use crate::bank::names::HOUSEHOLD_RESPONSES;
+use crate::bank::names::HOUSEHOLD_REWORDINGS;
 use crate::household::names::{ACCOUNT_FIELD_NAMES, HOUSEHOLD_DISPLAY_NAMES, OPERATION_LABELS};
 use crate::names::{concat_name_tables, total_name_count};
 use sim::names::Name;
@@ -10,10 +10,10 @@ pub(super) const NAMES: &[Name] =
 
 const DISPLAY_NAME_TABLES: &[&[Name]] = &[
     LAB_DISPLAY_NAMES,
-    crate::bank::names::ALL_TRANSACTION_LAB_NAMES,
+    crate::bank::names::TRANSACTION_DISPLAY_NAMES,
     HOUSEHOLD_DISPLAY_NAMES,
     ACCOUNT_FIELD_NAMES,
-    HOUSEHOLD_RESPONSES,
+    HOUSEHOLD_REWORDINGS,
     OPERATION_LABELS,
 ];
 
@@ -21,25 +21,25 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::setting("workers", "Workers"),
     Name::setting("shards", "Shards"),
     Name::setting("isolation", "Isolation level")
-        .with_real_system_setting("PostgreSQL: default_transaction_isolation"),
-    Name::setting_choice("isolation=serializable", "Serializable"),
-    Name::setting_choice("isolation=snapshot", "Snapshot isolation"),
+        .with_equivalent("PostgreSQL: default_transaction_isolation"),
+    Name::choice("isolation=serializable", "Serializable"),
+    Name::choice("isolation=snapshot", "Snapshot isolation"),
     Name::setting("looks", "Read mode").with_alias("read_mode"),
-    Name::setting_choice("looks=fresh", "Fresh reads"),
-    Name::setting_choice("looks=stale", "Stale reads"),
+    Name::choice("looks=fresh", "Fresh reads"),
+    Name::choice("looks=stale", "Stale reads"),
     Name::setting("stale_for", "Maximum staleness")
         .with_alias("max_staleness")
-        .with_real_system_setting("TiDB: tidb_read_staleness"),
+        .with_equivalent("TiDB: tidb_read_staleness"),
     Name::setting("pace", "Commit mode").with_alias("commit_mode"),
-    Name::setting_choice("pace=together", "Parallel").with_alias("parallel"),
-    Name::setting_choice("pace=one-by-one", "Sequential").with_alias("sequential"),
+    Name::choice("pace=together", "Parallel").with_alias("parallel"),
+    Name::choice("pace=one-by-one", "Sequential").with_alias("sequential"),
     Name::setting("patience", "Lock TTL")
         .with_alias("lock_ttl")
-        .with_real_system_setting("TiKV: lock_ttl in a prewrite request"),
+        .with_equivalent("TiKV: lock_ttl in a prewrite request"),
     Name::setting("resend", "Worker resend interval").with_alias("resend_interval"),
     Name::setting("tries", "Attempts per transaction")
         .with_alias("max_attempts")
-        .with_real_system_setting("TiDB: tidb_retry_limit, which excludes the first attempt"),
+        .with_equivalent("TiDB: tidb_retry_limit, which excludes the first attempt"),
     Name::pothole("no_rollback_record", "With rollback records", "Without rollback records"),
     Name::pothole("oracle_goes_back", "Monotonic timestamps", "Reissued timestamps")
         .with_alias("timestamp_regression"),
@@ -48,20 +48,16 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::pothole("missed_reads", "All reads tracked", "Some reads untracked").with_alias("untracked_reads"),
     Name::guarantee("no household is overdrawn", "No household overdrafts", "Household overdrawn")
         .with_alias("no-overdraft"),
-    Name::coverage_goal("a reader finishes what another left", "A reader rolls a lock forward")
+    Name::goal("a reader finishes what another left", "A reader rolls a lock forward")
         .with_alias("roll-forward"),
-    Name::coverage_goal("a reader rolls back what another left", "A reader rolls a lock back")
-        .with_alias("roll-back"),
-    Name::coverage_goal("a live worker finds its lock gone", "A slow worker loses its lock")
-        .with_alias("lock-lost"),
-    Name::coverage_goal("a transaction begins anew", "A transaction aborts and retries")
+    Name::goal("a reader rolls back what another left", "A reader rolls a lock back").with_alias("roll-back"),
+    Name::goal("a live worker finds its lock gone", "A slow worker loses its lock").with_alias("lock-lost"),
+    Name::goal("a transaction begins anew", "A transaction aborts and retries")
         .with_alias("transaction-retry"),
-    Name::coverage_goal("write skew is refused", "Write skew is prevented")
-        .with_alias("write-skew-prevented"),
-    Name::coverage_goal("there is not enough money", "A withdrawal exceeds two accounts' combined balance")
+    Name::goal("write skew is refused", "Write skew is prevented").with_alias("write-skew-prevented"),
+    Name::goal("there is not enough money", "A withdrawal exceeds two accounts' combined balance")
         .with_alias("insufficient-funds"),
-    Name::coverage_goal("the oracle starts again", "The timestamp oracle restarts")
-        .with_alias("oracle-restart"),
+    Name::goal("the oracle starts again", "The timestamp oracle restarts").with_alias("oracle-restart"),
     Name::measure("anew", "Aborts per 100 requests").with_alias("aborts"),
     Name::measure("left_behind", "Leftover locks resolved").with_alias("locks_resolved"),
     Name::measure("overdrawn", "Household overdrawn"),
@@ -106,11 +102,11 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::state_panel("Transactions", "Transactions"),
     Name::timer("again", "resend").with_alias("resend"),
     // The columns and cells of the Transactions view.
-    Name::reworded_text("did", "operation"),
-    Name::reworded_text("from", "start"),
-    Name::reworded_text("to", "commit"),
-    Name::reworded_text("{}: no", "{} (declined)"),
+    Name::reworded("did", "operation"),
+    Name::reworded("from", "start"),
+    Name::reworded("to", "commit"),
+    Name::reworded("{}: no", "{} (declined)"),
     // The curves of figures.
-    Name::reworded_text("one after the other", "sequential"),
-    Name::reworded_text("all at once", "parallel"),
+    Name::reworded("one after the other", "sequential"),
+    Name::reworded("all at once", "parallel"),
 ];

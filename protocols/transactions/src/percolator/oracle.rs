@@ -28,7 +28,7 @@ const MAX_REMEMBERED_COMMITS: usize = 256;
 #[derive(Clone, Debug, Serialize)]
 struct CertifiedCommit {
     /// The worker that requested the commit, and its ticket.
-    worker_and_attempt_id: (ActorId, u64),
+    worker_and_ticket: (ActorId, u64),
     transaction_name: Arc<str>,
     commit_timestamp: Timestamp,
     read_set: Arc<[Account]>,
@@ -86,11 +86,11 @@ impl TimestampOracle {
         match event {
             Event::Message { from, message: Message::Begin { ticket } } => {
                 let at = self.issue_timestamp(context);
-                self.unsynced_writes.send_when_durable(from, Message::Began { ticket, at }, context);
+                self.unsynced_writes.send_after_sync(from, Message::Began { ticket, at }, context);
             }
             Event::Message { from, message: Message::End { ticket, what, start, looks, wrote } } => {
                 let at = self.certify_commit((from, ticket), &what, start, looks, wrote, context);
-                self.unsynced_writes.send_when_durable(from, Message::Ended { ticket, at }, context);
+                self.unsynced_writes.send_after_sync(from, Message::Ended { ticket, at }, context);
             }
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
             _ => {}
@@ -126,7 +126,7 @@ impl TimestampOracle {
             return Ok(self.issue_timestamp(context));
         }
         if let Some(commit) =
-            self.recent_commits.iter().rev().find(|commit| commit.worker_and_attempt_id == requester)
+            self.recent_commits.iter().rev().find(|commit| commit.worker_and_ticket == requester)
         {
             return Ok(commit.commit_timestamp);
         }
@@ -172,7 +172,7 @@ impl TimestampOracle {
         context.rule("certify", || {
             format!(
                 "accepts transaction “{transaction}” after checking it against {} since timestamp {start}",
-                sim::kit::count_with_noun(seen.len() as u64, "commit")
+                sim::kit::pluralize(seen.len() as u64, "commit")
             )
         });
         for (commit, seen) in self.recent_commits.range_mut(first_concurrent..).zip(seen) {
@@ -181,7 +181,7 @@ impl TimestampOracle {
         let commit_timestamp = self.issue_timestamp(context);
         let transaction = Arc::clone(transaction);
         self.recent_commits.push_back(CertifiedCommit {
-            worker_and_attempt_id: requester,
+            worker_and_ticket: requester,
             transaction_name: transaction,
             commit_timestamp,
             read_set,

@@ -11,7 +11,7 @@ use sim::protocol::Cluster;
 /// Returns the invariants that are violated now, or none while a shard is down, because only its restart
 /// shows what it has lost.
 pub(super) fn find_violations(cluster: &Cluster<'_, Percolator>) -> Vec<(Invariant, String)> {
-    let shards = cluster.running_actors(Actor::shard).map(|(_, shard)| shard.store());
+    let shards = cluster.running(Actor::shard).map(|(_, shard)| shard.store());
     let rows: SortedMap<Account, &AccountRow> = shards.clone().flat_map(|store| store.rows()).collect();
     if shards.count() < usize::from(cluster.settings.shards) {
         return Vec::new();

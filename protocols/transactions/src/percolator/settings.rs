@@ -221,7 +221,7 @@ impl Settings {
 
     /// Whether the timeouts allow progress: clients wait long enough, the lock TTL outlasts an attempt, and
     /// nodes keep up with resends.
-    pub fn do_timeouts_allow_progress(&self) -> bool {
+    pub fn timeouts_allow_progress(&self) -> bool {
         self.give_up >= self.recovery_time_bound()
             && self.patience >= self.max_attempt_duration()
             && self.max_queueing_delay() * 4 <= self.resend

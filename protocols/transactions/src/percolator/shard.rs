@@ -22,7 +22,7 @@ pub struct Shard {
     unsynced_writes: UnsyncedWrites,
     started_at: Time,
     /// When each lock was taken, on the monotonic clock. Locks from before the last restart have no entry.
-    lock_time_by_account: SortedMap<Account, Time>,
+    locked_at_by_account: SortedMap<Account, Time>,
 }
 
 impl Shard {
@@ -81,7 +81,7 @@ false => format!("refuses to commit account “{account}”, because the lock fr
             _ => return,
         };
         // The response must not reveal a write that is not durable yet.
-        self.unsynced_writes.send_when_durable(from, answer, context);
+        self.unsynced_writes.send_after_sync(from, answer, context);
     }
 
     /// Reads the snapshot at `start`. A lock from that timestamp or earlier blocks the read, because its
@@ -141,7 +141,7 @@ format!("returns {found} of account “{account}” (balance {balance}) for the 
         let what = entries.last().map_or_else(|| "".into(), |booking| Arc::clone(&booking.what));
         let holds = balance(&entries, self.opening);
         context.report_fact(Fact::Locks { account, what: Arc::clone(&what), start, holds });
-        self.lock_time_by_account.insert(account, context.monotonic_time());
+        self.locked_at_by_account.insert(account, context.monotonic_time());
         self.persist(DiskRecord::Lock(account, Lock { what, start, primary, cell: entries }), context);
         None
     }
@@ -165,7 +165,7 @@ format!("returns {found} of account “{account}” (balance {balance}) for the 
             start,
             at: commit_timestamp,
         });
-        self.lock_time_by_account.remove(&account);
+        self.locked_at_by_account.remove(&account);
         self.persist(DiskRecord::Commit(account, start, commit_timestamp), context);
         true
     }
@@ -188,7 +188,7 @@ format!("returns {found} of account “{account}” (balance {balance}) for the 
             });
             return TransactionStatus::Committed(at);
         }
-        let since = self.lock_time_by_account.get(&primary).copied().unwrap_or(self.started_at);
+        let since = self.locked_at_by_account.get(&primary).copied().unwrap_or(self.started_at);
         let waited = context.monotonic_time().since(since);
         if row.is_some_and(|row| row.lock_held_by(start_timestamp).is_some())
             && waited < context.settings().patience
@@ -232,7 +232,7 @@ format!("returns {found} of account “{account}” (balance {balance}) for the 
         }
         // Keep the age of a lock that belongs to another transaction.
         if is_held {
-            self.lock_time_by_account.remove(&account);
+            self.locked_at_by_account.remove(&account);
         }
     }
 }

@@ -95,11 +95,11 @@ fn describe_rows(store: &DurableState, opening: Option<Coins>, view: &mut ActorV
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, Percolator>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, Percolator>) -> Vec<StatePanel> {
     vec![accounts_strip(cluster), transactions_strip(cluster)]
 }
 
-fn accounts_strip(cluster: &Cluster<'_, Percolator>) -> Strip {
+fn accounts_strip(cluster: &Cluster<'_, Percolator>) -> StatePanel {
     let (opening, nodes) = (cluster.settings.opening, cluster.settings.node_layout());
     let stores = nodes.shards().filter_map(|shard| cluster.memory_or_disk(shard, Actor::store));
     let of_lock = |lock: &Lock| ShownLock {
@@ -117,7 +117,7 @@ fn accounts_strip(cluster: &Cluster<'_, Percolator>) -> Strip {
 }
 
 /// Whether `reader` read an account without seeing a write that `writer` had made or was about to make.
-fn has_reader_missed_write(reader: &FinishedTransaction, writer: &FinishedTransaction) -> bool {
+fn missed_write(reader: &FinishedTransaction, writer: &FinishedTransaction) -> bool {
     let is_missing = |account: &Account| {
         reader.seen.get(account).is_some_and(|cell| cell.iter().all(|booking| booking.what != writer.what))
     };
@@ -126,12 +126,12 @@ fn has_reader_missed_write(reader: &FinishedTransaction, writer: &FinishedTransa
 }
 
 /// Whether `reader` missed a write that committed before it began, which violates snapshot isolation.
-fn has_reader_missed_earlier_commit(reader: &FinishedTransaction, writer: &FinishedTransaction) -> bool {
-    has_reader_missed_write(reader, writer) && writer.at.is_some_and(|at| at <= reader.start)
+fn missed_earlier_commit(reader: &FinishedTransaction, writer: &FinishedTransaction) -> bool {
+    missed_write(reader, writer) && writer.at.is_some_and(|at| at <= reader.start)
 }
 
-fn transactions_strip(cluster: &Cluster<'_, Percolator>) -> Strip {
-    let workers = cluster.running_actors(Actor::worker);
+fn transactions_strip(cluster: &Cluster<'_, Percolator>) -> StatePanel {
+    let workers = cluster.running(Actor::worker);
     let mut past: Vec<(ActorId, &FinishedTransaction)> =
         workers.flat_map(|(id, worker)| worker.finished_transactions().map(move |past| (id, past))).collect();
     past.sort_unstable_by_key(|(_, past)| (past.at.unwrap_or(past.start), past.start));
@@ -139,26 +139,26 @@ fn transactions_strip(cluster: &Cluster<'_, Percolator>) -> Strip {
     let row = |(worker, one): &(ActorId, &FinishedTransaction)| {
         let others = || past.iter().map(|(_, other)| *other).filter(|other| other.what != one.what);
         let missed: Vec<&str> =
-            others().filter(|other| has_reader_missed_write(one, other)).map(|other| &*other.what).collect();
+            others().filter(|other| missed_write(one, other)).map(|other| &*other.what).collect();
         // Every dependency cycle has a pivot with both an incoming and an outgoing conflict (Cahill, Röhm and
         // Fekete).
-        let is_pivot = !missed.is_empty() && others().any(|other| has_reader_missed_write(other, one));
-        let is_anomalous = is_pivot || others().any(|other| has_reader_missed_earlier_commit(one, other));
+        let is_pivot = !missed.is_empty() && others().any(|other| missed_write(other, one));
+        let is_anomalous = is_pivot || others().any(|other| missed_earlier_commit(one, other));
         let until = one.at.map_or_else(String::new, |at| at.to_string());
         let entries = vec![
             TableEntry::new(format!("{}{}", one.order, if one.refused { " (declined)" } else { "" })),
             TableEntry::new(one.start.to_string()),
             TableEntry::new(until),
-            TableEntry::new(missed.join(", ")).with_emphasis(if is_anomalous {
+            TableEntry::new(missed.join(", ")).emphasised(if is_anomalous {
                 Emphasis::Divergent
             } else {
                 Emphasis::Plain
             }),
         ];
-        TableRow::named(Some(*worker), &one.what, entries)
+        TableRow::with_label(Some(*worker), &one.what, entries)
     };
     let legend = "An outline marks a transaction that missed a write committed before it started, or that has \
                   both incoming and outgoing read-write conflicts.";
     let rows = past.iter().rev().take(MAX_SHOWN_TRANSACTIONS).map(row);
-    Strip::table("Transactions", legend, ["operation", "start", "commit", "did not see"], rows)
+    StatePanel::table("Transactions", legend, ["operation", "start", "commit", "did not see"], rows)
 }

@@ -31,11 +31,10 @@ struct TimestampGridRow {
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, Percolator>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let facts: Vec<_> = past.facts::<Fact>(whiteboard_helpers::recent_period(past)).collect();
+    let facts: Vec<_> = past.facts::<Fact>(whiteboard_helpers::diagram_time_range(past)).collect();
     let opening = cluster.settings.opening;
     let is_recent = past.shown_violation().is_some();
-    let mut at_violation =
-        facts.iter().rev().filter(|(at, ..)| is_recent && *at == past.violation_time_or_now());
+    let mut at_violation = facts.iter().rev().filter(|(at, ..)| is_recent && *at == past.focus_time());
     let last_change = at_violation.find_map(|(.., fact)| match fact {
         Fact::Commits { account, start, what, .. } | Fact::RollsBack { account, start, what } => {
             Some((*account, *start, what))
@@ -87,8 +86,7 @@ fn versions_row(
 ) -> TimestampGridRow {
     let (opening, shard) = (cluster.settings.opening, cluster.settings.node_layout().shard_of(account));
     let style = if cluster.actor_state(shard).is_some() { ItemStyle::Plain } else { ItemStyle::Down };
-    let heading =
-        DiagramItem::new(&format!("account {account}\non shard {shard}"), style).select_on_click(shard);
+    let heading = DiagramItem::new(&format!("account {account}\non shard {shard}"), style).selecting(shard);
     let mut cells = vec![(Timestamp(0), DiagramItem::new(&format!("{opening}\ninitial"), ItemStyle::Plain))];
     let Some(row) = account_row(cluster, account) else {
         return TimestampGridRow { heading, cells, start_and_commit: None };
@@ -172,7 +170,7 @@ fn transaction_row(
         &format!("{}{failed}\n{name}client {client}{worker}", operation.label),
         ItemStyle::Plain,
     )
-    .select_on_click(client);
+    .selecting(client);
     line
 }
 
@@ -267,7 +265,7 @@ fn describe_overdraft(cluster: &Cluster<'_, Percolator>, household: &[Account]) 
     (sum < Coins(0)).then(|| {
         format!(
             "The combined balance of {} is {sum}, and must not be negative.",
-            sim::kit::join_with_and(household)
+            sim::kit::join_and(household)
         )
     })
 }

@@ -132,10 +132,10 @@ pub struct Worker {
     incarnation: u32,
     /// The ticket of the most recent attempt.
     last_attempt_id: u64,
-    open_transactions_by_attempt_id: SortedMap<u64, OpenTransaction>,
+    open_transactions: SortedMap<u64, OpenTransaction>,
     client_sessions: SortedMap<ActorId, ClientSession>,
     /// The highest timestamp received, and when it arrived on the monotonic clock. Stale reads reuse it.
-    latest_timestamp_and_arrival_time: Option<(Timestamp, Time)>,
+    cached_timestamp: Option<(Timestamp, Time)>,
     finished_transactions: VecDeque<FinishedTransaction>,
     resend_timer: DeadlineTimer,
 }
@@ -156,7 +156,7 @@ impl Worker {
     }
 
     pub fn open_transactions(&self) -> impl ExactSizeIterator<Item = &OpenTransaction> {
-        self.open_transactions_by_attempt_id.values()
+        self.open_transactions.values()
     }
 
     pub fn finished_transactions(&self) -> impl Iterator<Item = &FinishedTransaction> {
@@ -170,13 +170,13 @@ impl Worker {
                 self.resend_timer.mark_fired();
                 let now = context.monotonic_time();
                 let due: Vec<u64> = self
-                    .open_transactions_by_attempt_id
+                    .open_transactions
                     .iter()
                     .filter(|(_, open)| open.resend_or_retry_at <= now)
                     .map(|(ticket, _)| *ticket)
                     .collect();
                 for ticket in due {
-                    match self.open_transactions_by_attempt_id.get(&ticket).map(|open| open.phase) {
+                    match self.open_transactions.get(&ticket).map(|open| open.phase) {
                         Some(TransactionPhase::BackingOff) => self.begin_attempt(ticket, context),
                         _ => self.send_phase_requests(ticket, context),
                     }
@@ -184,7 +184,7 @@ impl Worker {
             }
             _ => {}
         }
-        let due = self.open_transactions_by_attempt_id.values().map(|open| open.resend_or_retry_at).min();
+        let due = self.open_transactions.values().map(|open| open.resend_or_retry_at).min();
         self.resend_timer.set(Timer::ResendOrRetry, due, context);
     }
 
@@ -270,12 +270,12 @@ impl Worker {
         ticket: u64,
         is_expected_phase: impl Fn(TransactionPhase) -> bool,
     ) -> Option<&mut OpenTransaction> {
-        self.open_transactions_by_attempt_id.get_mut(&ticket).filter(|open| is_expected_phase(open.phase))
+        self.open_transactions.get_mut(&ticket).filter(|open| is_expected_phase(open.phase))
     }
 
     fn update_latest_timestamp(&mut self, at: Timestamp, context: &Context<'_>) {
-        if self.latest_timestamp_and_arrival_time.is_none_or(|(newest, _)| newest < at) {
-            self.latest_timestamp_and_arrival_time = Some((at, context.monotonic_time()));
+        if self.cached_timestamp.is_none_or(|(newest, _)| newest < at) {
+            self.cached_timestamp = Some((at, context.monotonic_time()));
         }
     }
 
@@ -329,7 +329,7 @@ impl Worker {
             awaited_accounts,
             resend_or_retry_at,
         };
-        self.open_transactions_by_attempt_id.insert(self.last_attempt_id, open);
+        self.open_transactions.insert(self.last_attempt_id, open);
         self.begin_attempt(self.last_attempt_id, context);
     }
 
@@ -339,20 +339,16 @@ impl Worker {
         let undecided = |open: &OpenTransaction| {
             !matches!(open.phase, TransactionPhase::Commits(_) | TransactionPhase::Spreads(_))
         };
-        let older = self
-            .open_transactions_by_attempt_id
-            .iter()
-            .filter(|(_, open)| open.client == client && undecided(open));
+        let older =
+            self.open_transactions.iter().filter(|(_, open)| open.client == client && undecided(open));
         for ticket in older.map(|(ticket, _)| *ticket).collect::<Vec<_>>() {
             self.roll_back_locks(ticket, context);
-            self.open_transactions_by_attempt_id.remove(&ticket);
+            self.open_transactions.remove(&ticket);
         }
     }
 
     fn reply_to_client(&mut self, ticket: u64, answer: WorkerResponse, context: &mut Context<'_>) {
-        let Some(OpenTransaction { client, request_number, .. }) =
-            self.open_transactions_by_attempt_id.get(&ticket)
-        else {
+        let Some(OpenTransaction { client, request_number, .. }) = self.open_transactions.get(&ticket) else {
             return;
         };
         if let Some(session) =
@@ -368,8 +364,8 @@ impl Worker {
     /// Starts an attempt by requesting a start timestamp. A stale read may reuse a recent timestamp instead.
     fn begin_attempt(&mut self, ticket: u64, context: &mut Context<'_>) {
         let (now, stale_for) = (context.monotonic_time(), context.settings().stale_for);
-        let known = self.latest_timestamp_and_arrival_time.filter(|(_, since)| now.since(*since) < stale_for);
-        let Some(open) = self.open_transactions_by_attempt_id.get_mut(&ticket) else { return };
+        let known = self.cached_timestamp.filter(|(_, since)| now.since(*since) < stale_for);
+        let Some(open) = self.open_transactions.get_mut(&ticket) else { return };
         open.attempt_count += 1;
         open.phase = TransactionPhase::AwaitingStartTimestamp;
         let may_be_stale = context.settings().looks == ReadMode::Stale
@@ -385,7 +381,7 @@ impl Worker {
     }
 
     fn start_reading(&mut self, ticket: u64, context: &mut Context<'_>) {
-        let Some(open) = self.open_transactions_by_attempt_id.get_mut(&ticket) else { return };
+        let Some(open) = self.open_transactions.get_mut(&ticket) else { return };
         let (what, text) = (Arc::clone(&open.what), open.order.to_string().into());
         context.report_fact(Fact::Begins { what, start: open.start, text });
         context.rule("begin", || match open.values_read.is_empty() {
@@ -407,7 +403,7 @@ impl Worker {
 
     /// Records an account's response in the current phase, and advances if it was the last one.
     fn on_account_response(&mut self, ticket: u64, account: Account, context: &mut Context<'_>) {
-        let Some(open) = self.open_transactions_by_attempt_id.get_mut(&ticket) else { return };
+        let Some(open) = self.open_transactions.get_mut(&ticket) else { return };
         let before = open.awaited_accounts.len();
         open.awaited_accounts.retain(|left| *left != account);
         if open.awaited_accounts.is_empty() {
@@ -420,10 +416,10 @@ impl Worker {
     /// Moves to the next phase, once every account has responded in the current one.
     fn advance_phase(&mut self, ticket: u64, context: &mut Context<'_>) {
         let (pace, opening) = (context.settings().pace, context.settings().opening);
-        let Some(open) = self.open_transactions_by_attempt_id.get_mut(&ticket) else { return };
+        let Some(open) = self.open_transactions.get_mut(&ticket) else { return };
         match open.phase {
             TransactionPhase::Reading => {
-                open.lacks = open.order.lowest_insufficient_household_balance(&open.values_read, opening);
+                open.lacks = open.order.overdrawn_balance(&open.values_read, opening);
                 if let Some(left) = open.lacks {
                     context.report_fact(Fact::TooLittle { what: Arc::clone(&open.what), left });
                 }
@@ -459,7 +455,7 @@ impl Worker {
                 if pace == CommitMode::Sequential || self.is_client_awaiting_response(ticket) {
                     self.send_result(ticket, context);
                 }
-                self.open_transactions_by_attempt_id.remove(&ticket);
+                self.open_transactions.remove(&ticket);
                 return;
             }
             TransactionPhase::BackingOff
@@ -470,9 +466,7 @@ impl Worker {
     }
 
     fn is_client_awaiting_response(&self, ticket: u64) -> bool {
-        let Some(OpenTransaction { client, request_number, .. }) =
-            self.open_transactions_by_attempt_id.get(&ticket)
-        else {
+        let Some(OpenTransaction { client, request_number, .. }) = self.open_transactions.get(&ticket) else {
             return false;
         };
         self.client_sessions.get(client).is_some_and(|session| {
@@ -481,18 +475,18 @@ impl Worker {
     }
 
     fn send_result(&mut self, ticket: u64, context: &mut Context<'_>) {
-        let Some(open) = self.open_transactions_by_attempt_id.get(&ticket) else { return };
+        let Some(open) = self.open_transactions.get(&ticket) else { return };
         self.reply_to_client(ticket, open.client_response(), context);
     }
 
     fn finish_read_only(&mut self, ticket: u64, at: Option<Timestamp>, context: &mut Context<'_>) {
         self.record_finished_transaction(ticket, at);
         self.send_result(ticket, context);
-        self.open_transactions_by_attempt_id.remove(&ticket);
+        self.open_transactions.remove(&ticket);
     }
 
     fn record_finished_transaction(&mut self, ticket: u64, at: Option<Timestamp>) {
-        let Some(open) = self.open_transactions_by_attempt_id.get(&ticket) else { return };
+        let Some(open) = self.open_transactions.get(&ticket) else { return };
         let (what, order) = (Arc::clone(&open.what), open.order.clone());
         let (refused, seen) = (open.lacks.is_some(), open.values_read.clone());
         push_bounded(
@@ -506,7 +500,7 @@ impl Worker {
     fn send_phase_requests(&mut self, ticket: u64, context: &mut Context<'_>) {
         let (nodes, pace, isolation) =
             (context.settings().node_layout(), context.settings().pace, context.settings().isolation);
-        let Some(open) = self.open_transactions_by_attempt_id.get_mut(&ticket) else { return };
+        let Some(open) = self.open_transactions.get_mut(&ticket) else { return };
         open.resend_or_retry_at = context.monotonic_time() + context.settings().resend;
         let OpenTransaction { start, phase, ref order, ref what, .. } = *open;
         match phase {
@@ -583,7 +577,7 @@ impl Worker {
 
     /// Rolls back the locks of an attempt that will never commit.
     fn roll_back_locks(&mut self, ticket: u64, context: &mut Context<'_>) {
-        let Some(open) = self.open_transactions_by_attempt_id.get(&ticket) else { return };
+        let Some(open) = self.open_transactions.get(&ticket) else { return };
         if matches!(
             open.phase,
             TransactionPhase::Prewriting
@@ -602,7 +596,7 @@ impl Worker {
     /// if no attempts are left.
     fn abort_and_retry(&mut self, ticket: u64, why: AbortReason, context: &mut Context<'_>) {
         self.roll_back_locks(ticket, context);
-        let Some(mut open) = self.open_transactions_by_attempt_id.remove(&ticket) else { return };
+        let Some(mut open) = self.open_transactions.remove(&ticket) else { return };
         context.report_fact(Fact::Anew { what: Arc::clone(&open.what), why });
         self.last_attempt_id += 1;
         let is_last_attempt = open.attempt_count >= context.settings().tries;
@@ -622,10 +616,10 @@ impl Worker {
             let (attempt, name, reason) = (open.attempt_count, &open.what, why.describe());
             format!("aborts attempt {attempt} at transaction “{name}” and {next}, because {reason}")
         });
-        self.open_transactions_by_attempt_id.insert(self.last_attempt_id, open);
+        self.open_transactions.insert(self.last_attempt_id, open);
         if is_last_attempt {
             self.reply_to_client(self.last_attempt_id, WorkerResponse::Beaten { why }, context);
-            self.open_transactions_by_attempt_id.remove(&self.last_attempt_id);
+            self.open_transactions.remove(&self.last_attempt_id);
         }
     }
 }

@@ -7,7 +7,7 @@ use super::order::{IdempotencyKey, OrderId, Purchase, SagaStep};
 use crate::bank::{ClientFact, Coins, RejectionReason};
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::{count_with_noun, ordinal};
+use sim::kit::{ordinal, pluralize};
 use sim::timeline_data::{Role, RoleCategory};
 
 pub(super) const ORCHESTRATOR_ROLE: Role =
@@ -75,7 +75,7 @@ pub enum Fact {
     /// yet paid or refunded.
     #[says(
         "orchestrator {me} has {} ({undoing} being rolled back) and {on_its_way} coins in transit",
-        count_with_noun(*open, "open order")
+        pluralize(*open, "open order")
     )]
     Orders { open: u64, undoing: u64, on_its_way: Coins },
     #[transparent]
@@ -86,7 +86,7 @@ fn describe_node_start(open_orders: u64, record_count: u64) -> String {
     match (record_count, open_orders) {
         (0, _) => "starts with an empty saga log".to_owned(),
         (_, 0) => "finds no open orders in its saga log".to_owned(),
-        _ => format!("recovers {} from its saga log", count_with_noun(open_orders, "open order")),
+        _ => format!("recovers {} from its saga log", pluralize(open_orders, "open order")),
     }
 }
 

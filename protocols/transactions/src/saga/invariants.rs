@@ -32,16 +32,16 @@ pub enum Invariant {
     CancelledOrderObserved,
     /// A compensation overtakes the step that it undoes, so the participant later rejects that step.
     #[sometimes("an undoing overtakes its step", when = Fact::Refused { reason: RejectionReason::Cancelled, .. })]
-    CompensationBeforeStepObserved,
+    EarlyCompensationObserved,
     /// A participant recognises a retried step by its idempotency key and does not run it again.
     #[sometimes("a step is known by its key", when = Fact::Known { .. })]
-    SkippedDuplicateStepObserved,
+    DuplicateStepObserved,
     /// The orchestrator recognises a client's retry and does not start a second order.
     #[sometimes("a request is known by its number", when = Fact::Recognised { .. })]
-    DuplicateClientRequestObserved,
+    DuplicateRequestObserved,
     /// The orchestrator restarts and resumes an open order from its saga log.
     #[sometimes("an order survives a crash", when = Fact::Orchestrates { open: 1.., .. })]
-    OrderSurvivingCrashObserved,
+    OrderResumedObserved,
     /// A node restarts without some of the log records that it wrote but had not synced.
     #[sometimes("an unsynced record is lost")]
     UnsyncedRecordLossObserved,

@@ -21,13 +21,13 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request(
         "buy",
         "buy c1 jazz from rent",
         "The client orders a seat for a show and pays from the given account.",
     ),
-    LabCommandSpec::client_request(
+    CommandSpec::request(
         "audit",
         "audit c1",
         "The client reads every account. Each participant is read at a different moment.",
@@ -47,13 +47,13 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);
     let mut claims = vec![always(Invariant::Atomicity), always(Invariant::MoneyAndSeatsConserved)];
     // If messages are resent faster than nodes can handle them, the backlog never clears.
-    if settings.can_outpace_resends() {
+    if settings.keeps_up_with_resends() {
         claims.push(always(Invariant::EveryOrderEnds));
     }
     // A client that gives up sooner than an order can finish may never get a response.
     let answered = settings.max_order_duration() + settings.timeout * 2 + settings.latency_max * 4;
-    if settings.give_up >= answered && settings.can_outpace_resends() {
-        claims.push(GuaranteeClaim::progress_after_healing(answered + settings.think * 2, false, faults));
+    if settings.give_up >= answered && settings.keeps_up_with_resends() {
+        claims.push(GuaranteeClaim::liveness(answered + settings.think * 2, false, faults));
     }
     claims
 }
@@ -68,10 +68,10 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
 }
 
 /// Every message goes to or comes from the orchestrator.
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let participants: Vec<ActorId> = settings.account_placement().shards().collect();
-    ActorRoster::default()
-        .with_actor_kind("orchestrator", ActorIcon::Controller, &[Settings::ORCHESTRATOR])
-        .with_actor_kind("participant", ActorIcon::Database, &participants)
+    Roster::default()
+        .with_kind("orchestrator", ActorIcon::Controller, &[Settings::ORCHESTRATOR])
+        .with_kind("participant", ActorIcon::Database, &participants)
         .with_connections(&[Settings::ORCHESTRATOR], &[client_ids(settings.clients), participants].concat())
 }

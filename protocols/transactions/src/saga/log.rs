@@ -65,7 +65,7 @@ impl OrderOutcome {
 
 /// The state change that a step makes at a participant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub enum ParticipantStateChange {
+pub enum ParticipantChange {
     /// An account's new balance.
     Balance(Account, Coins),
     /// A show's new number of free seats.
@@ -84,7 +84,7 @@ pub enum LogRecord {
     Step {
         key: IdempotencyKey,
         outcome: StepOutcome,
-        change: Option<ParticipantStateChange>,
+        change: Option<ParticipantChange>,
         /// The low-water mark: all earlier orders have finished, so their keys can be discarded.
         settled: OrderId,
     },
@@ -94,7 +94,7 @@ pub enum LogRecord {
 
 /// A log record and the outbox message that it causes, written in one local transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct RecordWithOutboxMessage {
+pub struct AtomicLogWrite {
     pub record: LogRecord,
     /// The outgoing message and its idempotency key, if the record causes one.
     pub parcel: Option<(IdempotencyKey, OutboxMessage)>,
@@ -176,13 +176,13 @@ pub struct SagaLog {
 }
 
 impl Fold for SagaLog {
-    type Record = RecordWithOutboxMessage;
+    type Record = AtomicLogWrite;
 
     fn written(&self) -> u64 {
         self.records.len()
     }
 
-    fn apply(&mut self, entry: &RecordWithOutboxMessage) {
+    fn apply(&mut self, entry: &AtomicLogWrite) {
         self.records.push(entry.record);
         match entry.record {
             LogRecord::Begin { order, client, number, item } => {
@@ -212,15 +212,15 @@ impl Fold for SagaLog {
                 mark.outcome = outcome;
                 mark.times += u32::from(change.is_some());
                 match change {
-                    Some(ParticipantStateChange::Balance(account, coins)) => {
+                    Some(ParticipantChange::Balance(account, coins)) => {
                         self.balances.insert(account, coins);
                     }
-                    Some(ParticipantStateChange::Seats(show, seats)) => {
+                    Some(ParticipantChange::Seats(show, seats)) => {
                         self.free_seats_by_show.insert(show, seats);
                     }
                     None => {}
                 }
-                self.discard_idempotency_keys_before(settled);
+                self.discard_keys_before(settled);
             }
             LogRecord::Arrived(key) => drop(self.outbox.remove(&key)),
         }
@@ -237,7 +237,7 @@ impl SagaLog {
 
     /// Discards the keys of the orders before `settled`. Those orders have finished, so a late message for
     /// one can be rejected by its order ID alone.
-    fn discard_idempotency_keys_before(&mut self, settled: OrderId) {
+    fn discard_keys_before(&mut self, settled: OrderId) {
         if settled <= self.settled {
             return;
         }
@@ -262,7 +262,7 @@ impl SagaLog {
     }
 
     /// The accounts that have been written, with their balances.
-    pub fn balances_of_written_accounts(&self) -> impl Iterator<Item = (Account, Coins)> {
+    pub fn written_balances(&self) -> impl Iterator<Item = (Account, Coins)> {
         self.balances.iter().map(|(account, coins)| (*account, *coins))
     }
 

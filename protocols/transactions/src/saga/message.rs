@@ -34,7 +34,7 @@ pub enum Message {
     /// A client request. A retry has the same `number`.
     #[named(ask.kind())]
     #[says("{}", ask.label())]
-    #[detail("request {number}: {}", crate::bank::names::expand_request_shorthand(&ask.label()))]
+    #[detail("request {number}: {}", crate::bank::names::expand_shorthand(&ask.label()))]
     #[asks]
     Request { number: u64, life: u32, ask: ShopRequest },
     #[says("{}", answer.label())]

@@ -55,7 +55,7 @@ mod whiteboard;
 
 use crate::bank::{Bank, BankCustomer, Client, Fold};
 pub use fact::Fact;
-use log::{RecordWithOutboxMessage, SagaLog};
+use log::{AtomicLogWrite, SagaLog};
 use message::Message;
 use orchestrator::Orchestrator;
 use serde::Serialize;
@@ -113,7 +113,7 @@ pub enum Timer {
 )]
 impl Protocol for Saga {
     type Durable = SagaLog;
-    type Write = RecordWithOutboxMessage;
+    type Write = AtomicLogWrite;
 
     fn start(log: &SagaLog, recovery: RecoveryInfo, context: &mut Context<'_>) -> Actor {
         let me = context.me();

@@ -86,7 +86,7 @@ pub struct Monitor {
     /// The open orders and the most recently finished ones.
     orders: Arc<SortedMap<OrderId, TrackedOrder>>,
     /// The number of seats sold by orders that are no longer tracked.
-    seats_sold_by_forgotten_orders: u64,
+    untracked_seats_sold: u64,
     total_seats: u64,
     shard_totals: SortedMap<ActorId, ShardTotals>,
     /// How many records each node has written.
@@ -95,7 +95,7 @@ pub struct Monitor {
 
 /// The maximum number of finished orders that the monitor retains, to check that nothing more happens to
 /// them.
-const MAX_FINISHED_ORDERS: usize = 64;
+const MAX_RETAINED_ORDERS: usize = 64;
 
 impl sim::Monitor<Saga> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
@@ -169,7 +169,7 @@ impl Monitor {
             Fact::Did { key, item, times } => self.on_step_applied(at, *key, *item, *times, report),
             Fact::Ended { order, ending, .. } => self.on_order_ended(*order, *ending, report),
             Fact::Audited { total, .. } if *total < self.placement.total_money() => {
-                report.report_goal_reached(Invariant::AuditShortfallObserved)
+                report.goal_reached(Invariant::AuditShortfallObserved)
             }
             _ => {}
         }
@@ -192,12 +192,12 @@ impl Monitor {
         let tracked = Arc::make_mut(&mut self.orders).entry(key.order).or_insert_with(new);
         tracked.times_applied_by_step.insert((key.step, key.undo), times);
         if times > 1 {
-            report.report_violation(
+            report.violation(
                 Invariant::StepAppliedAtMostOnce,
                 format!("{} was applied {}", key.describe(), format_repeat_count(times)),
             );
         }
-        report.report_violation_if(!tracked.is_consistent_with_outcome(), Invariant::Atomicity, || {
+        report.violation_if(!tracked.is_consistent_with_outcome(), Invariant::Atomicity, || {
             format!("{} was applied after the order had finished", key.describe())
         });
     }
@@ -207,21 +207,21 @@ impl Monitor {
         let Some(tracked) = orders.get_mut(&order) else { return };
         tracked.outcome = Some(ending);
         if !tracked.is_consistent_with_outcome() {
-            report.report_violation(Invariant::Atomicity, describe_atomicity_violation(order, tracked));
+            report.violation(Invariant::Atomicity, describe_partial_order(order, tracked));
         }
         match ending {
-            OrderOutcome::Completed => report.report_goal_reached(Invariant::CompletedOrderObserved),
+            OrderOutcome::Completed => report.goal_reached(Invariant::CompletedOrderObserved),
             OrderOutcome::Undone(_) if !tracked.times_applied_by_step.is_empty() => {
-                report.report_goal_reached(Invariant::CompensatedOrderObserved)
+                report.goal_reached(Invariant::CompensatedOrderObserved)
             }
             OrderOutcome::Undone(_) => {}
         }
         // Stop tracking the oldest finished orders, but keep counting their seats as sold.
         let finished: Vec<OrderId> =
             orders.iter().filter(|(_, tracked)| tracked.outcome.is_some()).map(|(order, _)| *order).collect();
-        for order in finished.iter().take(finished.len().saturating_sub(MAX_FINISHED_ORDERS)) {
+        for order in finished.iter().take(finished.len().saturating_sub(MAX_RETAINED_ORDERS)) {
             if let Some(tracked) = orders.remove(order) {
-                self.seats_sold_by_forgotten_orders += u64::from(tracked.occupies_seat());
+                self.untracked_seats_sold += u64::from(tracked.occupies_seat());
             }
         }
     }
@@ -230,7 +230,7 @@ impl Monitor {
     fn on_node_started(&mut self, node: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         let Some((log, _)) = state.and_then(Actor::log_and_durable_count) else { return };
         let written = self.log_record_count_by_node.get(&node).copied().unwrap_or(0);
-        report.report_goal_reached_if(log.records().len() < written, Invariant::UnsyncedRecordLossObserved);
+        report.goal_reached_if(log.records().len() < written, Invariant::UnsyncedRecordLossObserved);
         let branches = self.placement;
         let orders = Arc::make_mut(&mut self.orders);
         match state {
@@ -243,10 +243,7 @@ impl Monitor {
                         }
                     }
                     if !tracked.is_consistent_with_outcome() {
-                        report.report_violation(
-                            Invariant::Atomicity,
-                            describe_atomicity_violation(*order, tracked),
-                        );
+                        report.violation(Invariant::Atomicity, describe_partial_order(*order, tracked));
                     }
                 }
                 self.check_shard_balances(node, shard, report);
@@ -266,7 +263,7 @@ impl Monitor {
         let mut held = ShardTotals::default();
         for (account, coins) in shard.balances() {
             held.coins += coins;
-            report.report_violation_if(coins < Coins(0), Invariant::NoAccountOverdrawn, || {
+            report.violation_if(coins < Coins(0), Invariant::NoAccountOverdrawn, || {
                 format!("account “{account}” at participant {node} has a balance of {coins}")
             });
         }
@@ -278,17 +275,17 @@ impl Monitor {
         let in_accounts: Coins = self.shard_totals.values().map(|held| held.coins).sum();
         let on_its_way: Coins = self.orders.values().map(TrackedOrder::money_in_transit).sum();
         let (found, total) = (in_accounts + on_its_way, self.placement.total_money());
-        report.report_violation_if(found != total, Invariant::MoneyAndSeatsConserved, || {
+        report.violation_if(found != total, Invariant::MoneyAndSeatsConserved, || {
             format!(
                 "the bank's total is {found} instead of {total} ({in_accounts} in accounts, \
                  {on_its_way} in transit)"
             )
         });
         let free: u64 = self.shard_totals.values().map(|held| held.free_seats).sum();
-        let taken = self.seats_sold_by_forgotten_orders
+        let taken = self.untracked_seats_sold
             + self.orders.values().filter(|tracked| tracked.occupies_seat()).count() as u64;
         let (seats, all) = (free + taken, self.total_seats);
-        report.report_violation_if(seats != all, Invariant::MoneyAndSeatsConserved, || {
+        report.violation_if(seats != all, Invariant::MoneyAndSeatsConserved, || {
             format!("the seat count is {seats} instead of {all} ({free} free, {taken} held or sold)")
         });
         self.check_deadlines(at, report);
@@ -305,7 +302,7 @@ impl Monitor {
                          healed",
                     tracked.accepted_at
                 );
-                report.report_violation(Invariant::EveryOrderEnds, sentence);
+                report.violation(Invariant::EveryOrderEnds, sentence);
             }
         }
     }
@@ -316,7 +313,7 @@ pub(super) fn format_repeat_count(times: u32) -> String {
     if times == 2 { "twice".to_owned() } else { format!("{times} times") }
 }
 
-fn describe_atomicity_violation(order: OrderId, tracked: &TrackedOrder) -> String {
+fn describe_partial_order(order: OrderId, tracked: &TrackedOrder) -> String {
     let clauses = [SagaStep::ChargeBuyer, SagaStep::BookSeat, SagaStep::PaySeller].map(|step| {
         let key = IdempotencyKey { order, step, undo: false };
         match (tracked.was_step_applied(step, false), tracked.was_step_applied(step, true)) {
@@ -326,12 +323,12 @@ fn describe_atomicity_violation(order: OrderId, tracked: &TrackedOrder) -> Strin
         }
     });
     let how = if tracked.outcome == Some(OrderOutcome::Completed) { "completed" } else { "rolled back" };
-    format!("order {order} was reported as {how}, but {}", sim::kit::join_with_and(clauses))
+    format!("order {order} was reported as {how}, but {}", sim::kit::join_and(clauses))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::log::{LogRecord, ParticipantStateChange, RecordWithOutboxMessage};
+    use super::super::log::{AtomicLogWrite, LogRecord, ParticipantChange};
     use super::super::message::StepOutcome;
     use super::super::order::TheatreShow;
     use super::*;
@@ -458,11 +455,7 @@ mod tests {
     }
 
     /// Starts the first participant with this step in its log, and returns the violated invariants.
-    fn started(
-        watch: &mut Monitor,
-        key: IdempotencyKey,
-        change: ParticipantStateChange,
-    ) -> Vec<&'static str> {
+    fn started(watch: &mut Monitor, key: IdempotencyKey, change: ParticipantChange) -> Vec<&'static str> {
         let (mut report, mut log) = (MonitorReport::default(), SagaLog::default());
         let record = LogRecord::Step {
             key,
@@ -470,7 +463,7 @@ mod tests {
             change: Some(change),
             settled: OrderId(0),
         };
-        log.apply(&RecordWithOutboxMessage { record, parcel: None });
+        log.apply(&AtomicLogWrite { record, parcel: None });
         let settings = Settings::of(&Parameters::defaults(Settings::PARAMETERS));
         let actor = Actor::Shard(Box::new(Shard::from_log(N2, &settings, &log)));
         watch.observe(Time::millis(9_000), N2, &MonitorEvent::Started, Some(&actor), &mut report);
@@ -480,10 +473,8 @@ mod tests {
     #[test]
     fn detects_an_overdraft() {
         let key = IdempotencyKey { order: ORDER, step: SagaStep::ChargeBuyer, undo: false };
-        assert!(
-            started(&mut watch(), key, ParticipantStateChange::Balance(ITEM.account, Coins(0))).is_empty()
-        );
-        let below = started(&mut watch(), key, ParticipantStateChange::Balance(ITEM.account, Coins(-1)));
+        assert!(started(&mut watch(), key, ParticipantChange::Balance(ITEM.account, Coins(0))).is_empty());
+        let below = started(&mut watch(), key, ParticipantChange::Balance(ITEM.account, Coins(-1)));
         assert_eq!(below, ["no account is overdrawn"]);
     }
 
@@ -498,7 +489,7 @@ mod tests {
         assert!(after(&mut watch, &[begun(), charge, book, pay, ended(OrderOutcome::Completed)]).is_empty());
         // The charge was applied at n2, but n2's recovered log holds only a charge for another order.
         let key = IdempotencyKey { order: OrderId(2), step: SagaStep::ChargeBuyer, undo: false };
-        let missed = started(&mut watch, key, ParticipantStateChange::Balance(ITEM.account, Coins(85)));
+        let missed = started(&mut watch, key, ParticipantChange::Balance(ITEM.account, Coins(85)));
         assert_eq!(missed, ["atomic"]);
     }
 }

@@ -3,7 +3,7 @@
 use sim::names::Name;
 
 use crate::bank::names::{
-    ACCOUNT_FIELD_NAMES, ALL_TRANSACTION_LAB_NAMES, RESPONSE_REWORDINGS, TWO_PHASE_AND_SAGA_NAMES,
+    ACCOUNT_FIELD_NAMES, BANK_DISPLAY_NAMES, RESPONSE_REWORDINGS, TRANSACTION_DISPLAY_NAMES,
 };
 use crate::names::{concat_name_tables, field_names_from_ids, total_name_count};
 
@@ -12,8 +12,8 @@ pub(super) const NAMES: &[Name] =
 
 const DISPLAY_NAME_TABLES: &[&[Name]] = &[
     LAB_DISPLAY_NAMES,
-    ALL_TRANSACTION_LAB_NAMES,
-    TWO_PHASE_AND_SAGA_NAMES,
+    TRANSACTION_DISPLAY_NAMES,
+    BANK_DISPLAY_NAMES,
     ACCOUNT_FIELD_NAMES,
     SHOW_FIELD_NAMES,
     RESPONSE_REWORDINGS,
@@ -21,7 +21,7 @@ const DISPLAY_NAME_TABLES: &[&[Name]] = &[
 ];
 
 /// The label of an order on the timeline.
-const ORDER_LABELS: &[Name] = &[Name::reworded_text("{} from {}", "{} seat ({} account)")];
+const ORDER_LABELS: &[Name] = &[Name::reworded("{} from {}", "{} seat ({} account)")];
 
 const SHOW_FIELD_NAMES: &[Name] = &field_names_from_ids(super::order::SHOW_NAMES);
 
@@ -43,19 +43,17 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::guarantee("conservation", "Conservation of money and seats", "Total money or seats changed"),
     Name::guarantee("a step happens once", "Idempotence", "Step applied twice").with_alias("idempotence"),
     Name::guarantee("every order ends", "Termination", "Order never finished").with_alias("termination"),
-    Name::coverage_goal("an order is done", "An order completes").with_alias("order-completed"),
-    Name::coverage_goal("an order is undone", "An order is compensated").with_alias("order-compensated"),
-    Name::coverage_goal("an order is cancelled", "An order misses its deadline")
-        .with_alias("order-cancelled"),
-    Name::coverage_goal("an undoing overtakes its step", "A compensation overtakes its step")
+    Name::goal("an order is done", "An order completes").with_alias("order-completed"),
+    Name::goal("an order is undone", "An order is compensated").with_alias("order-compensated"),
+    Name::goal("an order is cancelled", "An order misses its deadline").with_alias("order-cancelled"),
+    Name::goal("an undoing overtakes its step", "A compensation overtakes its step")
         .with_alias("early-compensation"),
-    Name::coverage_goal("a step is known by its key", "A duplicate step is detected")
-        .with_alias("duplicate-step"),
-    Name::coverage_goal("a request is known by its number", "A duplicate request is detected")
+    Name::goal("a step is known by its key", "A duplicate step is detected").with_alias("duplicate-step"),
+    Name::goal("a request is known by its number", "A duplicate request is detected")
         .with_alias("duplicate-request"),
-    Name::coverage_goal("an order survives a crash", "An open order survives a crash"),
-    Name::coverage_goal("a show is sold out", "A show sells out"),
-    Name::coverage_goal("an audit misses money", "An audit misses money in transit"),
+    Name::goal("an order survives a crash", "An open order survives a crash"),
+    Name::goal("a show is sold out", "A show sells out"),
+    Name::goal("an audit misses money", "An audit misses money in transit"),
     Name::measure("open_longest", "Longest order duration").with_alias("order_time_max"),
     Name::measure("undone", "Rolled-back orders").with_alias("rolled_back"),
     Name::measure("messages", "Messages per order"),
@@ -94,18 +92,18 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::state_panel("All money, all seats", "Totals"),
     Name::timer("relay", "outbox resend"),
     Name::timer("patience", "saga deadline").with_alias("saga-deadline"),
-    Name::lab_command(
+    Name::command(
         "buy",
         "Buy a seat",
         "{who} orders a seat at the “{1}” show, paid from account “{3}” | {who} orders a seat at the “{1}” show, paid from account “{2}”",
     ),
     // Log records, then the cells of the Orders view.
-    Name::reworded_text("no charge {}", "reject charge {}"),
-    Name::reworded_text("no book {}", "reject book {}"),
-    Name::reworded_text("no pay {}", "reject pay {}"),
-    Name::reworded_text("asked for", "requested"),
-    Name::reworded_text("must not be", "cancelled"),
-    Name::reworded_text("undone", "compensated"),
-    Name::reworded_text("undone, {} times", "compensated {} times"),
-    Name::reworded_text("undone {} times{}", "compensated {} times{}"),
+    Name::reworded("no charge {}", "reject charge {}"),
+    Name::reworded("no book {}", "reject book {}"),
+    Name::reworded("no pay {}", "reject pay {}"),
+    Name::reworded("asked for", "requested"),
+    Name::reworded("must not be", "cancelled"),
+    Name::reworded("undone", "compensated"),
+    Name::reworded("undone, {} times", "compensated {} times"),
+    Name::reworded("undone {} times{}", "compensated {} times{}"),
 ];

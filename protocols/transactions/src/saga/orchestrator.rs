@@ -39,24 +39,24 @@ pub struct Orchestrator {
     pending_audits: SortedMap<ActorId, PendingAudit>,
     /// The open orders, compensating orders and money in transit most recently reported in a
     /// [`Fact::Orders`].
-    last_reported_order_stats: (u64, u64, Coins),
+    reported_order_stats: (u64, u64, Coins),
 }
 
 impl Orchestrator {
     /// Starts or recovers the orchestrator from its saga log.
     pub fn start(log: &SagaLog, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
-        context.assert_or_abort_node(!recovery.corrupt, || "a log record is corrupt".to_owned());
+        context.assert_or_abort(!recovery.corrupt, || "a log record is corrupt".to_owned());
         context.report_fact(Fact::Orchestrates { open: log.open.len() as u64, records: log.records().len() });
         if !log.open.is_empty() {
             context.rule("recover", || {
-                let orders = sim::kit::count_with_noun(log.open.len() as u64, "open order");
+                let orders = sim::kit::pluralize(log.open.len() as u64, "open order");
                 format!("resumes {orders} from its saga log, with a new deadline")
             });
         }
         let until = context.monotonic_time() + context.settings().patience;
         let order_deadlines = log.open.keys().map(|order| (*order, until)).collect();
         let mut orchestrator = Self { outbox: Outbox::new(log, context), order_deadlines, ..Self::default() };
-        orchestrator.rearm_timer_and_report_orders(context);
+        orchestrator.rearm_timer_and_report(context);
         orchestrator
     }
 
@@ -86,7 +86,7 @@ impl Orchestrator {
             Event::Synced(sync) => self.outbox.on_synced(sync),
             _ => {}
         }
-        self.rearm_timer_and_report_orders(context);
+        self.rearm_timer_and_report(context);
     }
 
     // --- requests ---
@@ -345,15 +345,15 @@ impl Orchestrator {
 
     // --- timers and reporting ---
 
-    fn rearm_timer_and_report_orders(&mut self, context: &mut Context<'_>) {
+    fn rearm_timer_and_report(&mut self, context: &mut Context<'_>) {
         self.deadline_timer.set(Timer::SagaDeadline, self.order_deadlines.values().min().copied(), context);
         let open = &self.log().open;
         let undoing =
             open.values().filter(|open| matches!(open.stage, OrderStage::Undoing(..))).count() as u64;
         let charged = open.values().filter(|open| open.stage != OrderStage::Doing(SagaStep::ChargeBuyer));
         let reported_counts = (open.len() as u64, undoing, charged.map(|open| open.item.price).sum());
-        if reported_counts != self.last_reported_order_stats {
-            self.last_reported_order_stats = reported_counts;
+        if reported_counts != self.reported_order_stats {
+            self.reported_order_stats = reported_counts;
             let (open, undoing, on_its_way) = reported_counts;
             context.report_fact(Fact::Orders { open, undoing, on_its_way });
         }

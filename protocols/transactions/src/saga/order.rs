@@ -4,7 +4,7 @@
 use crate::bank::{Account, AccountPlacement, Coins};
 use serde::Serialize;
 use sim::ActorId;
-use sim::client::truncate_for_error;
+use sim::client::excerpt;
 
 /// A show that the shop sells seats for, identified by its index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]
@@ -24,11 +24,9 @@ impl TheatreShow {
     pub fn parse(text: &str) -> Result<Self, String> {
         match SHOW_NAMES.iter().position(|known| *known == text).and_then(|at| u8::try_from(at).ok()) {
             Some(at) => Ok(TheatreShow(at)),
-            None => Err(format!(
-                "there is no show “{}”. The shows are {}",
-                truncate_for_error(text),
-                SHOW_NAMES.join(", ")
-            )),
+            None => {
+                Err(format!("there is no show “{}”. The shows are {}", excerpt(text), SHOW_NAMES.join(", ")))
+            }
         }
     }
 

@@ -4,7 +4,7 @@
 //! A dual write fails in either order. If the node sends first and then crashes, others act on a change that
 //! never happened. If it writes first and then crashes, the message is never sent.
 
-use super::log::{LogRecord, OutboxMessage, OutboxPayload, RecordWithOutboxMessage, SagaLog};
+use super::log::{AtomicLogWrite, LogRecord, OutboxMessage, OutboxPayload, SagaLog};
 use super::message::Message;
 use super::order::{IdempotencyKey, OrderId};
 use super::settings::Potholes;
@@ -65,10 +65,10 @@ impl Outbox {
                 });
                 context.send(outgoing.to, self.build_message(key, outgoing));
             }
-            self.wal.append_and_sync(RecordWithOutboxMessage { record, parcel: None }, context);
+            self.wal.append_and_sync(AtomicLogWrite { record, parcel: None }, context);
             return;
         }
-        self.wal.append_and_sync(RecordWithOutboxMessage { record, parcel: outgoing }, context);
+        self.wal.append_and_sync(AtomicLogWrite { record, parcel: outgoing }, context);
         if let Some((key, outgoing)) = outgoing {
             context.rule("outbox", || {
                 let step = key.describe();
@@ -88,10 +88,8 @@ impl Outbox {
     /// Removes an acknowledged message from the outbox.
     pub fn on_acknowledged(&mut self, key: IdempotencyKey, context: &mut Context<'_>) {
         if self.log().outbox.contains_key(&key) {
-            self.wal.append_without_sync(
-                RecordWithOutboxMessage { record: LogRecord::Arrived(key), parcel: None },
-                context,
-            );
+            self.wal
+                .append_unsynced(AtomicLogWrite { record: LogRecord::Arrived(key), parcel: None }, context);
             self.arm_resend_timer(context);
         }
     }

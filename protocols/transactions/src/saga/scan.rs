@@ -128,7 +128,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Saga>) -> Vec<(Invariant, St
 
 #[cfg(test)]
 mod tests {
-    use super::super::log::{LogRecord, ParticipantStateChange, RecordWithOutboxMessage};
+    use super::super::log::{AtomicLogWrite, LogRecord, ParticipantChange};
     use super::super::message::StepOutcome;
     use super::super::order::IdempotencyKey;
     use super::super::shard::Shard;
@@ -143,10 +143,10 @@ mod tests {
         let (mut log, mut other_log) = (SagaLog::default(), SagaLog::default());
         for &(step, undo) in steps {
             let key = IdempotencyKey { order: OrderId(1), step, undo };
-            let change = Some(ParticipantStateChange::Balance(Account(0), Coins(balance)));
+            let change = Some(ParticipantChange::Balance(Account(0), Coins(balance)));
             let record =
                 LogRecord::Step { key, outcome: StepOutcome::Succeeded, change, settled: OrderId(0) };
-            log.apply(&RecordWithOutboxMessage { record, parcel: None });
+            log.apply(&AtomicLogWrite { record, parcel: None });
         }
         other_log.settled = OrderId(2);
         let (n2, n3) = (ActorId::node(2), ActorId::node(3));

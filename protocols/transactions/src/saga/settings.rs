@@ -124,7 +124,7 @@ impl Settings {
     }
 
     /// Whether a node can handle the messages for all clients before they are resent.
-    pub fn can_outpace_resends(&self) -> bool {
+    pub fn keeps_up_with_resends(&self) -> bool {
         self.work * (8 * u64::from(self.clients) + 8) <= self.resend
     }
 }

@@ -6,7 +6,7 @@
 //! must then be rejected.
 
 use super::fact::Fact;
-use super::log::{LogRecord, OutboxMessage, OutboxPayload, ParticipantStateChange, SagaLog};
+use super::log::{LogRecord, OutboxMessage, OutboxPayload, ParticipantChange, SagaLog};
 use super::message::{Message, StepOutcome, describe_rejection};
 use super::order::{IdempotencyKey, OrderId, Purchase, SagaStep, TheatreShow};
 use super::outbox::Outbox;
@@ -14,7 +14,7 @@ use super::settings::Potholes;
 use super::{Context, Event, Timer};
 use crate::bank::{Account, AccountPlacement, Coins, RejectionReason};
 use serde::Serialize;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::{ActorId, RecoveryInfo};
 
 #[derive(Clone, Debug, Serialize)]
@@ -22,19 +22,19 @@ pub struct Shard {
     id: ActorId,
     placement: AccountPlacement,
     /// The number of shows, and the initial number of seats per show.
-    show_count_and_initial_seats: (u8, u64),
+    shows_and_seats_each: (u8, u64),
     outbox: Outbox,
 }
 
 impl Shard {
     /// Starts or recovers a participant from its log.
     pub fn start(log: &SagaLog, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
-        context.assert_or_abort_node(!recovery.corrupt, || "a log record is corrupt".to_owned());
+        context.assert_or_abort(!recovery.corrupt, || "a log record is corrupt".to_owned());
         let settings = context.settings();
-        let (placement, show_count_and_initial_seats) =
+        let (placement, shows_and_seats_each) =
             (settings.account_placement(), (settings.shows, settings.seats));
         context.report_fact(Fact::Keeps { records: log.records().len() });
-        Self { id: context.me(), placement, show_count_and_initial_seats, outbox: Outbox::new(log, context) }
+        Self { id: context.me(), placement, shows_and_seats_each, outbox: Outbox::new(log, context) }
     }
 
     pub fn outbox(&self) -> &Outbox {
@@ -52,7 +52,7 @@ impl Shard {
 
     /// The number of free seats for each show that this participant sells.
     pub fn free_seats(&self) -> impl Iterator<Item = (TheatreShow, u64)> {
-        free_seats(self.id, &self.placement, self.show_count_and_initial_seats, self.log())
+        free_seats(self.id, &self.placement, self.shows_and_seats_each, self.log())
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
@@ -130,7 +130,7 @@ impl Shard {
         key: IdempotencyKey,
         item: Purchase,
         context: &mut Context<'_>,
-    ) -> (StepOutcome, Option<ParticipantStateChange>) {
+    ) -> (StepOutcome, Option<ParticipantChange>) {
         let undone = self.log().keys.contains_key(&IdempotencyKey { undo: true, ..key });
         if !key.undo && undone {
             return (StepOutcome::Refused(RejectionReason::Cancelled), None);
@@ -148,20 +148,20 @@ impl Shard {
                 if left < Coins(0) {
                     return (StepOutcome::Refused(RejectionReason::NotEnough(item.account)), None);
                 }
-                (StepOutcome::Succeeded, Some(ParticipantStateChange::Balance(item.account, left)))
+                (StepOutcome::Succeeded, Some(ParticipantChange::Balance(item.account, left)))
             }
             (SagaStep::ChargeBuyer, true) => (
                 StepOutcome::Succeeded,
-                Some(ParticipantStateChange::Balance(item.account, balance(item.account) + item.price)),
+                Some(ParticipantChange::Balance(item.account, balance(item.account) + item.price)),
             ),
             (SagaStep::BookSeat, undo) => {
-                let seats = self.log().free_seats(item.show, self.show_count_and_initial_seats.1);
+                let seats = self.log().free_seats(item.show, self.shows_and_seats_each.1);
                 match (undo, seats.checked_sub(1)) {
                     (true, _) => {
-                        (StepOutcome::Succeeded, Some(ParticipantStateChange::Seats(item.show, seats + 1)))
+                        (StepOutcome::Succeeded, Some(ParticipantChange::Seats(item.show, seats + 1)))
                     }
                     (false, Some(left)) => {
-                        (StepOutcome::Succeeded, Some(ParticipantStateChange::Seats(item.show, left)))
+                        (StepOutcome::Succeeded, Some(ParticipantChange::Seats(item.show, left)))
                     }
                     (false, None) => (StepOutcome::Refused(RejectionReason::SoldOut(item.show.name())), None),
                 }
@@ -170,7 +170,7 @@ impl Shard {
                 let by = if undo { -item.price } else { item.price };
                 (
                     StepOutcome::Succeeded,
-                    Some(ParticipantStateChange::Balance(Account::SELLER, balance(Account::SELLER) + by)),
+                    Some(ParticipantChange::Balance(Account::SELLER, balance(Account::SELLER) + by)),
                 )
             }
         }
@@ -181,16 +181,16 @@ impl Shard {
 fn describe_step_result(
     key: IdempotencyKey,
     outcome: StepOutcome,
-    change: Option<ParticipantStateChange>,
+    change: Option<ParticipantChange>,
 ) -> String {
     let step = key.describe();
     match (outcome, change) {
         (StepOutcome::Refused(reason), _) => format!("rejects {step} because {}", describe_rejection(reason)),
-        (_, Some(ParticipantStateChange::Balance(account, coins))) => {
+        (_, Some(ParticipantChange::Balance(account, coins))) => {
             format!("applies {step}, which leaves {coins} in account “{account}”")
         }
-        (_, Some(ParticipantStateChange::Seats(show, seats))) => {
-            format!("applies {step}, which leaves {} for “{show}”", count_with_noun(seats, "free seat"))
+        (_, Some(ParticipantChange::Seats(show, seats))) => {
+            format!("applies {step}, which leaves {} for “{show}”", pluralize(seats, "free seat"))
         }
         (_, None) => format!("records {step}"),
     }
@@ -223,11 +223,11 @@ pub(super) fn free_seats<'a>(
 impl Shard {
     /// Builds a participant with this log, without sending anything.
     pub(super) fn from_log(id: ActorId, settings: &super::settings::Settings, log: &SagaLog) -> Self {
-        let show_count_and_initial_seats = (settings.shows, settings.seats);
+        let shows_and_seats_each = (settings.shows, settings.seats);
         Self {
             id,
             placement: settings.account_placement(),
-            show_count_and_initial_seats,
+            shows_and_seats_each,
             outbox: Outbox::from_log(log),
         }
     }

@@ -16,7 +16,7 @@ use super::{Actor, Saga};
 use crate::bank::{Account, views_and_metrics as drawn};
 use sim::Message as _;
 use sim::kit::inspector::*;
-use sim::kit::{count_with_noun, join_or};
+use sim::kit::{join_or, pluralize};
 use sim::ordered::SortedSet;
 use sim::view::Gauge;
 
@@ -30,7 +30,7 @@ pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, log: &SagaLog, 
         Some(Actor::Client(client)) => client.fill_view(view, |request| request.ask.label()),
         None if id.is_client() => {}
         None => {
-            for (account, coins) in log.balances_of_written_accounts() {
+            for (account, coins) in log.written_balances() {
                 view.add_field(account.name(), account.name(), coins, "did");
             }
             view.add_field("open", "open orders on disk", log.open.len(), "begun");
@@ -45,7 +45,7 @@ fn describe_orchestrator(orchestrator: &Orchestrator, view: &mut ActorView) {
     let undoing = open.values().filter(|open| matches!(open.stage, OrderStage::Undoing(..))).count();
     view.subline = match (open.len(), undoing) {
         (0, _) => "No open orders".to_owned(),
-        (n, 0) => count_with_noun(n as u64, "open order"),
+        (n, 0) => pluralize(n as u64, "open order"),
         (n, m) => format!("{n} open, {m} compensating"),
     };
     if !open.is_empty() {
@@ -78,12 +78,12 @@ fn add_log_fields(log: &SagaLog, view: &mut ActorView) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, Saga>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, Saga>) -> Vec<StatePanel> {
     vec![orders_strip(cluster), accounts_strip(cluster), totals_strip(cluster), logs_strip(cluster)]
 }
 
 /// A table of the newest orders and the state of their three steps.
-fn orders_strip(cluster: &Cluster<'_, Saga>) -> Strip {
+fn orders_strip(cluster: &Cluster<'_, Saga>) -> StatePanel {
     let logs = node_logs(cluster);
     let mut known: SortedSet<OrderId> =
         logs.iter().flat_map(|(_, log)| log.keys.keys().map(|key| key.order)).collect();
@@ -91,10 +91,10 @@ fn orders_strip(cluster: &Cluster<'_, Saga>) -> Strip {
     let rows = known.iter().skip(known.len().saturating_sub(MAX_SHOWN_ORDERS)).map(|order| {
         let stage = logs.iter().find_map(|(_, log)| log.open.get(order)).map(|open| open.stage);
         let entries = SAGA_STEPS.map(|step| step_table_cell(*order, step, stage, &logs));
-        TableRow::named(Some(Settings::ORCHESTRATOR), format!("order {order}"), entries)
+        TableRow::with_label(Some(Settings::ORCHESTRATOR), format!("order {order}"), entries)
     });
     let legend = "The state of each step in the participants' logs. A coloured step is in progress.";
-    Strip::table("Orders", legend, ["charge", "book", "pay"], rows)
+    StatePanel::table("Orders", legend, ["charge", "book", "pay"], rows)
 }
 
 fn step_table_cell(
@@ -116,10 +116,10 @@ fn step_table_cell(
     };
     let times = mark(false).map_or(0, |mark| mark.times);
     let text = if times > 1 { format!("{text}, {times} times") } else { text };
-    TableEntry::new(text).with_emphasis(if asked { Emphasis::InTransition } else { Emphasis::Plain })
+    TableEntry::new(text).emphasised(if asked { Emphasis::InTransition } else { Emphasis::Plain })
 }
 
-fn accounts_strip(cluster: &Cluster<'_, Saga>) -> Strip {
+fn accounts_strip(cluster: &Cluster<'_, Saga>) -> StatePanel {
     let settings = cluster.settings;
     let (branches, shows) = (&settings.account_placement(), settings.shows);
     let accounts: Vec<Account> = branches.accounts().chain([Account::SELLER]).collect();
@@ -130,7 +130,7 @@ fn accounts_strip(cluster: &Cluster<'_, Saga>) -> Strip {
             let up = cluster.actor_state(node).is_some();
             let entry = |here: bool, text: String| {
                 let tone = if up { Emphasis::Plain } else { Emphasis::Faint };
-                if here { TableEntry::new(text).with_emphasis(tone) } else { TableEntry::default() }
+                if here { TableEntry::new(text).emphasised(tone) } else { TableEntry::default() }
             };
             let money = accounts.iter().map(|account| {
                 entry(
@@ -147,24 +147,24 @@ fn accounts_strip(cluster: &Cluster<'_, Saga>) -> Strip {
             TableRow::for_actor(node, money.chain(seats))
         });
     let legend = "The balances and free seats that each participant stores, excluding anything in transit.";
-    Strip::table("Accounts and seats", legend, columns, rows)
+    StatePanel::table("Accounts and seats", legend, columns, rows)
 }
 
-fn totals_strip(cluster: &Cluster<'_, Saga>) -> Strip {
+fn totals_strip(cluster: &Cluster<'_, Saga>) -> StatePanel {
     let (books, settings) = (money_and_seat_totals(cluster), cluster.settings);
     let detail = format!("{} free, {} held or sold", books.free_seats, books.taken_seats);
     let seats = Gauge::new("total seats", (books.free_seats + books.taken_seats) as f64, "seats", &detail)
-        .expecting((u64::from(settings.shows) * settings.seats) as f64);
+        .with_expected((u64::from(settings.shows) * settings.seats) as f64);
     let money = drawn::money_gauge(
         books.money_in_accounts,
         books.money_in_transit,
         settings.account_placement().total_money(),
     );
     let legend = "The totals include money in transit and seats that are held or sold.";
-    Strip::gauges("All money, all seats", legend, [money, seats])
+    StatePanel::gauges("All money, all seats", legend, [money, seats])
 }
 
-fn logs_strip(cluster: &Cluster<'_, Saga>) -> Strip {
+fn logs_strip(cluster: &Cluster<'_, Saga>) -> StatePanel {
     let logs = drawn::node_logs(cluster, Actor::log_and_durable_count)
         .map(|(node, log, durable_count)| (node, log.records(), durable_count));
     drawn::log_strip(logs, |record| (record.order_id().0, record.to_string()))

@@ -26,7 +26,7 @@ struct ShownOrder {
     stage: Option<OrderStage>,
     outcome: Option<OrderOutcome>,
     /// How often each step and its compensation were applied.
-    step_and_compensation_counts: [[u32; 2]; 3],
+    applied_counts_by_step: [[u32; 2]; 3],
 }
 
 impl ShownOrder {
@@ -40,7 +40,7 @@ impl ShownOrder {
                 _ => {}
             }
         }
-        let mut step_and_compensation_counts = [[0; 2]; 3];
+        let mut applied_counts_by_step = [[0; 2]; 3];
         for (_, log) in logs.iter().skip(1) {
             // A participant drops the keys of finished orders, which leaves only their log records.
             let records = log.records();
@@ -49,11 +49,11 @@ impl ShownOrder {
                 if let LogRecord::Step { key, change: Some(_), .. } = record
                     && key.order == id
                 {
-                    step_and_compensation_counts[key.step as usize][usize::from(key.undo)] += 1;
+                    applied_counts_by_step[key.step as usize][usize::from(key.undo)] += 1;
                 }
             }
             for (key, mark) in log.keys.iter().filter(|(key, _)| key.order == id && id >= log.settled) {
-                step_and_compensation_counts[key.step as usize][usize::from(key.undo)] += mark.times;
+                applied_counts_by_step[key.step as usize][usize::from(key.undo)] += mark.times;
             }
         }
         Some(Self {
@@ -61,7 +61,7 @@ impl ShownOrder {
             purchase: purchase?,
             stage: open.map(|open| open.stage),
             outcome,
-            step_and_compensation_counts,
+            applied_counts_by_step,
         })
     }
 
@@ -82,7 +82,7 @@ impl ShownOrder {
     /// The step or compensation that went wrong, and how.
     fn find_anomaly(&self) -> Option<(IdempotencyKey, String)> {
         let Self { id, purchase: Purchase { account, price, .. }, .. } = *self;
-        SAGA_STEPS.into_iter().zip(self.step_and_compensation_counts).find_map(|(step, [done, undone])| {
+        SAGA_STEPS.into_iter().zip(self.applied_counts_by_step).find_map(|(step, [done, undone])| {
             let key = IdempotencyKey { order: id, step, undo: undone > 1 };
             let (noun, times) = (key.step_noun(), done.max(undone));
             let text = match self.outcome {
@@ -102,12 +102,12 @@ impl ShownOrder {
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, Saga>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let facts: Vec<_> = past.facts::<Fact>(whiteboard_helpers::recent_period(past)).collect();
+    let facts: Vec<_> = past.facts::<Fact>(whiteboard_helpers::diagram_time_range(past)).collect();
     let logs = node_logs(cluster);
     let read = |id| ShownOrder::reconstruct(id, &facts, &logs);
     let oldest = logs.first().and_then(|(_, log)| read(*log.open.keys().next()?));
     let mut suspects: Vec<OrderId> = Vec::new();
-    for (.., fact) in facts.iter().rev().filter(|(at, ..)| *at <= past.violation_time_or_now()) {
+    for (.., fact) in facts.iter().rev().filter(|(at, ..)| *at <= past.focus_time()) {
         if let Some(id) =
             order_of_fact(fact).filter(|id| suspects.len() < MAX_SUSPECT_ORDERS && !suspects.contains(id))
         {
@@ -239,15 +239,14 @@ fn steps_panel(
         if let Some(order) = order {
             let key = IdempotencyKey { order: order.id, step, undo };
             let node = step.executing_shard(&order.purchase, &settings.account_placement());
-            let (state, style) = match order.step_and_compensation_counts[step as usize][usize::from(undo)] {
+            let (state, style) = match order.applied_counts_by_step[step as usize][usize::from(undo)] {
                 0 if order.awaited_step() == Some(key) => ("requested".to_owned(), ItemStyle::Pending),
                 0 => ("not applied".to_owned(), ItemStyle::Faint),
                 1 => ("applied".to_owned(), if undo { ItemStyle::InTransition } else { ItemStyle::Leader }),
                 times => (format!("applied {times} times"), ItemStyle::Violation),
             };
             let style = if culprit == Some(key) { ItemStyle::Violation } else { style };
-            card.heading =
-                DiagramItem::new(&format!("{name}\n{state} at {node}"), style).select_on_click(node);
+            card.heading = DiagramItem::new(&format!("{name}\n{state} at {node}"), style).selecting(node);
             let log = logs.iter().find(|(of, _)| *of == node).filter(|_| !undo);
             let value = log.map(|(_, log)| describe_step_target(settings, log, step, order.purchase));
             card.lines.extend(value.map(|value| DiagramItem::new(&value, ItemStyle::Plain)));

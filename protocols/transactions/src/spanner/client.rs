@@ -28,7 +28,7 @@ enum AttemptPhase {
     Locking,
     /// The transaction is declined, because the household has only this balance. The client releases its
     /// locks and checks that it held them throughout, since otherwise its reads may be inconsistent.
-    ReleasingAfterDecline(Coins),
+    Declining(Coins),
     Committing,
 }
 
@@ -116,7 +116,7 @@ impl Requests for HouseholdClient {
         let id = context.invoke_operation(
             "txn",
             "",
-            order.to_history_micro_ops(&self.workload.what, None),
+            order.to_history_ops(&self.workload.what, None),
             operation_label(&text),
         );
         context.report_fact(Fact::Client(ClientFact::Asked { text: text.into(), node }));
@@ -164,7 +164,7 @@ impl Requests for HouseholdClient {
         if let Some(current) =
             self.current_attempt.as_mut().filter(|current| current.phase == AttemptPhase::Locking)
         {
-            current.phase = AttemptPhase::ReleasingAfterDecline(Coins(0));
+            current.phase = AttemptPhase::Declining(Coins(0));
             current.awaited_groups = participant_groups(&open.request.ask, context.settings().group_layout());
             self.send_requests(&open.request.ask, context);
         }
@@ -190,13 +190,12 @@ impl Requests for HouseholdClient {
                 current_attempt.values_read.extend(cells.iter().cloned());
                 current_attempt.lock_ballot_by_group.insert(group, held);
             }
-            (AttemptResponse::LocksReleased, AttemptPhase::ReleasingAfterDecline(_)) => {}
+            (AttemptResponse::LocksReleased, AttemptPhase::Declining(_)) => {}
             (AttemptResponse::Committed { .. }, AttemptPhase::Committing) => {
                 current_attempt.awaited_groups.clear()
             }
             (AttemptResponse::Wounded, AttemptPhase::Locking)
-            | (AttemptResponse::Aborted, AttemptPhase::ReleasingAfterDecline(_) | AttemptPhase::Committing) =>
-            {
+            | (AttemptResponse::Aborted, AttemptPhase::Declining(_) | AttemptPhase::Committing) => {
                 context.rule("transact", || {
                     let txn = &current_attempt.txn;
                     format!("retries transaction “{txn}” with its original age, because {from} aborted it")
@@ -215,10 +214,8 @@ impl Requests for HouseholdClient {
         let seen: Vec<(Account, LedgerEntries)> = current_attempt.values_read.clone().into_iter().collect();
         let (outcome, output, response) = match current_attempt.phase {
             AttemptPhase::Locking => {
-                let lacks =
-                    order.lowest_insufficient_household_balance(&current_attempt.values_read, habits.opening);
-                current_attempt.phase =
-                    lacks.map_or(AttemptPhase::Committing, AttemptPhase::ReleasingAfterDecline);
+                let lacks = order.overdrawn_balance(&current_attempt.values_read, habits.opening);
+                current_attempt.phase = lacks.map_or(AttemptPhase::Committing, AttemptPhase::Declining);
                 context.rule("transact", || match lacks {
                     None => format!(
                         "holds all locks for transaction “{}”, and asks group {} to coordinate the commit",
@@ -233,7 +230,7 @@ impl Requests for HouseholdClient {
                 current_attempt.awaited_groups = participant_groups(&order, groups);
                 return client.memory.send_requests(&order, context);
             }
-            AttemptPhase::ReleasingAfterDecline(left) => {
+            AttemptPhase::Declining(left) => {
                 let (output, response) = workload.record_insufficient_funds(&order, left, &seen, habits);
                 (OperationOutcome::Failed, output, response)
             }
@@ -246,7 +243,7 @@ impl Requests for HouseholdClient {
         client.memory.current_attempt = None;
         let (text, answer) = (open.request.ask.to_string().into(), response.into());
         context.report_fact(Fact::Client(ClientFact::Answered { text, answer, node: from }));
-        client.record_response_and_finish_request(open.id, outcome, output, from, context);
+        client.complete_request(open.id, outcome, output, from, context);
     }
 }
 
@@ -299,9 +296,7 @@ impl HouseholdClient {
                         to,
                     })
                 }
-                (AttemptPhase::ReleasingAfterDecline(_), _) => {
-                    Message::Release { txn, held: lock_ballot_by_group }
-                }
+                (AttemptPhase::Declining(_), _) => Message::Release { txn, held: lock_ballot_by_group },
                 _ => {
                     let books = books.map(|(account, _)| *account).collect();
                     Message::Read { txn, claim: LockSet { looks: accounts, books } }

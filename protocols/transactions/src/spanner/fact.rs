@@ -29,7 +29,7 @@ pub enum Fact {
     #[minor]
     Stands { group: u16, ballot: Ballot },
     #[says("{me} becomes the leader of group {} and will assign timestamps after {after}", group + 1)]
-    #[values(group + 1, ballot.round, whole_micros(*after))]
+    #[values(group + 1, ballot.round, time_in_micros(*after))]
     #[role(LEADER_ROLE)]
     Leads { group: u16, ballot: Ballot, after: Time },
     #[says("replica {me} follows leader {leader}")]
@@ -64,11 +64,11 @@ pub enum Fact {
 
     /// A prepare record has been chosen in the group's log.
     #[says("leader {me} prepares transaction “{txn}” with prepare timestamp {at}")]
-    #[values(txn, whole_micros(*at))]
+    #[values(txn, time_in_micros(*at))]
     Prepared { txn: TransactionAttempt, at: Time },
     /// The coordinator chose the commit timestamp, after every group had prepared.
     #[says("leader {me} assigns commit timestamp {at} to transaction “{txn}”")]
-    #[values(txn, whole_micros(*at))]
+    #[values(txn, time_in_micros(*at))]
     #[matters]
     Stamps { txn: TransactionAttempt, at: Time },
     /// The coordinator acknowledged the commit, `waited` after choosing its timestamp.
@@ -82,7 +82,7 @@ pub enum Fact {
     Released { txn: TransactionAttempt, waited: Span },
     /// The leader applied a committed write.
     #[says("leader {me} changes the balance of account “{account}” by {:+} for transaction “{txn}” at timestamp {at}", amount.0)]
-    #[values(account, txn, whole_micros(*at))]
+    #[values(account, txn, time_in_micros(*at))]
     Books { account: Account, txn: TransactionAttempt, amount: Coins, at: Time },
     #[says("leader {me} discards its part of the aborted transaction “{txn}”")]
     #[values(txn)]
@@ -92,17 +92,17 @@ pub enum Fact {
     #[says(
         "replica {me} delays client {client}'s read at timestamp {at} because its safe time is only {safe}"
     )]
-    #[values(client, whole_micros(*at), whole_micros(*safe))]
+    #[values(client, time_in_micros(*at), time_in_micros(*safe))]
     #[matters]
     Later { client: ActorId, at: Time, safe: Time },
     #[says("replica {me} serves client {client}'s read of account “{account}” at timestamp {at}")]
-    #[values(account, client, whole_micros(*at))]
+    #[values(account, client, time_in_micros(*at))]
     Shows { account: Account, client: ActorId, at: Time },
 
     #[transparent]
     Client(ClientFact),
 }
 
-fn whole_micros(time: Time) -> u64 {
+fn time_in_micros(time: Time) -> u64 {
     time.0 / 1_000
 }

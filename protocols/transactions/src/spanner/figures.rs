@@ -1,13 +1,13 @@
 //! The lab's figure: write latency with and without commit wait, compared with the paper's table 3.
 
 use sim::Span;
-use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 
 const LATENCY_CURVE_NAME: &str = "a write";
-/// The labels of the table's rows. `LATENCY_TABLE_SETTINGS` holds the settings for each.
+/// The labels of the table's rows. `LATENCY_TABLE_OVERRIDES` holds the settings for each.
 const LATENCY_TABLE_LABELS: [&str; 4] = ["1 replica, no commit wait", "1", "3", "5"];
-const LATENCY_TABLE_SETTINGS: [&str; 4] =
+const LATENCY_TABLE_OVERRIDES: [&str; 4] =
     ["replicas=1 no_commit_wait=on", "replicas=1", "replicas=3", "replicas=5"];
 const PUBLISHED_LATENCIES_MS: &[(f64, f64)] = &[(0.0, 9.4), (1.0, 14.4), (2.0, 13.9), (3.0, 14.4)];
 
@@ -21,7 +21,7 @@ sim::figures! {
         x: Axis::categories("replicas", &LATENCY_TABLE_LABELS),
         y: Axis::linear("latency", "ms"),
         published: &[ReferenceCurve { name: LATENCY_CURVE_NAME, points: PUBLISHED_LATENCIES_MS }],
-        ours: FigureComputationMethod::Computed { names: &[LATENCY_CURVE_NAME], parts: 4, part: write_latency_points },
+        ours: FigureMethod::Computed { names: &[LATENCY_CURVE_NAME], parts: 4, part: write_latency_points },
         tolerance: "within 5 %",
     }
 }
@@ -38,8 +38,8 @@ fn commit_latency_ms(settings: &str) -> Option<f64> {
     Some(commit.latency()?.milliseconds() - 0.2)
 }
 
-fn write_latency_points(row_index: u32) -> Vec<CurveIndexAndPoint> {
-    let row = LATENCY_TABLE_SETTINGS.get(row_index as usize);
+fn write_latency_points(row_index: u32) -> Vec<CurvePoint> {
+    let row = LATENCY_TABLE_OVERRIDES.get(row_index as usize);
     let took = row.and_then(|row| commit_latency_ms(&format!("doubt=7ms sync_min=9ms sync_max=9ms {row}")));
     took.map(|took| (0, f64::from(row_index), took)).into_iter().collect()
 }

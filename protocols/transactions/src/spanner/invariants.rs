@@ -23,13 +23,13 @@ pub enum Invariant {
     SafeTimeWaitObserved,
     /// A new leader finds a prepared transaction in the log and asks the coordinator for the outcome.
     #[sometimes("a prepared transaction outlives its leader", when = Fact::Inherits { .. })]
-    InheritedPreparedTransactionObserved,
+    InheritedPrepareObserved,
     /// An older transaction aborts a younger one that holds a lock it needs (wound-wait).
     #[sometimes("an older transaction takes a lock away", when = Fact::Wounds { .. })]
     WoundWaitAbortObserved,
     /// A group that has prepared a transaction learns that the transaction was aborted.
     #[sometimes("a transaction is aborted in a group that was prepared", when = Fact::Drops { .. })]
-    PreparedTransactionAbortObserved,
+    PreparedAbortObserved,
     /// A replica group holds a second leader election.
     #[sometimes("a group gets another leader", when = Fact::Leads { ballot: Ballot { round: 2.., .. }, .. })]
     LeaderReelectionObserved,

@@ -21,19 +21,15 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request(
         "take",
         "withdraw c1 ann 60",
         "The client withdraws money from an account if the household's two accounts cover the amount.",
     ),
-    LabCommandSpec::client_request("add", "deposit c1 ann 20", "The client deposits money into an account."),
-    LabCommandSpec::client_request(
-        "pay",
-        "transfer c1 ann→bob 20",
-        "The client transfers money between two accounts.",
-    ),
-    LabCommandSpec::client_request(
+    CommandSpec::request("add", "deposit c1 ann 20", "The client deposits money into an account."),
+    CommandSpec::request("pay", "transfer c1 ann→bob 20", "The client transfers money between two accounts."),
+    CommandSpec::request(
         "read",
         "read c1 ann [to n2]",
         "The client reads both accounts of a household without taking locks. Add “to n2” to read from \
@@ -56,9 +52,9 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         .map(Invariant::name);
     let names = fresh.into_iter().chain(["serializable"]).chain(invariants);
     let mut claims: Vec<GuaranteeClaim> = names.map(|name| GuaranteeClaim::always(name, faults)).collect();
-    if settings.do_timeouts_allow_progress() {
+    if settings.timeouts_allow_progress() {
         // A client that has just given up waits for its think time before it sends another request.
-        claims.push(GuaranteeClaim::progress_after_healing(
+        claims.push(GuaranteeClaim::liveness(
             settings.recovery_time_bound() + settings.think * 2,
             false,
             faults,
@@ -76,11 +72,11 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
 }
 
 /// Every node is a replica in one of the Paxos groups.
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let groups = settings.group_layout();
-    (0..groups.groups).fold(ActorRoster::default(), |cast, group| {
+    (0..groups.groups).fold(Roster::default(), |cast, group| {
         let members: Vec<ActorId> = groups.members(group).collect();
-        cast.with_actor_kind("replica", ActorIcon::Database, &members)
+        cast.with_kind("replica", ActorIcon::Database, &members)
             .with_group(&format!("Paxos group {}", group + 1), &members)
     })
 }
@@ -95,7 +91,7 @@ mod tests {
         let mut parameters = Parameters::defaults(Settings::PARAMETERS);
         let first = |parameters: &Parameters| claimed_guarantees(&Settings::read(parameters))[0].guarantee;
         assert_eq!(first(&parameters), "strict-serializable");
-        assert!(Settings::read(&parameters).do_timeouts_allow_progress());
+        assert!(Settings::read(&parameters).timeouts_allow_progress());
         parameters.assign("looks=past").unwrap();
         assert_eq!(first(&parameters), "serializable");
     }

@@ -33,13 +33,13 @@ struct ReplicaProgress {
 pub struct Leader {
     replica_progress: SortedMap<ActorId, ReplicaProgress>,
     /// The leader's own syncs in progress, each with the log length that it makes durable.
-    pending_syncs_with_log_lens: VecDeque<(SyncId, u64)>,
+    pending_log_syncs: VecDeque<(SyncId, u64)>,
     /// The log length at election. The leader serves only once that prefix is chosen, because it then knows
     /// every commitment of earlier leaders.
     log_len_at_election: u64,
     /// The highest timestamp that this replica assigned in an earlier ballot. It must not serve until that
     /// timestamp has passed.
-    max_timestamp_of_earlier_ballots: Time,
+    max_inherited_timestamp: Time,
     is_serving: bool,
     transaction_manager: TransactionManager,
     wake_timer: DeadlineTimer,
@@ -49,7 +49,7 @@ impl Leader {
     /// Takes over as leader, once a majority has voted and the log is durable. Other leaders' leases have
     /// expired, so their timestamps have passed. This replica's own may not have, if it only moved to a
     /// higher ballot.
-    pub fn take_over(base: &mut ReplicaCore, context: &mut Context<'_>) -> Self {
+    pub fn from_election_win(base: &mut ReplicaCore, context: &mut Context<'_>) -> Self {
         let (groups, me, disk) = (context.settings().group_layout(), context.me(), &base.disk);
         let (log_len_at_election, applied, ballot, group) =
             (disk.log.len(), disk.applied, disk.accepted, groups.group_of_node(me));
@@ -67,13 +67,13 @@ impl Leader {
         };
         let replica_progress = groups.members(group).map(peer).collect();
         let waits = !context.settings().potholes.old_lease_ignored;
-        let max_timestamp_of_earlier_ballots = if waits { base.last } else { Time::ZERO };
+        let max_inherited_timestamp = if waits { base.last } else { Time::ZERO };
         base.last = base.last.max(truetime_now(context).latest);
         context.report_fact(Fact::Leads { group, ballot, after: base.last });
         Self {
             replica_progress,
             log_len_at_election,
-            max_timestamp_of_earlier_ballots,
+            max_inherited_timestamp,
             transaction_manager: TransactionManager::new(base.last),
             ..Self::default()
         }
@@ -84,10 +84,7 @@ impl Leader {
     }
 
     /// The highest value of `value_of` that a majority of the replicas have reached.
-    fn value_reached_by_majority<T: Ord + Copy + Default>(
-        &self,
-        value_of: impl Fn(&ReplicaProgress) -> T,
-    ) -> T {
+    fn quorum_value<T: Ord + Copy + Default>(&self, value_of: impl Fn(&ReplicaProgress) -> T) -> T {
         let mut all: Vec<T> = self.replica_progress.values().map(value_of).collect();
         all.sort_unstable();
         all.get(all.len().saturating_sub(1) / 2).copied().unwrap_or_default()
@@ -95,29 +92,21 @@ impl Leader {
 
     /// When the lease expires. The leader assigns no later timestamp.
     pub fn lease_expiry(&self) -> Time {
-        self.value_reached_by_majority(|peer| peer.lease_vote_expiry)
+        self.quorum_value(|peer| peer.lease_vote_expiry)
     }
 
     // --- the log ---
 
     pub fn on_synced(&mut self, sync: SyncId, me: ActorId) {
-        while let Some((_, length)) =
-            self.pending_syncs_with_log_lens.front().copied().filter(|(of, _)| *of <= sync)
-        {
-            self.pending_syncs_with_log_lens.pop_front();
+        while let Some((_, length)) = self.pending_log_syncs.front().copied().filter(|(of, _)| *of <= sync) {
+            self.pending_log_syncs.pop_front();
             if let Some(peer) = self.replica_progress.get_mut(&me) {
                 peer.durable_log_len = length;
             }
         }
     }
 
-    pub fn on_append_acknowledged(
-        &mut self,
-        from: ActorId,
-        length: u64,
-        sent_at: Time,
-        context: &Context<'_>,
-    ) {
+    pub fn on_append_ack(&mut self, from: ActorId, length: u64, sent_at: Time, context: &Context<'_>) {
         if let Some(peer) = self.replica_progress.get_mut(&from) {
             peer.durable_log_len = peer.durable_log_len.max(length);
             peer.matched_log_len = peer.matched_log_len.max(length);
@@ -192,16 +181,16 @@ impl Leader {
 
     /// Makes all possible progress: applies chosen records, advances transactions, serves reads and
     /// replicates. Runs after every event.
-    pub fn apply_serve_and_replicate(&mut self, base: &mut ReplicaCore, context: &mut Context<'_>) {
-        let chosen = self.value_reached_by_majority(|peer| peer.durable_log_len);
+    pub fn make_progress(&mut self, base: &mut ReplicaCore, context: &mut Context<'_>) {
+        let chosen = self.quorum_value(|peer| peer.durable_log_len);
         base.apply_chosen_records(chosen, true, context);
         if !self.is_serving
             && base.disk.applied >= self.log_len_at_election
-            && truetime_now(context).is_definitely_after(self.max_timestamp_of_earlier_ballots)
+            && truetime_now(context).is_definitely_after(self.max_inherited_timestamp)
         {
             self.is_serving = true;
             context.rule("lead", || {
-                let records = sim::kit::count_with_noun(self.log_len_at_election, "record");
+                let records = sim::kit::pluralize(self.log_len_at_election, "record");
                 format!("starts serving, because a majority has stored the log that it inherited ({records})")
             });
             for txn in base.disk.store.prepared.keys() {
@@ -210,13 +199,13 @@ impl Leader {
         }
         let mut due = None;
         if let Some(term) = self.lease_if_serving(base, context) {
-            due = self.transaction_manager.advance_transactions_and_safe_time(term, base, context);
+            due = self.transaction_manager.advance_all(term, base, context);
             base.serve_safe_reads(context);
         }
         if let Some(sync) =
             base.unsynced.pending_sync().filter(|_| self.synced_or_syncing_log_len() < base.disk.log.len())
         {
-            self.pending_syncs_with_log_lens.push_back((sync, base.disk.log.len()));
+            self.pending_log_syncs.push_back((sync, base.disk.log.len()));
         }
         self.send_appends(false, base, context);
         let due = due.into_iter().chain(base.time_until_read_servable(context)).min();
@@ -229,7 +218,7 @@ impl Leader {
 
     /// The number of records that are durable here or covered by a sync in progress.
     fn synced_or_syncing_log_len(&self) -> u64 {
-        self.pending_syncs_with_log_lens.back().map_or(self.log_len_at_election, |(_, length)| *length)
+        self.pending_log_syncs.back().map_or(self.log_len_at_election, |(_, length)| *length)
     }
 }
 

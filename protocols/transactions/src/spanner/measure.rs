@@ -7,7 +7,7 @@ use sim::{count_facts, sample_facts};
 
 sim::measures! {
     |trace, end|
-    let (answers, refused) = views_and_metrics::response_stats_and_rejected_percent(trace, end);
+    let (answers, refused) = views_and_metrics::stats_and_reject_percent(trace, end);
     let commit_waits = sample_facts!(trace, Fact::Released { waited, .. } => (waited.0 / 1_000) as f64 / 1e3);
 
     /// Responses per second, including rejections.

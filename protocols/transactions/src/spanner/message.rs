@@ -4,7 +4,7 @@ use super::log::{Ballot, LogRecord};
 use super::txn::{BalanceChanges, LockSet, TransactionAttempt};
 use crate::household::{Account, LedgerEntries, format_account};
 use serde::Serialize;
-use sim::kit::{count_with_noun, join_or, join_with};
+use sim::kit::{join_or, join_with, pluralize};
 use sim::{ActorId, Time};
 use std::sync::Arc;
 
@@ -113,7 +113,7 @@ pub enum Message {
     #[says("vote")]
     #[detail(
         "grants a vote in ballot {ballot}; the voter's log has {}{}",
-        count_with_noun(*length, "record"),
+        pluralize(*length, "record"),
         accepted.leader().map_or_else(String::new, |_| format!(" from ballot {accepted}"))
     )]
     Vote { ballot: Ballot, accepted: Ballot, length: u64, records: Arc<[LogRecord]> },
@@ -137,7 +137,7 @@ pub enum Message {
     /// Acknowledges `length` records and renews the lease vote. `sent` echoes the time of the leader's
     /// request.
     #[says("ack")]
-    #[detail("acknowledges {} and extends the leader's lease", count_with_noun(*length, "log record"))]
+    #[detail("acknowledges {} and extends the leader's lease", pluralize(*length, "log record"))]
     #[routine(*idle)]
     Stored { ballot: Ballot, length: u64, sent: Time, idle: bool },
     #[says("missing records")]
@@ -155,7 +155,7 @@ fn format_records(records: &[LogRecord], from: u64) -> String {
 
 /// Formats accounts as `ann and bob`.
 pub(super) fn format_accounts(accounts: &[Account]) -> String {
-    if accounts.is_empty() { "no accounts".to_owned() } else { sim::kit::join_with_and(accounts) }
+    if accounts.is_empty() { "no accounts".to_owned() } else { sim::kit::join_and(accounts) }
 }
 
 fn describe_lock_modes(claim: &LockSet) -> String {

@@ -138,7 +138,7 @@ impl Protocol for Spanner {
     /// Resolves `@leader` to the leader of the first group that has one.
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
         let mut leaders =
-            cluster.running_actors(Actor::replica).filter(|(_, replica)| replica.as_leader().is_some());
+            cluster.running(Actor::replica).filter(|(_, replica)| replica.as_leader().is_some());
         leaders.next().map(|(id, _)| id).filter(|_| role == "leader")
     }
 

@@ -16,7 +16,7 @@ use std::sync::Arc;
 
 /// The maximum number of transactions, and of accounts, that the monitor tracks. Older ones are no longer in
 /// use.
-const MAX_TRACKED_TRANSACTIONS_OR_ACCOUNTS: usize = 1_024;
+const MAX_TRACKED_ENTRIES: usize = 1_024;
 
 /// The timestamps at which an account has been written and read.
 #[derive(Clone, Debug, Default)]
@@ -59,7 +59,7 @@ impl sim::Monitor<Spanner> for Monitor {
 impl Monitor {
     fn account_mut(&mut self, account: Account) -> &mut AccountHistory {
         let accounts = Arc::make_mut(&mut self.accounts);
-        keep_highest_keys(accounts, MAX_TRACKED_TRANSACTIONS_OR_ACCOUNTS);
+        keep_highest_keys(accounts, MAX_TRACKED_ENTRIES);
         accounts.entry(account).or_default()
     }
 
@@ -80,7 +80,7 @@ impl Monitor {
                 "transaction “{txn}” wrote to account “{account}” at timestamp {at}, although an earlier \
                  write already had timestamp {last}"
             );
-            report.report_violation(Invariant::TimestampsIncrease, sentence);
+            report.violation(Invariant::TimestampsIncrease, sentence);
         }
         if at <= history.highest_read_timestamp {
             let shown = history.highest_read_timestamp;
@@ -88,7 +88,7 @@ impl Monitor {
                 "a client read account “{account}” at timestamp {shown}, and transaction “{txn}” then \
                  wrote to it at timestamp {at}"
             );
-            report.report_violation(Invariant::SnapshotsAreStable, sentence);
+            report.violation(Invariant::SnapshotsAreStable, sentence);
         }
         history.write_timestamps.push(at);
     }
@@ -100,7 +100,7 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         let outcomes = Arc::make_mut(&mut self.commit_timestamp_by_attempt);
-        keep_highest_keys(outcomes, MAX_TRACKED_TRANSACTIONS_OR_ACCOUNTS);
+        keep_highest_keys(outcomes, MAX_TRACKED_ENTRIES);
         let before = *outcomes.entry(txn.clone()).or_insert(commit_timestamp);
         if before != commit_timestamp {
             let describe = |commit_timestamp: Option<Time>| {
@@ -110,7 +110,7 @@ impl Monitor {
             };
             let (first, second) = (describe(before), describe(commit_timestamp));
             let sentence = format!("transaction “{txn}” was {first} in one group but {second} in another");
-            report.report_violation(Invariant::Atomicity, sentence);
+            report.violation(Invariant::Atomicity, sentence);
         }
     }
 }

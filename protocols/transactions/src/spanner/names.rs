@@ -1,6 +1,6 @@
 //! Titles and aliases for the IDs of this lab.
 
-use crate::bank::names::HOUSEHOLD_RESPONSES;
+use crate::bank::names::HOUSEHOLD_REWORDINGS;
 use crate::household::names::{ACCOUNT_FIELD_NAMES, HOUSEHOLD_DISPLAY_NAMES, OPERATION_LABELS};
 use crate::names::{concat_name_tables, total_name_count};
 use sim::names::Name;
@@ -10,10 +10,10 @@ pub(super) const NAMES: &[Name] =
 
 const DISPLAY_NAME_TABLES: &[&[Name]] = &[
     LAB_DISPLAY_NAMES,
-    crate::bank::names::ALL_TRANSACTION_LAB_NAMES,
+    crate::bank::names::TRANSACTION_DISPLAY_NAMES,
     HOUSEHOLD_DISPLAY_NAMES,
     ACCOUNT_FIELD_NAMES,
-    HOUSEHOLD_RESPONSES,
+    HOUSEHOLD_REWORDINGS,
     OPERATION_LABELS,
 ];
 
@@ -22,17 +22,17 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::setting("replicas", "Replicas per group"),
     Name::setting("doubt", "Clock uncertainty")
         .with_alias("uncertainty")
-        .with_real_system_setting("Spanner: TrueTime's ε"),
+        .with_equivalent("Spanner: TrueTime's ε"),
     Name::setting("looks", "Read mode")
         .with_alias("read_mode")
-        .with_real_system_setting("Cloud Spanner: timestamp bound"),
-    Name::setting_choice("looks=now", "Strong reads").with_alias("strong"),
-    Name::setting_choice("looks=past", "Stale reads").with_alias("stale"),
+        .with_equivalent("Cloud Spanner: timestamp bound"),
+    Name::choice("looks=now", "Strong reads").with_alias("strong"),
+    Name::choice("looks=past", "Stale reads").with_alias("stale"),
     Name::setting("ago", "Read staleness")
         .with_alias("staleness")
-        .with_real_system_setting("Cloud Spanner: exact_staleness"),
+        .with_equivalent("Cloud Spanner: exact_staleness"),
     Name::setting("lease", "Leader lease duration")
-        .with_real_system_setting("Spanner: Paxos leader lease (10 s by default)"),
+        .with_equivalent("Spanner: Paxos leader lease (10 s by default)"),
     Name::setting("heartbeat", "Heartbeat interval"),
     Name::setting("patience", "Idle transaction timeout").with_alias("transaction_timeout"),
     Name::pothole("no_commit_wait", "With commit wait", "Without commit wait"),
@@ -47,20 +47,13 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
         .with_alias("stable-snapshots"),
     Name::guarantee("times rise", "Monotonic timestamps", "Timestamps out of order")
         .with_alias("monotonic-timestamps"),
-    Name::coverage_goal("a read waits for safe time", "A read waits for safe time"),
-    Name::coverage_goal(
-        "a prepared transaction outlives its leader",
-        "A prepared transaction outlives its leader",
-    ),
-    Name::coverage_goal("an older transaction takes a lock away", "Wound-wait aborts a transaction")
+    Name::goal("a read waits for safe time", "A read waits for safe time"),
+    Name::goal("a prepared transaction outlives its leader", "A prepared transaction outlives its leader"),
+    Name::goal("an older transaction takes a lock away", "Wound-wait aborts a transaction")
         .with_alias("wound-wait-abort"),
-    Name::coverage_goal(
-        "a transaction is aborted in a group that was prepared",
-        "A prepared transaction aborts",
-    )
-    .with_alias("abort-after-prepare"),
-    Name::coverage_goal("a group gets another leader", "A group elects a new leader")
-        .with_alias("leader-change"),
+    Name::goal("a transaction is aborted in a group that was prepared", "A prepared transaction aborts")
+        .with_alias("abort-after-prepare"),
+    Name::goal("a group gets another leader", "A group elects a new leader").with_alias("leader-change"),
     Name::measure("waited", "Mean commit wait").with_alias("commit_wait"),
     Name::measure("wounded", "Wound-wait aborts"),
     Name::measure("read_later", "Reads delayed by safe time").with_alias("delayed_reads"),
@@ -107,8 +100,8 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::timer("beat", "heartbeat").with_alias("heartbeat"),
     Name::timer("pass", "commit-wait").with_alias("commit-wait"),
     // The columns of the Transactions view.
-    Name::reworded_text("time", "timestamp"),
-    Name::reworded_text("booked", "writes"),
+    Name::reworded("time", "timestamp"),
+    Name::reworded("booked", "writes"),
     // The curves of figures.
-    Name::reworded_text("a write", "write latency"),
+    Name::reworded("a write", "write latency"),
 ];

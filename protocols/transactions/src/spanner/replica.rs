@@ -67,13 +67,13 @@ pub struct Replica {
     /// candidate.
     lease_vote_expiry: Option<Time>,
     /// The highest ballot round seen.
-    highest_round: u64,
+    highest_round_seen: u64,
 }
 
 impl Replica {
     /// Starts or recovers a replica from its disk.
     pub fn start(disk: &DurableState, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
-        context.assert_or_abort_node(!recovery.corrupt, || "a log record is corrupt".to_owned());
+        context.assert_or_abort(!recovery.corrupt, || "a log record is corrupt".to_owned());
         let (groups, me) = (context.settings().group_layout(), context.me());
         let is_restart = recovery.starts > 0;
         // Lease votes and assigned timestamps are not persisted, so after a restart wait until any of them
@@ -86,7 +86,7 @@ impl Replica {
             core: ReplicaCore::new(disk),
             role: Role::Follows,
             lease_vote_expiry,
-            highest_round: 0,
+            highest_round_seen: 0,
         };
         if groups.index_in_group(me) == 0 && !is_restart {
             context.set_timer(Timer::ElectionTimeout, Span::ZERO);
@@ -132,7 +132,7 @@ impl Replica {
             _ => {}
         }
         if let Role::Leads(leader) = &mut self.role {
-            leader.apply_serve_and_replicate(&mut self.core, context);
+            leader.make_progress(&mut self.core, context);
         }
     }
 
@@ -179,7 +179,7 @@ impl Replica {
             }
             Message::Stored { ballot, length: record_count, sent, .. } => {
                 if let Some(leader) = self.as_leader_in_ballot(ballot) {
-                    leader.on_append_acknowledged(from, record_count, sent, context);
+                    leader.on_append_ack(from, record_count, sent, context);
                 }
             }
             Message::Lacks { ballot, from: first_index } => {
@@ -247,8 +247,8 @@ impl Replica {
     /// was partitioned would otherwise return with a promise that forces it to reject its leader.
     fn start_election(&mut self, held_ballot: Option<Ballot>, context: &mut Context<'_>) {
         let (groups, me, disk) = (context.settings().group_layout(), context.me(), &self.core.disk);
-        self.highest_round = self.highest_round.max(disk.promised.round) + 1;
-        let (ballot, from) = (Ballot::new(self.highest_round, me), disk.applied);
+        self.highest_round_seen = self.highest_round_seen.max(disk.promised.round) + 1;
+        let (ballot, from) = (Ballot::new(self.highest_round_seen, me), disk.applied);
         context.report_fact(Fact::Stands { group: groups.group_of_node(me), ballot });
         context.rule("elect", || match held_ballot {
             None => format!("asks for votes in ballot {ballot}, because it has not heard from a leader"),
@@ -271,7 +271,7 @@ impl Replica {
         first_index: u64,
         context: &mut Context<'_>,
     ) {
-        self.highest_round = self.highest_round.max(ballot.round);
+        self.highest_round_seen = self.highest_round_seen.max(ballot.round);
         let promised = match &self.role {
             Role::Stands(candidacy) => self.core.disk.promised.max(candidacy.ballot),
             _ => self.core.disk.promised,
@@ -305,7 +305,7 @@ None => format!("votes for {from} in ballot {ballot}, because no lease binds it 
         }
         let disk = &self.core.disk;
         let (accepted, length, records) = (disk.accepted, disk.log.len(), disk.records_from(first_index));
-        self.core.unsynced.send_when_durable(
+        self.core.unsynced.send_after_sync(
             from,
             Message::Vote { ballot, accepted, length, records },
             context,
@@ -314,7 +314,7 @@ None => format!("votes for {from} in ballot {ballot}, because no lease binds it 
 
     fn reject_stale_ballot(&self, from: ActorId, promised: Ballot, context: &mut Context<'_>) {
         let accepted = self.core.disk.accepted;
-        self.core.unsynced.send_when_durable(from, Message::Outdated { promised, accepted }, context);
+        self.core.unsynced.send_after_sync(from, Message::Outdated { promised, accepted }, context);
     }
 
     fn step_down(&mut self, context: &mut Context<'_>) {
@@ -340,7 +340,7 @@ None => format!("votes for {from} in ballot {ballot}, because no lease binds it 
         candidacy.has_won_election = true;
         context.rule("elect", || {
             let (ballot, votes) =
-                (candidacy.ballot, sim::kit::count_with_noun(candidacy.votes.len() as u64 + 1, "vote"));
+                (candidacy.ballot, sim::kit::pluralize(candidacy.votes.len() as u64 + 1, "vote"));
             format!("wins ballot {ballot}, because it has {votes} and needs {majority}")
         });
         let (ballot, disk) = (candidacy.ballot, &self.core.disk);
@@ -355,7 +355,7 @@ None => format!("votes for {from} in ballot {ballot}, because no lease binds it 
 
     fn become_leader(&mut self, context: &mut Context<'_>) {
         context.cancel_timer(Timer::ElectionTimeout);
-        self.role = Role::Leads(Box::new(Leader::take_over(&mut self.core, context)));
+        self.role = Role::Leads(Box::new(Leader::from_election_win(&mut self.core, context)));
         self.send_heartbeat(context);
     }
 
@@ -383,7 +383,7 @@ None => format!("votes for {from} in ballot {ballot}, because no lease binds it 
     /// Handles a rejection by a replica that has promised a higher ballot. A leader moves to a still higher
     /// ballot if that replica has accepted no newer log, and otherwise steps down.
     fn on_stale_ballot(&mut self, promised: Ballot, accepted: Ballot, context: &mut Context<'_>) {
-        self.highest_round = self.highest_round.max(promised.round);
+        self.highest_round_seen = self.highest_round_seen.max(promised.round);
         let own = self.core.disk.accepted;
         match &self.role {
             Role::Leads(_) if promised > own && accepted <= own => self.start_election(Some(own), context),
@@ -419,14 +419,14 @@ None => format!("votes for {from} in ballot {ballot}, because no lease binds it 
         }
         if !idle {
             context.rule("replicate", || {
-                let records = sim::kit::count_with_noun(records.len() as u64, "log record");
+                let records = sim::kit::pluralize(records.len() as u64, "log record");
                 format!("stores {records} from leader {leader}, and extends its lease")
             });
             self.core.persist(DiskRecord::Append { ballot, from: known, records: records.into() }, context);
         }
         self.lease_vote_expiry = Some(truetime_now(context).latest + context.settings().lease);
         let length = self.core.disk.log.len();
-        self.core.unsynced.send_when_durable(
+        self.core.unsynced.send_after_sync(
             leader,
             Message::Stored { ballot, length, sent: sent_at, idle },
             context,

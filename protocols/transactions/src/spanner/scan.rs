@@ -8,7 +8,7 @@ use sim::ordered::SortedMap;
 use sim::protocol::Cluster;
 
 pub(super) fn find_violations(cluster: &Cluster<'_, Spanner>) -> Vec<(Invariant, String)> {
-    disk_violations(cluster.running_actors(Actor::replica).map(|(_, replica)| &replica.core().disk))
+    disk_violations(cluster.running(Actor::replica).map(|(_, replica)| &replica.core().disk))
 }
 
 fn disk_violations<'a>(disks: impl Iterator<Item = &'a DurableState> + Clone) -> Vec<(Invariant, String)> {

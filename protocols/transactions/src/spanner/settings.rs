@@ -179,7 +179,7 @@ impl Settings {
 
     /// Whether the timeouts allow progress: a lease outlasts the messages that renew it, and clients wait
     /// long enough.
-    pub fn do_timeouts_allow_progress(&self) -> bool {
+    pub fn timeouts_allow_progress(&self) -> bool {
         self.give_up >= self.recovery_time_bound()
             && self.lease >= self.doubt * 4 + self.heartbeat * 3 + self.max_round_trip() * 2
             && self.heartbeat >= self.max_queueing_delay() * 2

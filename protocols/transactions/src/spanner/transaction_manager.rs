@@ -61,7 +61,7 @@ pub struct OpenTransaction {
     /// When the client last sent a message, on the monotonic clock.
     last_heard_at: Time,
     /// The groups that have prepared, each with its prepare timestamp and the leader that reported it.
-    prepare_votes_by_group: SortedMap<u16, (Time, ActorId)>,
+    votes_by_group: SortedMap<u16, (Time, ActorId)>,
 }
 
 impl OpenTransaction {
@@ -75,7 +75,7 @@ pub struct TransactionManager {
     open_transactions: SortedMap<TransactionAttempt, OpenTransaction>,
     /// The number of each client's last finished attempt. Late messages from it or earlier attempts start
     /// nothing.
-    last_finished_attempt_by_client: SortedMap<ActorId, u64>,
+    last_attempt_by_client: SortedMap<ActorId, u64>,
     /// When to next ask the coordinator about each prepared transaction, on the monotonic clock.
     vote_resend_time_by_attempt: SortedMap<TransactionAttempt, Time>,
     leader_cache: LeaderCache,
@@ -146,11 +146,7 @@ impl TransactionManager {
         base: &ReplicaCore,
         context: &mut Context<'_>,
     ) {
-        if self
-            .last_finished_attempt_by_client
-            .get(&txn.client)
-            .is_some_and(|finished| txn.number <= *finished)
-        {
+        if self.last_attempt_by_client.get(&txn.client).is_some_and(|finished| txn.number <= *finished) {
             return reply_to_client(&txn, AttemptResponse::Wounded, context);
         }
         // A very late request may belong to a transaction that committed under an earlier leader.
@@ -170,10 +166,10 @@ impl TransactionManager {
             other.client != txn.client
                 || !matches!(open.phase, TransactionPhase::WaitingForLocks | TransactionPhase::HoldingLocks)
         });
-        self.last_finished_attempt_by_client.insert(txn.client, txn.number - 1);
-        let (phase, prepare_votes_by_group) = (TransactionPhase::WaitingForLocks, SortedMap::new());
+        self.last_attempt_by_client.insert(txn.client, txn.number - 1);
+        let (phase, votes_by_group) = (TransactionPhase::WaitingForLocks, SortedMap::new());
         self.open_transactions
-            .insert(txn.clone(), OpenTransaction { lock_set, phase, last_heard_at, prepare_votes_by_group });
+            .insert(txn.clone(), OpenTransaction { lock_set, phase, last_heard_at, votes_by_group });
         if let Some(holder) = self.try_grant_locks(&txn, term, base, context) {
             context.rule("lock", || format!("makes transaction “{txn}” wait, because transaction “{holder}” is older or already committing"));
             context.report_fact(Fact::Waits { txn, holder });
@@ -222,10 +218,7 @@ impl TransactionManager {
         {
             open.phase = TransactionPhase::HoldingLocks;
             context.rule("lock", || {
-                format!(
-                    "grants transaction “{txn}” its locks on {}",
-                    sim::kit::join_with_and(claim.looks.iter())
-                )
+                format!("grants transaction “{txn}” its locks on {}", sim::kit::join_and(claim.looks.iter()))
             });
             self.send_locked_values(txn, term, base, context);
         }
@@ -248,7 +241,7 @@ impl TransactionManager {
 
     /// Removes a transaction and marks its attempt as finished, so that late messages do not restart it.
     fn end_attempt(&mut self, txn: &TransactionAttempt) -> Option<OpenTransaction> {
-        let finished_attempts = self.last_finished_attempt_by_client.entry(txn.client).or_default();
+        let finished_attempts = self.last_attempt_by_client.entry(txn.client).or_default();
         *finished_attempts = txn.number.max(*finished_attempts);
         self.open_transactions.remove(txn)
     }
@@ -262,7 +255,7 @@ impl TransactionManager {
             if decides { AttemptResponse::Aborted } else { AttemptResponse::Wounded },
             context,
         );
-        let voters = open.prepare_votes_by_group.into_values().map(|(_, voter)| voter);
+        let voters = open.votes_by_group.into_values().map(|(_, voter)| voter);
         context.broadcast(voters, &Message::Settled { txn: txn.clone(), at: None });
     }
 
@@ -363,7 +356,7 @@ impl TransactionManager {
         };
         match (self.open_transactions.get_mut(txn), prepare_timestamp) {
             (Some(open), Some(prepare_timestamp)) => {
-                open.prepare_votes_by_group.insert(
+                open.votes_by_group.insert(
                     context.settings().group_layout().group_of_node(voter),
                     (prepare_timestamp, voter),
                 );
@@ -382,7 +375,7 @@ impl TransactionManager {
     // --- after each event ---
 
     /// Advances every transaction and the safe time. Returns how long until the next commit wait ends.
-    pub fn advance_transactions_and_safe_time(
+    pub fn advance_all(
         &mut self,
         term: BallotAndLease,
         base: &mut ReplicaCore,
@@ -418,17 +411,16 @@ impl TransactionManager {
         let silent = context.monotonic_time().since(open.last_heard_at) >= context.settings().patience;
         match &open.phase {
             TransactionPhase::Decides { books, groups, after }
-                if groups.iter().skip(1).all(|group| open.prepare_votes_by_group.contains_key(group)) =>
+                if groups.iter().skip(1).all(|group| open.votes_by_group.contains_key(group)) =>
             {
-                let min_timestamp =
-                    open.prepare_votes_by_group.values().map(|(at, _)| *at).max().unwrap_or_default();
+                let min_timestamp = open.votes_by_group.values().map(|(at, _)| *at).max().unwrap_or_default();
                 let Some(at) = assign_timestamp(min_timestamp.max(Time(after.0 + 1)), term, base) else {
                     return;
                 };
                 let (txn, books, since) = (txn.clone(), Arc::clone(books), context.monotonic_time());
                 let Some((primary, _)) = books.first().copied() else { return };
                 context.rule("timestamp", || {
-let prepared = if open.prepare_votes_by_group.is_empty() { String::new() } else { format!(" and the latest prepare timestamp is {min_timestamp}") };
+let prepared = if open.votes_by_group.is_empty() { String::new() } else { format!(" and the latest prepare timestamp is {min_timestamp}") };
 format!("assigns timestamp {at} to transaction “{txn}”, because TT.now().latest was {after} when the request arrived{prepared}")
 });
                 open.phase = TransactionPhase::Commits { primary, at, since };
@@ -480,8 +472,7 @@ false => format!("acknowledges transaction “{txn}”, although TT.now().earlie
     ) {
         context.report_fact(Fact::Released { txn: txn.clone(), waited });
         reply_to_client(txn, AttemptResponse::Committed { at: commit_timestamp }, context);
-        let voters =
-            self.end_attempt(txn).into_iter().flat_map(|open| open.prepare_votes_by_group.into_values());
+        let voters = self.end_attempt(txn).into_iter().flat_map(|open| open.votes_by_group.into_values());
         context.broadcast(
             voters.map(|(_, voter)| voter),
             &Message::Settled { txn: txn.clone(), at: Some(commit_timestamp) },

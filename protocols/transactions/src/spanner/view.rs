@@ -92,14 +92,14 @@ fn describe_disk(disk: &DurableState, view: &mut ActorView) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, Spanner>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, Spanner>) -> Vec<StatePanel> {
     vec![clocks_strip(cluster), transactions_strip(cluster), accounts_strip(cluster)]
 }
 
 /// A strip with each node's TrueTime interval and its timestamps in commit wait, relative to true time.
-fn clocks_strip(cluster: &Cluster<'_, Spanner>) -> Strip {
+fn clocks_strip(cluster: &Cluster<'_, Spanner>) -> StatePanel {
     let row = |(actor, replica): (ActorId, &Replica)| {
-        let (_, wall) = cluster.clock_readings(actor)?;
+        let (_, wall) = cluster.monotonic_and_wall_time(actor)?;
         let now = cluster.settings.truetime_interval(wall);
         let mark = |time: Time, name: Arc<str>, tone| ClockReading {
             at: signed_nanos_between(time, cluster.now),
@@ -123,23 +123,23 @@ fn clocks_strip(cluster: &Cluster<'_, Spanner>) -> Strip {
         ));
         Some(ClockOffsetRow { actor, marks, doubt })
     };
-    Strip {
+    StatePanel {
         title: "Clocks around true time",
         legend: "Each bar is a node's TrueTime interval. Commit wait ends when the whole bar has passed the \
              commit timestamp.",
-        body: StripBody::Scale(ClockOffsetChart {
-            rows: cluster.running_actors(Actor::replica).filter_map(row).collect(),
+        body: StatePanelBody::Scale(ClockOffsetChart {
+            rows: cluster.running(Actor::replica).filter_map(row).collect(),
         }),
     }
 }
 
 /// A table of the latest committed transactions, in descending timestamp order.
-fn transactions_strip(cluster: &Cluster<'_, Spanner>) -> Strip {
+fn transactions_strip(cluster: &Cluster<'_, Spanner>) -> StatePanel {
     /// A transaction's commit timestamp, and the amount that it added to each account.
     type CommitEffects = (Time, Vec<(Account, Coins)>);
     let mut committed: SortedMap<&TransactionAttempt, CommitEffects> = SortedMap::new();
     let rows = cluster
-        .running_actors(Actor::replica)
+        .running(Actor::replica)
         .flat_map(|(_, replica)| replica.core().disk.store.versions_by_account());
     for (account, versions) in rows {
         for version in versions {
@@ -155,15 +155,15 @@ fn transactions_strip(cluster: &Cluster<'_, Spanner>) -> Strip {
         let writes = writes.iter().map(|(account, amount)| format!("{account} {:+}", amount.0));
         let tone = if *at > cluster.now { Emphasis::InTransition } else { Emphasis::Plain };
         let entries =
-            [TableEntry::new(at.to_string()).with_emphasis(tone), TableEntry::new(join_with(writes, ", "))];
-        TableRow::named(Some(txn.client), &txn.what, entries)
+            [TableEntry::new(at.to_string()).emphasised(tone), TableEntry::new(join_with(writes, ", "))];
+        TableRow::with_label(Some(txn.client), &txn.what, entries)
     });
     let legend = "The newest transaction is first. A coloured timestamp is still in the future.";
-    Strip::table("Transactions by their times", legend, ["timestamp", "writes"], rows)
+    StatePanel::table("Transactions by their times", legend, ["timestamp", "writes"], rows)
 }
 
 /// The state of a group's replica that has applied the most records.
-pub(super) fn most_applied_disk<'a>(cluster: &Cluster<'a, Spanner>, group: u16) -> Option<&'a DurableState> {
+pub(super) fn most_advanced_disk<'a>(cluster: &Cluster<'a, Spanner>, group: u16) -> Option<&'a DurableState> {
     let members = cluster.settings.group_layout().members(group);
     let disks =
         members.filter_map(|node| cluster.memory_or_disk(node, |actor| Some(&actor.replica()?.core().disk)));
@@ -171,11 +171,11 @@ pub(super) fn most_applied_disk<'a>(cluster: &Cluster<'a, Spanner>, group: u16) 
 }
 
 /// A table of the accounts, according to the most up-to-date replica of each group.
-fn accounts_strip(cluster: &Cluster<'_, Spanner>) -> Strip {
+fn accounts_strip(cluster: &Cluster<'_, Spanner>) -> StatePanel {
     let (groups, opening) = (cluster.settings.group_layout(), cluster.settings.opening);
     let mut shown: SortedMap<Account, ShownAccount> = SortedMap::new();
     let mut leaders: SortedMap<u16, ActorId> = SortedMap::new();
-    for disk in (0..groups.groups).filter_map(|group| most_applied_disk(cluster, group)) {
+    for disk in (0..groups.groups).filter_map(|group| most_advanced_disk(cluster, group)) {
         for (account, versions) in disk.store.versions_by_account() {
             if let Some(version) = versions.last() {
                 shown.entry(account).or_default().cell = Arc::clone(&version.cell);
@@ -192,7 +192,7 @@ fn accounts_strip(cluster: &Cluster<'_, Spanner>) -> Strip {
             }
         }
     }
-    for (id, replica) in cluster.running_actors(Actor::replica) {
+    for (id, replica) in cluster.running(Actor::replica) {
         let Some(leader) = replica.as_leader() else { continue };
         leaders.insert(groups.group_of_node(id), id);
         for (txn, open) in leader

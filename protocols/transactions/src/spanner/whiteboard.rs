@@ -5,7 +5,7 @@ use super::fact::Fact;
 use super::replica::Replica;
 use super::settings::Settings;
 use super::transaction_manager::TransactionPhase;
-use super::view::most_applied_disk;
+use super::view::most_advanced_disk;
 use super::{Actor, Spanner};
 use crate::household::history::{ClientTransaction, ShownTransactions};
 use crate::household::{Account, balance};
@@ -18,18 +18,15 @@ const SHOWN_TRANSACTION_COUNT: usize = 3;
 /// How many versions of an account are shown.
 const SHOWN_VERSION_COUNT: usize = 4;
 /// A transaction that ended this long before the newest one began would make the time axis too coarse.
-const MAX_GAP_BETWEEN_SHOWN_TRANSACTIONS: Span = Span::millis(1_500);
+const MAX_SHOWN_IDLE_GAP: Span = Span::millis(1_500);
 
 type RecordedFacts<'a> = [(Time, ActorId, &'a Fact)];
 
 pub(super) fn draw(cluster: &Cluster<'_, Spanner>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let facts: Vec<_> = past.facts::<Fact>(whiteboard_helpers::recent_period(past)).collect();
+    let facts: Vec<_> = past.facts::<Fact>(whiteboard_helpers::diagram_time_range(past)).collect();
     let is_recent = past.shown_violation().is_some();
     let misplaced = is_recent
-        .then(|| {
-            find_misordered_write(&facts, past.violation_time_or_now())
-                .or_else(|| find_duplicate_write(&facts))
-        })
+        .then(|| find_misordered_write(&facts, past.focus_time()).or_else(|| find_duplicate_write(&facts)))
         .flatten();
     let mut selection = ShownTransactions::select(
         past,
@@ -38,9 +35,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Spanner>, past: &TraceSoFar<'_>) -> Whi
     );
     if selection.anomaly.is_none() {
         let newest = selection.transactions.last().map_or(Time::ZERO, |it| it.operation.invoked);
-        selection
-            .transactions
-            .retain(|it| newest.since(it.completed_at().min(newest)) <= MAX_GAP_BETWEEN_SHOWN_TRANSACTIONS);
+        selection.transactions.retain(|it| newest.since(it.completed_at().min(newest)) <= MAX_SHOWN_IDLE_GAP);
     }
     let accounts = selection.household_accounts();
     let mut timeline = timeline_panel(cluster, past, &facts, &selection, &accounts);
@@ -48,7 +43,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Spanner>, past: &TraceSoFar<'_>) -> Whi
         .shown_violation()
         .filter(|violation| violation.id == "progress")
         .and_then(|_| describe_stalled_read(&facts, selection.transactions.last()?.operation.client));
-    let explanation = explain_stale_read_timestamps(&facts, &selection.transactions).unwrap_or_default();
+    let explanation = explain_stale_read(&facts, &selection.transactions).unwrap_or_default();
     let stale = selection.anomaly.as_ref().map(|text| format!("{text}{explanation}"));
     let wrong = misplaced.as_ref().map(|(_, at, _)| *at);
     whiteboard_helpers::add_violation_note(
@@ -61,7 +56,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Spanner>, past: &TraceSoFar<'_>) -> Whi
         .iter()
         .rev()
         .find_map(|it| Some((it.operation.client, read_timestamp(it, &facts)?)));
-    let until = if is_recent { past.violation_time_or_now() } else { past.now() };
+    let until = if is_recent { past.focus_time() } else { past.now() };
     Whiteboard { panels: vec![timeline, versions_panel(cluster, &accounts, until, read, wrong)] }
 }
 
@@ -124,8 +119,7 @@ fn last_commit(transaction: &ClientTransaction, facts: &RecordedFacts<'_>) -> Op
 /// The leader of a group with the highest ballot.
 fn group_leader<'a>(cluster: &'a Cluster<'_, Spanner>, group: u16) -> Option<(ActorId, &'a Replica)> {
     let groups = cluster.settings.group_layout();
-    let members =
-        cluster.running_actors(Actor::replica).filter(|(node, _)| groups.group_of_node(*node) == group);
+    let members = cluster.running(Actor::replica).filter(|(node, _)| groups.group_of_node(*node) == group);
     let leaders = members.filter(|(_, replica)| replica.as_leader().is_some());
     leaders.max_by_key(|(_, replica)| replica.core().disk.accepted)
 }
@@ -138,7 +132,7 @@ fn timeline_panel(
     selection: &ShownTransactions,
     accounts: &[Account],
 ) -> Panel {
-    let (settings, now) = (cluster.settings, whiteboard_helpers::recent_period(past).1);
+    let (settings, now) = (cluster.settings, whiteboard_helpers::diagram_time_range(past).1);
     let mut clients: Vec<(ActorId, Lane)> = Vec::new();
     let mut groups: Vec<(u16, Lane)> = Vec::new();
     for group in accounts.iter().map(|account| settings.group_layout().group_storing(*account)) {
@@ -155,9 +149,7 @@ fn timeline_panel(
         if clients.iter().all(|(other, _)| *other != client) {
             clients.push((
                 client,
-                Lane::new(
-                    DiagramItem::new(&format!("client {client}"), ItemStyle::Plain).select_on_click(client),
-                ),
+                Lane::new(DiagramItem::new(&format!("client {client}"), ItemStyle::Plain).selecting(client)),
             ));
         }
         let Some((_, lane)) = clients.iter_mut().find(|(other, _)| *other == client) else { continue };
@@ -186,7 +178,7 @@ fn timeline_panel(
             to = to.max(commit.timestamp);
         }
     }
-    let mut lanes = LaneDiagram::new(whiteboard_helpers::padded_time_axis(from, to));
+    let mut lanes = Swimlanes::new(whiteboard_helpers::padded_time_axis(from, to));
     lanes.lanes =
         clients.into_iter().map(|(_, lane)| lane).chain(groups.into_iter().map(|(_, lane)| lane)).collect();
     let claimed = settings.truetime_interval(now).latest.since(now);
@@ -226,7 +218,7 @@ fn versions_panel(
 ) -> Panel {
     let (settings, groups) = (cluster.settings, cluster.settings.group_layout());
     let of = |account: Account| {
-        let all = most_applied_disk(cluster, groups.group_storing(account))
+        let all = most_advanced_disk(cluster, groups.group_storing(account))
             .map_or(&[][..], |disk| disk.store.versions(account));
         &all[..all.iter().rposition(|it| it.txn.since <= until + settings.doubt).map_or(0, |last| last + 1)]
     };
@@ -286,7 +278,7 @@ fn lock_holder_cell(replica: &Replica, account: Account) -> Option<DiagramItem> 
 }
 
 /// The timestamps that explain a stale read, as a sentence that follows another.
-fn explain_stale_read_timestamps(facts: &RecordedFacts<'_>, shown: &[ClientTransaction]) -> Option<String> {
+fn explain_stale_read(facts: &RecordedFacts<'_>, shown: &[ClientTransaction]) -> Option<String> {
     let [writer, .., reader] = shown else { return None };
     let (written, read) = (last_commit(writer, facts)?.timestamp, read_timestamp(reader, facts)?);
     (written > read).then(|| format!(" The write's timestamp, {written}, is later than the read's, {read}."))

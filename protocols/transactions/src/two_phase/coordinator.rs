@@ -14,7 +14,7 @@ use super::{Context, Event, Timer};
 use crate::bank::deadline_timer::due_keys;
 use crate::bank::{Account, BankResponse, Coins, DeadlineTimer, RejectionReason, WriteAheadLog};
 use serde::Serialize;
-use sim::kit::{count_with_noun, join_with_and};
+use sim::kit::{join_and, pluralize};
 use sim::ordered::{SortedMap, SortedSet};
 use sim::{ActorId, Message as _, RecoveryInfo, SyncId, Time};
 use std::sync::Arc;
@@ -66,11 +66,11 @@ impl OpenTransaction {
     }
 
     /// The participants that cast this vote.
-    fn participants_with_vote(&self, vote: Vote) -> impl Iterator<Item = ActorId> {
+    fn voters_for(&self, vote: Vote) -> impl Iterator<Item = ActorId> {
         self.shares.iter().filter(move |(_, share)| share.vote == Some(vote)).map(|(shard, _)| *shard)
     }
 
-    fn writing_participants(&self) -> Arc<[ActorId]> {
+    fn writer_shards(&self) -> Arc<[ActorId]> {
         self.shares.iter().filter(|(_, share)| share.part.is_write()).map(|(shard, _)| *shard).collect()
     }
 }
@@ -110,7 +110,7 @@ impl Coordinator {
             client_sessions,
             decision_timer,
         };
-        context.assert_or_abort_node(!recovery.corrupt, || "a log record is corrupt".to_owned());
+        context.assert_or_abort(!recovery.corrupt, || "a log record is corrupt".to_owned());
         for (client, number) in &log.answered {
             coordinator.client_sessions.insert(
                 *client,
@@ -128,7 +128,7 @@ impl Coordinator {
         context.report_fact(Fact::Coordinates { life, unfinished });
         if life > 1 {
             context.rule("recover", || {
-                let commits = count_with_noun(unfinished, "commit");
+                let commits = pluralize(unfinished, "commit");
                 format!("starts incarnation {life} and finds {commits} without an end record in its log")
             });
         }
@@ -255,9 +255,9 @@ impl Coordinator {
         let text = order.label().into();
         context.report_fact(Fact::Begun { id, client, text, reads: order == BankRequest::AuditBalances });
         context.rule("begin", || {
-            format!("starts transaction {id} and sends its work to {}", join_with_and(parts.keys()))
+            format!("starts transaction {id} and sends its work to {}", join_and(parts.keys()))
         });
-        let settled = self.finished_transactions_low_water_mark(id);
+        let settled = self.low_water_mark(id);
         for (shard, part) in &parts {
             context.send(*shard, Message::Work { id, age, part: *part, settled });
         }
@@ -277,7 +277,7 @@ impl Coordinator {
 
     /// The low-water mark: all of this coordinator's transactions with a smaller ID have finished at every
     /// participant.
-    fn finished_transactions_low_water_mark(&self, next: TransactionId) -> TransactionId {
+    fn low_water_mark(&self, next: TransactionId) -> TransactionId {
         self.open_transactions.keys().next().copied().map_or(next, |oldest| oldest.min(next))
     }
 
@@ -309,12 +309,12 @@ impl Coordinator {
         }
         open.phase = TransactionPhase::Voting;
         open.deadline = context.monotonic_time() + context.settings().decide;
-        let writers = open.writing_participants();
+        let writers = open.writer_shards();
         context.report_fact(Fact::Asks { id });
         context.rule("prepare", || {
             format!(
                 "sends PREPARE for transaction {id}, because every participant ({}) has executed its part",
-                join_with_and(open.shares.keys())
+                join_and(open.shares.keys())
             )
         });
         for (shard, share) in &open.shares {
@@ -350,10 +350,7 @@ impl Coordinator {
         let Some(share) = open.shares.get_mut(&from).filter(|share| share.vote.is_none()) else { return };
         share.vote = Some(vote);
         let all = open.shares.len();
-        let (yes, read) = (
-            open.participants_with_vote(Vote::Yes).count(),
-            open.participants_with_vote(Vote::ReadOnly).count(),
-        );
+        let (yes, read) = (open.voters_for(Vote::Yes).count(), open.voters_for(Vote::ReadOnly).count());
         context.rule("decide", || {
             format!(
                 "counts {from}'s {vote} vote on transaction {id} ({yes} yes and {read} read-only so far, \
@@ -387,7 +384,7 @@ impl Coordinator {
     fn commit(&mut self, id: TransactionId, context: &mut Context<'_>) {
         let Some(open) = self.open_transactions.get(&id) else { return };
         let (client, number, writers) =
-            (open.client, open.number, open.participants_with_vote(Vote::Yes).collect::<Arc<[_]>>());
+            (open.client, open.number, open.voters_for(Vote::Yes).collect::<Arc<[_]>>());
         let record = LogRecord::Commit { id, client, number, writers: Arc::clone(&writers) };
         let sync = self.write_ahead_log.append_and_sync(record, context);
         context.report_fact(Fact::Decided { id, commit: true, reason: None });
@@ -398,7 +395,7 @@ impl Coordinator {
             } else {
                 "before its commit record is durable"
             };
-            let voters = join_with_and(writers.iter());
+            let voters = join_and(writers.iter());
             format!("commits transaction {id}, because {voters} voted yes, and sends COMMIT {when}")
         });
         for shard in writers.iter() {
@@ -419,7 +416,7 @@ impl Coordinator {
         context
             .rule("abort", || format!("aborts and forgets transaction {id}, because {}", reason.describe()));
         if open.phase == TransactionPhase::Voting && open.shares.values().any(|share| share.part.is_write()) {
-            self.write_ahead_log.append_without_sync(LogRecord::Abort(id), context);
+            self.write_ahead_log.append_unsynced(LogRecord::Abort(id), context);
         }
         for (shard, share) in &open.shares {
             if !matches!(share.vote, Some(Vote::No | Vote::ReadOnly)) {
@@ -465,7 +462,7 @@ impl Coordinator {
             self.open_transactions.iter().filter(|(_, open)| logged(open)).map(|(id, _)| *id).collect();
         for id in logged {
             let Some(open) = self.open_transactions.get_mut(&id) else { continue };
-            open.phase = TransactionPhase::Telling(open.participants_with_vote(Vote::Yes).collect());
+            open.phase = TransactionPhase::Telling(open.voters_for(Vote::Yes).collect());
             let (client, number) = (open.client, open.number);
             context.report_fact(Fact::Logged { id });
             self.cache_response(client, number, BankResponse::Succeeded);
@@ -489,10 +486,7 @@ impl Coordinator {
         context.rule("forget", || match left.is_empty() {
             true => format!("forgets transaction {id}, because {from} sent the last ACK"),
             false => {
-                format!(
-                    "keeps transaction {id}, because it has no ACK from {} yet",
-                    join_with_and(left.iter())
-                )
+                format!("keeps transaction {id}, because it has no ACK from {} yet", join_and(left.iter()))
             }
         });
         if left.is_empty() {
@@ -503,7 +497,7 @@ impl Coordinator {
     /// Logs an end record and drops the transaction. Every writer has acknowledged, so none will inquire.
     fn forget_transaction(&mut self, id: TransactionId, context: &mut Context<'_>) {
         self.open_transactions.remove(&id);
-        self.write_ahead_log.append_without_sync(LogRecord::End(id), context);
+        self.write_ahead_log.append_unsynced(LogRecord::End(id), context);
         context.report_fact(Fact::Forgot { id });
         self.arm_resend_timer(context);
     }
@@ -513,7 +507,7 @@ impl Coordinator {
         for (id, open) in &self.open_transactions {
             let TransactionPhase::Telling(left) = &open.phase else { continue };
             context.rule("forget", || {
-                format!("resends COMMIT for transaction {id} to {}", join_with_and(left.iter()))
+                format!("resends COMMIT for transaction {id} to {}", join_and(left.iter()))
             });
             context.broadcast(left.iter().copied(), &Message::Outcome { id: *id, commit: true });
         }

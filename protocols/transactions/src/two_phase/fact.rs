@@ -4,12 +4,12 @@
 use super::log::BalanceChange;
 use super::message::{Vote, outcome_name};
 use super::transaction::TransactionId;
-use crate::bank::names::expand_request_shorthand;
+use crate::bank::names::expand_shorthand;
 use crate::bank::response::total_balance;
 use crate::bank::{Account, ClientFact, Coins, RejectionReason};
 use serde::Serialize;
 use sim::ActorId;
-use sim::kit::count_with_noun;
+use sim::kit::pluralize;
 use sim::timeline_data::{Role, RoleCategory};
 use std::sync::Arc;
 
@@ -22,13 +22,13 @@ pub(super) const PARTICIPANT_ROLE: Role = Role { rank: RoleCategory::Follower, l
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum AbortCause {
     /// This coordinator or participant sent ABORT.
-    Told(ActorId),
+    AbortReceivedFrom(ActorId),
     /// This in-doubt participant inquired before the local participant had voted.
-    Peer(ActorId),
+    InquiryFromPeer(ActorId),
     /// No PREPARE arrived before the idle timeout.
     PrepareTimedOut,
     /// PREPARE referred to an execution that was lost and has since been repeated.
-    ExecutionLostBeforePrepare,
+    ExecutionLost,
     /// The participant timed out while in doubt (the `abort_in_doubt` bug).
     TimedOutInDoubt,
 }
@@ -44,10 +44,7 @@ pub enum Fact {
     #[says("participant {me} {}", describe_participant_start(*records, *in_doubt))]
     #[role(PARTICIPANT_ROLE)]
     Keeps { records: u64, in_doubt: u64 },
-    #[says(
-        "coordinator {me} begins transaction {id} for client {client}, to {}",
-        expand_request_shorthand(text)
-    )]
+    #[says("coordinator {me} begins transaction {id} for client {client}, to {}", expand_shorthand(text))]
     #[values(id, client, text)]
     Begun { id: TransactionId, client: ActorId, text: Arc<str>, reads: bool },
     #[says("coordinator {me} recognises request {number} from client {client} as a retry")]
@@ -127,7 +124,7 @@ pub enum Fact {
         over: bool,
     },
     /// The number of transactions at a participant that are in doubt, and the number waiting for a lock.
-    #[says("participant {me} has {} in doubt and {waiting} waiting for a lock", count_with_noun(*in_doubt, "transaction"))]
+    #[says("participant {me} has {} in doubt and {waiting} waiting for a lock", pluralize(*in_doubt, "transaction"))]
     HeldUp { in_doubt: u64, waiting: u64 },
     #[transparent]
     Client(ClientFact),
@@ -139,7 +136,7 @@ fn describe_coordinator_start(incarnation: u32, unacknowledged_commits: u64) -> 
         (_, 0) => format!("restarts as incarnation {incarnation}"),
         _ => format!(
             "restarts as incarnation {incarnation} and must resend COMMIT for {}",
-            count_with_noun(unacknowledged_commits, "transaction")
+            pluralize(unacknowledged_commits, "transaction")
         ),
     }
 }
@@ -148,7 +145,7 @@ fn describe_participant_start(records: u64, in_doubt: u64) -> String {
     match (records, in_doubt) {
         (0, _) => "starts with an empty log".to_owned(),
         (_, 0) => "recovers from its log".to_owned(),
-        _ => format!("recovers from its log with {} in doubt", count_with_noun(in_doubt, "transaction")),
+        _ => format!("recovers from its log with {} in doubt", pluralize(in_doubt, "transaction")),
     }
 }
 
@@ -165,12 +162,12 @@ fn describe_rejection_reason(reason: Option<RejectionReason>) -> String {
 
 fn describe_abort_cause(cause: AbortCause) -> String {
     match cause {
-        AbortCause::Told(by) => format!(" after learning the outcome from {by}"),
-        AbortCause::Peer(peer) => format!(" because it has not voted and participant {peer} is in doubt"),
-        AbortCause::PrepareTimedOut => " because no PREPARE arrived in time".to_owned(),
-        AbortCause::ExecutionLostBeforePrepare => {
-            " because it lost the work that it was asked to prepare".to_owned()
+        AbortCause::AbortReceivedFrom(by) => format!(" after learning the outcome from {by}"),
+        AbortCause::InquiryFromPeer(peer) => {
+            format!(" because it has not voted and participant {peer} is in doubt")
         }
+        AbortCause::PrepareTimedOut => " because no PREPARE arrived in time".to_owned(),
+        AbortCause::ExecutionLost => " because it lost the work that it was asked to prepare".to_owned(),
         AbortCause::TimedOutInDoubt => " unilaterally, although it voted yes".to_owned(),
     }
 }

@@ -3,7 +3,7 @@
 
 use super::measure::COMMIT_MESSAGE_KINDS;
 use sim::Lab;
-use sim::figure::{Axis, CurveIndexAndPoint, CurveSetup, FigureComputationMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, CurveScenario, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::trace::EventKind;
 use sim::{ActorId, Span, bars};
@@ -15,7 +15,8 @@ const COMMIT_COST_CASES: &[(&str, &[&str])] = &[
     // n4 loses its work before it is asked to prepare, and votes no.
     ("aborted by a no vote", &["1ms transfer c1 rent→food 20", "25ms crash n4", "26ms restart n4"]),
 ];
-const COST_CASE_LABELS: &[&str] = &[COMMIT_COST_CASES[0].0, COMMIT_COST_CASES[1].0, COMMIT_COST_CASES[2].0];
+const COMMIT_COST_CASE_LABELS: &[&str] =
+    &[COMMIT_COST_CASES[0].0, COMMIT_COST_CASES[1].0, COMMIT_COST_CASES[2].0];
 
 const NAMES: &[&str] = &[
     "coordinator: records",
@@ -30,7 +31,7 @@ const COORDINATOR_NODE: ActorId = ActorId::node(1);
 const PARTICIPANT_NODE: ActorId = ActorId::node(3);
 
 /// The costs that follow from the paper's rules, in the order of [`COMMIT_COST_CASES`].
-const PUBLISHED_COSTS: &[ReferenceCurve] = &[
+const PUBLISHED_COMMIT_COSTS: &[ReferenceCurve] = &[
     bars!(NAMES[0] => 2.0, 0.0, 1.0),
     bars!(NAMES[1] => 1.0, 0.0, 0.0),
     bars!(NAMES[2] => 2.0, 1.0, 2.0),
@@ -43,8 +44,8 @@ const fn outage_curve_setup(
     name: &'static str,
     assignments: &'static [&'static str],
     commands: &'static [&'static str],
-) -> CurveSetup {
-    CurveSetup { name, set: assignments, at: commands }
+) -> CurveScenario {
+    CurveScenario { name, set: assignments, at: commands }
 }
 
 sim::figures! {
@@ -55,10 +56,10 @@ sim::figures! {
     "cost": "Cost of two-phase commit" {
         source: "Mohan, Lindsay and Obermarck, ACM TODS 11(4), 1986, sections 2.1 and 3",
         provenance: DerivedFromPublishedFormula,
-        x: Axis::categories("transaction", COST_CASE_LABELS),
+        x: Axis::categories("transaction", COMMIT_COST_CASE_LABELS),
         y: Axis::linear("count", ""),
-        published: PUBLISHED_COSTS,
-        ours: FigureComputationMethod::Computed { names: NAMES, parts: COMMIT_COST_CASES.len() as u32, part: commit_cost_points },
+        published: PUBLISHED_COMMIT_COSTS,
+        ours: FigureMethod::Computed { names: NAMES, parts: COMMIT_COST_CASES.len() as u32, part: commit_cost_points },
         tolerance: "equal",
     }
 
@@ -72,7 +73,7 @@ sim::figures! {
         x: Axis::linear("longest time in doubt", "s"),
         y: Axis::linear("runs", ""),
         published: &[],
-        ours: FigureComputationMethod::Distribution {
+        ours: FigureMethod::Distribution {
             measure: "doubt_longest",
             settings: &[
                 outage_curve_setup("never away", &[], &[]),
@@ -88,7 +89,7 @@ sim::figures! {
 
 /// Runs one transaction with fixed latencies and counts its log records and messages. Returns `(curve, case,
 /// count)` points.
-fn commit_cost_points(case: u32) -> Vec<CurveIndexAndPoint> {
+fn commit_cost_points(case: u32) -> Vec<CurvePoint> {
     let (_, commands) = COMMIT_COST_CASES[case as usize % COMMIT_COST_CASES.len()];
     let setup = Experiment::new(&super::LAB)
         .set("load=off shards=2 accounts=2 clients=1 latency_min=10ms latency_max=10ms work=0s")
@@ -134,7 +135,7 @@ mod tests {
         for case in 0..COMMIT_COST_CASES.len() as u32 {
             for (curve, x, ours) in commit_cost_points(case) {
                 let published =
-                    PUBLISHED_COSTS[curve].points.iter().find(|(at, _)| *at == x).map(|(_, y)| *y);
+                    PUBLISHED_COMMIT_COSTS[curve].points.iter().find(|(at, _)| *at == x).map(|(_, y)| *y);
                 assert_eq!(Some(ours), published, "{}: {}", COMMIT_COST_CASES[case as usize].0, NAMES[curve]);
             }
         }

@@ -33,16 +33,16 @@ pub enum Invariant {
     InDoubtResolved,
     /// A coordinator crashes before it decides, leaving the participants that voted yes in doubt.
     #[sometimes("a coordinator goes between the votes and the decision")]
-    CoordinatorCrashedBeforeDeciding,
+    CoordinatorCrashUndecided,
     /// A transaction is blocked by a lock that an in-doubt transaction holds.
     #[sometimes("a request waits for an account in doubt", when = Fact::Waits { in_doubt: true, .. })]
-    BlockingByInDoubtObserved,
+    InDoubtBlockingObserved,
     /// A participant restarts and finds a prepare record with no outcome in its log.
     #[sometimes("doubt survives a crash", when = Fact::Recovered { .. })]
     InDoubtAfterRestartObserved,
     /// A coordinator restarts and finds a commit in its log that it must announce again.
     #[sometimes("a decision survives a crash", when = Fact::Coordinates { unfinished: 1.., .. })]
-    CommitResentAfterRestart,
+    CommitResendObserved,
     /// A coordinator has no record of a transaction, so it answers an inquiry with ABORT.
     #[sometimes("an abort is presumed", when = Fact::Presumed { .. })]
     PresumedAbortObserved,
@@ -63,7 +63,7 @@ pub enum Invariant {
     ParticipantVotedNo,
     /// A coordinator recognises a client's retry and does not execute the request again.
     #[sometimes("a retry is recognised", when = Fact::Recognised { .. })]
-    DuplicateClientRequestObserved,
+    DuplicateRequestObserved,
     /// A node restarts without some of the log records that it wrote but had not synced.
     #[sometimes("an unsynced record is lost")]
     UnsyncedRecordLossObserved,

@@ -22,17 +22,13 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "",
 };
 
-pub(super) const USER_COMMANDS: &[LabCommandSpec] = &[
-    LabCommandSpec::client_request(
+pub(super) const USER_COMMANDS: &[CommandSpec] = &[
+    CommandSpec::request(
         "transfer",
         "transfer c1 rent→food 20 [to n1]",
         "The client transfers money between two accounts. Add “to n1” to choose the coordinator.",
     ),
-    LabCommandSpec::client_request(
-        "audit",
-        "audit c1 [to n1]",
-        "The client reads every account in one transaction.",
-    ),
+    CommandSpec::request("audit", "audit c1 [to n1]", "The client reads every account in one transaction."),
 ];
 
 /// The faults that two-phase commit tolerates, and that chaos mode injects. It tolerates them by blocking:
@@ -56,7 +52,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let safe = [Invariant::Atomicity, Invariant::MoneyConserved, Invariant::StrictSerializability];
     let mut claims: Vec<GuaranteeClaim> =
         safe.into_iter().map(|invariant| GuaranteeClaim::always(invariant.name(), faults)).collect();
-    if settings.can_outpace_resends() {
+    if settings.keeps_up_with_resends() {
         claims.push(GuaranteeClaim::always(Invariant::InDoubtResolved.name(), faults));
     }
     // Allow for one retry, the execution timeout and the vote timeout. A client that gives up sooner may
@@ -64,7 +60,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let within = settings.timeout + settings.decide * 2 + settings.max_message_exchange_time();
     // Likewise, a coordinator whose timeout is shorter than voting takes aborts every transaction.
     if settings.give_up >= within && settings.decide >= settings.work * 20 {
-        claims.push(GuaranteeClaim::progress_after_healing(within, false, faults));
+        claims.push(GuaranteeClaim::liveness(within, false, faults));
     }
     claims
 }
@@ -79,12 +75,12 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
 }
 
 /// Participants talk to each other only for cooperative termination.
-pub(super) fn actor_roles(settings: &Settings) -> ActorRoster {
+pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let coordinators: Vec<ActorId> = settings.coordinators().collect();
     let participants: Vec<ActorId> = settings.account_placement().shards().collect();
-    ActorRoster::default()
-        .with_actor_kind("coordinator", ActorIcon::Controller, &coordinators)
-        .with_actor_kind("participant", ActorIcon::Database, &participants)
+    Roster::default()
+        .with_kind("coordinator", ActorIcon::Controller, &coordinators)
+        .with_kind("participant", ActorIcon::Database, &participants)
         .with_connections(&client_ids(settings.clients), &coordinators)
         .with_connections(&coordinators, &participants)
         .with_connections(&participants, if settings.cooperative { &participants } else { &[] })

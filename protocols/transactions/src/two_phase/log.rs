@@ -173,7 +173,7 @@ impl TransactionLog {
     }
 
     /// The accounts that have been written, with their committed balances.
-    pub fn balances_of_written_accounts(&self) -> impl Iterator<Item = (Account, Coins)> {
+    pub fn written_balances(&self) -> impl Iterator<Item = (Account, Coins)> {
         self.balances.iter().map(|(account, coins)| (*account, *coins))
     }
 

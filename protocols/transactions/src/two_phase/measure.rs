@@ -9,7 +9,7 @@ use sim::{ActorId, Trace, count_facts};
 
 sim::measures! {
     |trace, end|
-    let (answers, refused) = views_and_metrics::response_stats_and_rejected_percent(trace, end);
+    let (answers, refused) = views_and_metrics::stats_and_reject_percent(trace, end);
     let in_doubt = in_doubt_periods(trace);
     let committed = count_facts!(trace, Fact::Logged { .. });
 

@@ -57,7 +57,7 @@ pub enum Message {
     /// addressed to.
     #[named(ask.kind())]
     #[says("{}", ask.label())]
-    #[detail("request {number}: {}", crate::bank::names::expand_request_shorthand(&ask.label()))]
+    #[detail("request {number}: {}", crate::bank::names::expand_shorthand(&ask.label()))]
     #[asks]
     Request { number: u64, life: u32, ask: BankRequest },
     #[says("{}", answer.label())]

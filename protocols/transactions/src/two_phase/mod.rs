@@ -142,7 +142,7 @@ impl Protocol for TwoPhaseCommit {
     /// Resolves `@coordinator` to the one with the most transactions in the voting phase, whose crash would
     /// block the most.
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
-        let coordinators = cluster.running_actors(Actor::coordinator).filter(|_| role == "coordinator");
+        let coordinators = cluster.running(Actor::coordinator).filter(|_| role == "coordinator");
         let undecided = |coordinator: &Coordinator| {
             coordinator
                 .open_transactions()

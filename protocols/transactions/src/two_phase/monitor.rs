@@ -68,7 +68,7 @@ struct TrackedTransaction {
     /// the client.
     is_visible_to_audits: bool,
     /// Whether its coordinator has aborted it or lost it in a crash.
-    is_abandoned_by_coordinator: bool,
+    is_abandoned: bool,
     /// Whether the client received an acknowledgement.
     is_acknowledged: bool,
     participants: SortedMap<ActorId, TrackedParticipant>,
@@ -98,9 +98,9 @@ pub struct Monitor {
     /// The transactions that coordinators forgot most recently. A correct run never mentions them again.
     forgotten_transactions: Arc<VecDeque<(TransactionId, TrackedTransaction)>>,
     /// The newest transaction of each `(client, coordinator)` pair.
-    latest_by_client_and_coordinator: SortedMap<(ActorId, ActorId), ClientLatestTransaction>,
+    latest_by_session: SortedMap<(ActorId, ActorId), ClientLatestTransaction>,
     /// Each account's balance according to the commit decisions alone.
-    balances_per_commit_decisions: Vec<Coins>,
+    decided_balances: Vec<Coins>,
     /// The balance changes of each committed transaction, in commit order.
     committed_balance_deltas: ChunkedVec<SmallVec<[(Account, Coins); 2]>>,
     /// The total balance of each participant's accounts.
@@ -119,7 +119,7 @@ impl sim::Monitor<TwoPhaseCommit> for Monitor {
             placement,
             max_time_in_doubt: settings.max_time_in_doubt(),
 
-            balances_per_commit_decisions: vec![placement.opening; usize::from(placement.accounts)],
+            decided_balances: vec![placement.opening; usize::from(placement.accounts)],
 
             total_balance_by_shard: placement.shards().map(|shard| (shard, opened(shard))).collect(),
             ..Self::default()
@@ -178,7 +178,7 @@ impl Monitor {
     /// Handles a client's receipt of “ok” from a coordinator.
     fn on_acknowledged(&mut self, client: ActorId, coordinator: ActorId, report: &mut MonitorReport) {
         let Some(ClientLatestTransaction { id, aborting_shard_and_reason }) =
-            self.latest_by_client_and_coordinator.get(&(client, coordinator)).copied()
+            self.latest_by_session.get(&(client, coordinator)).copied()
         else {
             return;
         };
@@ -186,7 +186,7 @@ impl Monitor {
             let sentence = format!(
                 "transaction {id} was acknowledged to client {client}, but participant {shard} had {how} it"
             );
-            report.report_violation(Invariant::AcknowledgedCommitIsDurable, sentence);
+            report.violation(Invariant::AcknowledgedCommitIsDurable, sentence);
         }
         self.make_visible_to_audits(id);
         if let Some(tracked) = self.tracked_transaction_mut(id) {
@@ -221,7 +221,7 @@ impl Monitor {
     // --- transaction lifecycle ---
 
     fn on_transaction_begun(&mut self, id: TransactionId, client: ActorId) {
-        let (is_committed, is_visible_to_audits, is_abandoned_by_coordinator, is_acknowledged, participants) =
+        let (is_committed, is_visible_to_audits, is_abandoned, is_acknowledged, participants) =
             Default::default();
         let commit_count_at_begin = self.committed_balance_deltas.len();
         let tracked = TrackedTransaction {
@@ -229,12 +229,12 @@ impl Monitor {
             commit_count_at_begin,
             is_committed,
             is_visible_to_audits,
-            is_abandoned_by_coordinator,
+            is_abandoned,
             is_acknowledged,
             participants,
         };
         Arc::make_mut(&mut self.open_transactions).insert(id, tracked);
-        self.latest_by_client_and_coordinator.insert(
+        self.latest_by_session.insert(
             (client, id.coordinator),
             ClientLatestTransaction { id, aborting_shard_and_reason: None },
         );
@@ -265,7 +265,7 @@ impl Monitor {
         let changes = tracked.participants.values().flat_map(|part| part.changes.iter());
         let deltas: SmallVec<[_; 2]> = changes.map(|change| (change.account, change.delta())).collect();
         for (account, by) in &deltas {
-            if let Some(balance) = self.balances_per_commit_decisions.get_mut(usize::from(account.0)) {
+            if let Some(balance) = self.decided_balances.get_mut(usize::from(account.0)) {
                 *balance += *by;
             }
         }
@@ -285,7 +285,7 @@ impl Monitor {
         {
             let sentence =
                 format!("participant {node} committed transaction {id}, but participant {other} {how} it");
-            report.report_violation(Invariant::Atomicity, sentence);
+            report.violation(Invariant::Atomicity, sentence);
         }
     }
 
@@ -296,10 +296,9 @@ impl Monitor {
         let changes =
             tracked.participants.get(&node).map_or_else(|| Arc::from([]), |part| Arc::clone(&part.changes));
         tracked.participants.insert(node, TrackedParticipant { state: ParticipantState::Aborted, changes });
-        let is_unilateral =
-            matches!(before, Some(ParticipantState::Prepared(_))) && !tracked.is_abandoned_by_coordinator;
+        let is_unilateral = matches!(before, Some(ParticipantState::Prepared(_))) && !tracked.is_abandoned;
         self.on_aborted_or_lost(node, id, report);
-        report.report_violation_if(is_unilateral, Invariant::YesVoteIsBinding, || {
+        report.violation_if(is_unilateral, Invariant::YesVoteIsBinding, || {
             format!(
                 "participant {node} voted yes on transaction {id} and then aborted it without a decision \
                  from the coordinator"
@@ -321,16 +320,14 @@ impl Monitor {
         {
             let sentence =
                 format!("participant {node} {how} transaction {id}, but participant {other} committed it");
-            report.report_violation(Invariant::Atomicity, sentence);
+            report.violation(Invariant::Atomicity, sentence);
         }
         let client = tracked.client;
-        report.report_violation_if(tracked.is_acknowledged, Invariant::AcknowledgedCommitIsDurable, || {
+        report.violation_if(tracked.is_acknowledged, Invariant::AcknowledgedCommitIsDurable, || {
             format!("transaction {id} was acknowledged to client {client}, but participant {node} {how} it")
         });
-        if let Some(newest) = self
-            .latest_by_client_and_coordinator
-            .get_mut(&(client, id.coordinator))
-            .filter(|newest| newest.id == id)
+        if let Some(newest) =
+            self.latest_by_session.get_mut(&(client, id.coordinator)).filter(|newest| newest.id == id)
         {
             newest.aborting_shard_and_reason.get_or_insert((node, how));
         }
@@ -339,7 +336,7 @@ impl Monitor {
     /// Records that the coordinator will never commit the transaction.
     fn mark_abandoned(&mut self, id: TransactionId) {
         if let Some(tracked) = self.tracked_transaction_mut(id) {
-            tracked.is_abandoned_by_coordinator = true;
+            tracked.is_abandoned = true;
         }
         self.remove_if_finished(id);
     }
@@ -349,10 +346,7 @@ impl Monitor {
         let over = self.open_transactions.get(&id).is_some_and(|tracked| {
             let in_doubt =
                 tracked.participants.values().any(|part| matches!(part.state, ParticipantState::Prepared(_)));
-            tracked.is_abandoned_by_coordinator
-                && !tracked.is_committed
-                && !tracked.is_acknowledged
-                && !in_doubt
+            tracked.is_abandoned && !tracked.is_committed && !tracked.is_acknowledged && !in_doubt
         });
         if over {
             Arc::make_mut(&mut self.open_transactions).remove(&id);
@@ -386,7 +380,7 @@ impl Monitor {
     /// Checks that the balances an audit read all held at one point since the audit began.
     fn check_audit(&mut self, id: TransactionId, balances: &[(Account, Coins)], report: &mut MonitorReport) {
         let Some(tracked) = Arc::make_mut(&mut self.open_transactions).remove(&id) else { return };
-        let mut then = self.balances_per_commit_decisions.clone();
+        let mut then = self.decided_balances.clone();
         let same = |then: &[Coins]| {
             balances.iter().all(|(account, coins)| then.get(usize::from(account.0)) == Some(coins))
         };
@@ -398,7 +392,7 @@ impl Monitor {
                     "audit {id} read a total of {found} ({listed}), but the accounts never had those \
                      balances while the audit ran"
                 );
-                return report.report_violation(Invariant::StrictSerializability, sentence);
+                return report.violation(Invariant::StrictSerializability, sentence);
             }
             at -= 1;
             for (account, by) in self.committed_balance_deltas.get(at).into_iter().flatten() {
@@ -421,11 +415,11 @@ impl Monitor {
         }
         for (id, tracked) in Arc::make_mut(&mut self.open_transactions) {
             if undecided(id, tracked) {
-                left_in_doubt |= !tracked.is_abandoned_by_coordinator && !tracked.participants.is_empty();
-                tracked.is_abandoned_by_coordinator = true;
+                left_in_doubt |= !tracked.is_abandoned && !tracked.participants.is_empty();
+                tracked.is_abandoned = true;
             }
         }
-        report.report_goal_reached_if(left_in_doubt, Invariant::CoordinatorCrashedBeforeDeciding);
+        report.goal_reached_if(left_in_doubt, Invariant::CoordinatorCrashUndecided);
         let ids: Vec<TransactionId> =
             self.open_transactions.keys().copied().filter(|id| id.coordinator == node).collect();
         ids.into_iter().for_each(|id| self.remove_if_finished(id));
@@ -441,7 +435,7 @@ impl Monitor {
     ) {
         let written = self.log_record_count_by_node.get(&node).copied().unwrap_or(0);
         let found = state.and_then(Actor::log_and_durable_count).map_or(0, |(log, _)| log.records().len());
-        report.report_goal_reached_if(found < written, Invariant::UnsyncedRecordLossObserved);
+        report.goal_reached_if(found < written, Invariant::UnsyncedRecordLossObserved);
         if let Some(Actor::Coordinator(coordinator)) = state {
             // These decisions became durable before the crash, but may not have been announced.
             coordinator.write_ahead_log().log().unfinished.keys().for_each(|id| self.on_commit_decided(*id));
@@ -467,7 +461,7 @@ impl Monitor {
                 let sentence = format!(
                     "participant {node} voted yes on transaction {id} and then lost that vote in a crash"
                 );
-                report.report_violation(Invariant::YesVoteIsBinding, sentence);
+                report.violation(Invariant::YesVoteIsBinding, sentence);
                 lost.push(*id);
                 ParticipantState::VoteLost
             } else {
@@ -487,7 +481,7 @@ impl Monitor {
         let mut sum = Coins(0);
         for (account, balance) in shard.balances() {
             sum += balance;
-            report.report_violation_if(balance < Coins(0), Invariant::NoAccountOverdrawn, || {
+            report.violation_if(balance < Coins(0), Invariant::NoAccountOverdrawn, || {
                 format!("account “{account}” at participant {node} has a balance of {balance}")
             });
         }
@@ -496,7 +490,7 @@ impl Monitor {
             let sentence = format!(
                 "participant {node} holds a lock on account “{account}” for the unknown transaction {id}"
             );
-            report.report_violation(Invariant::NoOrphanedLocks, sentence);
+            report.violation(Invariant::NoOrphanedLocks, sentence);
         }
     }
 
@@ -513,7 +507,7 @@ impl Monitor {
                         "participant {shard} has been in doubt about transaction {id} since \
                              {since}, although all faults have healed"
                     );
-                    report.report_violation(Invariant::InDoubtResolved, sentence);
+                    report.violation(Invariant::InDoubtResolved, sentence);
                 }
             }
         }
@@ -532,7 +526,7 @@ impl Monitor {
             .map(TrackedParticipant::net_change)
             .sum();
         let (found, total) = (in_accounts + on_its_way, self.placement.total_money());
-        report.report_violation_if(found != total, Invariant::MoneyConserved, || {
+        report.violation_if(found != total, Invariant::MoneyConserved, || {
             format!(
                 "the bank's total is {found} instead of {total} ({in_accounts} in accounts, \
                  {on_its_way} in transit)"
@@ -591,7 +585,7 @@ mod tests {
     }
 
     fn aborted(shard: ActorId) -> (ActorId, Fact) {
-        (shard, Fact::Aborted { id: ID, why: AbortCause::Told(N1) })
+        (shard, Fact::Aborted { id: ID, why: AbortCause::AbortReceivedFrom(N1) })
     }
 
     const LOGGED: (ActorId, Fact) = (N1, Fact::Logged { id: ID });

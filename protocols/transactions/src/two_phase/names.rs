@@ -3,8 +3,8 @@
 use sim::names::Name;
 
 use crate::bank::names::{
-    ACCOUNT_FIELD_NAMES, ALL_TRANSACTION_LAB_NAMES, RESPONSE_REWORDINGS, TRANSFER_DESCRIPTION_TEMPLATE,
-    TRANSFER_LABEL_REWORDINGS, TWO_PHASE_AND_SAGA_NAMES,
+    ACCOUNT_FIELD_NAMES, BANK_DISPLAY_NAMES, RESPONSE_REWORDINGS, TRANSACTION_DISPLAY_NAMES,
+    TRANSFER_LABEL_REWORDINGS, TRANSFER_TEMPLATE,
 };
 use crate::names::{concat_name_tables, total_name_count};
 
@@ -13,8 +13,8 @@ pub(super) const NAMES: &[Name] =
 
 const DISPLAY_NAME_TABLES: &[&[Name]] = &[
     LAB_DISPLAY_NAMES,
-    ALL_TRANSACTION_LAB_NAMES,
-    TWO_PHASE_AND_SAGA_NAMES,
+    TRANSACTION_DISPLAY_NAMES,
+    BANK_DISPLAY_NAMES,
     ACCOUNT_FIELD_NAMES,
     RESPONSE_REWORDINGS,
     TRANSFER_LABEL_REWORDINGS,
@@ -26,17 +26,17 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::setting("ask", "Inquiry interval").with_alias("inquiry_interval"),
     Name::setting("idle", "Idle transaction timeout")
         .with_alias("idle_timeout")
-        .with_real_system_setting("PostgreSQL: idle_in_transaction_session_timeout"),
+        .with_equivalent("PostgreSQL: idle_in_transaction_session_timeout"),
     Name::setting("resend", "COMMIT resend interval").with_alias("resend_interval"),
-    Name::switch_setting(
+    Name::switch(
         "cooperative",
         "Cooperative termination",
         "Without cooperative termination",
         "With cooperative termination",
     ),
     Name::setting("deadlocks", "Deadlock handling"),
-    Name::setting_choice("deadlocks=wait-die", "Wait-die"),
-    Name::setting_choice("deadlocks=time-out", "Timeout").with_alias("timeout"),
+    Name::choice("deadlocks=wait-die", "Wait-die"),
+    Name::choice("deadlocks=time-out", "Timeout").with_alias("timeout"),
     Name::setting("amount", "Maximum transfer amount").with_alias("max_amount"),
     Name::pothole("vote_before_durable", "Voting after fsync", "Voting before fsync"),
     Name::pothole("abort_in_doubt", "Waiting while in doubt", "Aborting while in doubt"),
@@ -55,28 +55,24 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::guarantee("locks are held by the living", "No orphaned locks", "Orphaned lock")
         .with_alias("no-orphaned-locks"),
     Name::guarantee("doubt ends", "Termination", "Participant stuck in doubt").with_alias("termination"),
-    Name::coverage_goal(
+    Name::goal(
         "a coordinator goes between the votes and the decision",
         "A coordinator crashes before deciding",
     )
     .with_alias("crash-before-decision"),
-    Name::coverage_goal("a request waits for an account in doubt", "An in-doubt transaction blocks another")
+    Name::goal("a request waits for an account in doubt", "An in-doubt transaction blocks another")
         .with_alias("blocking"),
-    Name::coverage_goal("doubt survives a crash", "A participant restarts in doubt")
-        .with_alias("in-doubt-recovery"),
-    Name::coverage_goal("a decision survives a crash", "A commit decision survives a crash")
+    Name::goal("doubt survives a crash", "A participant restarts in doubt").with_alias("in-doubt-recovery"),
+    Name::goal("a decision survives a crash", "A commit decision survives a crash")
         .with_alias("decision-recovery"),
-    Name::coverage_goal("an abort is presumed", "A coordinator presumes abort").with_alias("presumed-abort"),
-    Name::coverage_goal(
-        "a shard hears the outcome from another",
-        "A participant learns the outcome from a peer",
-    )
-    .with_alias("cooperative-termination"),
-    Name::coverage_goal("a transaction dies", "Wait-die aborts a transaction").with_alias("wait-die-abort"),
-    Name::coverage_goal("a transaction waits", "A transaction waits for a lock").with_alias("lock-wait"),
-    Name::coverage_goal("a shard votes no", "A participant votes no").with_alias("vote-no"),
-    Name::coverage_goal("a retry is recognised", "A retry is recognised"),
-    Name::coverage_goal("an audit succeeds", "An audit succeeds"),
+    Name::goal("an abort is presumed", "A coordinator presumes abort").with_alias("presumed-abort"),
+    Name::goal("a shard hears the outcome from another", "A participant learns the outcome from a peer")
+        .with_alias("cooperative-termination"),
+    Name::goal("a transaction dies", "Wait-die aborts a transaction").with_alias("wait-die-abort"),
+    Name::goal("a transaction waits", "A transaction waits for a lock").with_alias("lock-wait"),
+    Name::goal("a shard votes no", "A participant votes no").with_alias("vote-no"),
+    Name::goal("a retry is recognised", "A retry is recognised"),
+    Name::goal("an audit succeeds", "An audit succeeds"),
     Name::measure("doubt_longest", "Longest time in doubt").with_alias("in_doubt_max"),
     Name::measure("doubt", "Total time in doubt").with_alias("in_doubt_total"),
     Name::measure("messages", "Messages per commit"),
@@ -124,26 +120,26 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::timer("resend", "resend"),
     Name::timer("ask", "inquiry").with_alias("inquiry"),
     Name::timer("idle", "idle-transaction"),
-    Name::lab_command("transfer", "Transfer", TRANSFER_DESCRIPTION_TEMPLATE),
-    Name::reworded_text("only read", "read-only"),
-    Name::reworded_text("n{}.{}: {}", "n{}.{} ({})"),
-    Name::reworded_text("life {}", "incarnation {}"),
+    Name::command("transfer", "Transfer", TRANSFER_TEMPLATE),
+    Name::reworded("only read", "read-only"),
+    Name::reworded("n{}.{}: {}", "n{}.{} ({})"),
+    Name::reworded("life {}", "incarnation {}"),
     // The `open` field lists transactions. These cover lists with up to two that are undecided.
-    Name::reworded_text("{} at work; {} at work{}", "{} executing; {} executing{}"),
-    Name::reworded_text("{} at work; {} votes are asked for{}", "{} executing; {} collecting votes{}"),
-    Name::reworded_text("{} votes are asked for; {} at work{}", "{} collecting votes; {} executing{}"),
-    Name::reworded_text(
+    Name::reworded("{} at work; {} at work{}", "{} executing; {} executing{}"),
+    Name::reworded("{} at work; {} votes are asked for{}", "{} executing; {} collecting votes{}"),
+    Name::reworded("{} votes are asked for; {} at work{}", "{} collecting votes; {} executing{}"),
+    Name::reworded(
         "{} votes are asked for; {} votes are asked for{}",
         "{} collecting votes; {} collecting votes{}",
     ),
-    Name::reworded_text("{} at work{}", "{} executing{}"),
-    Name::reworded_text("{} votes are asked for{}", "{} collecting votes{}"),
+    Name::reworded("{} at work{}", "{} executing{}"),
+    Name::reworded("{} votes are asked for{}", "{} collecting votes{}"),
     // The curves of figures.
-    Name::reworded_text("coordinator: records", "coordinator log records"),
-    Name::reworded_text("of these forced", "coordinator forced writes"),
-    Name::reworded_text("messages to the shard", "messages to the participant"),
-    Name::reworded_text("shard: records", "participant log records"),
-    Name::reworded_text("of those forced", "participant forced writes"),
-    Name::reworded_text("never away", "no crash"),
-    Name::reworded_text("away for {}", "coordinator down for {}"),
+    Name::reworded("coordinator: records", "coordinator log records"),
+    Name::reworded("of these forced", "coordinator forced writes"),
+    Name::reworded("messages to the shard", "messages to the participant"),
+    Name::reworded("shard: records", "participant log records"),
+    Name::reworded("of those forced", "participant forced writes"),
+    Name::reworded("never away", "no crash"),
+    Name::reworded("away for {}", "coordinator down for {}"),
 ];

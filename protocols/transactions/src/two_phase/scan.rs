@@ -80,7 +80,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, TwoPhaseCommit>) -> Vec<(Inv
             violations.push((Invariant::Atomicity, sentence));
         }
     }
-    for (node, shard) in cluster.running_actors(Actor::shard) {
+    for (node, shard) in cluster.running(Actor::shard) {
         for (account, lock) in shard.locks().iter() {
             let holders = lock.holders.iter().map(|claim| claim.age.id);
             for id in holders.filter(|id| !shard.transactions().contains_key(id)) {

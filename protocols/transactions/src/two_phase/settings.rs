@@ -189,7 +189,7 @@ impl Settings {
     }
 
     /// Whether nodes handle messages faster than they are resent. If not, queues grow and a shard can stay in doubt indefinitely.
-    pub fn can_outpace_resends(&self) -> bool {
+    pub fn keeps_up_with_resends(&self) -> bool {
         self.work * (8 * u64::from(self.clients) + 8) <= self.ask.min(self.resend)
     }
 

@@ -51,30 +51,29 @@ pub struct ParticipantTransaction {
     /// The updates to apply on commit.
     pub changes: Arc<[BalanceChange]>,
     /// The participants that write, as listed in PREPARE.
-    writing_participants: Arc<[ActorId]>,
+    writer_shards: Arc<[ActorId]>,
     /// The coordinator's low-water mark: all of its earlier transactions have finished.
     low_water_mark: TransactionId,
     /// The task's position in this participant's arrival order.
-    arrival_order_index: u64,
+    arrival_index: u64,
     /// When to abort the task (before the vote) or inquire about it (after), on the monotonic clock.
-    inquiry_or_timeout_at: Time,
+    next_deadline: Time,
 }
 
 impl ParticipantTransaction {
     /// A task that has just arrived and holds no locks yet.
     fn new(age: WaitDiePriority, part: ParticipantOperation, low_water_mark: TransactionId) -> Self {
-        let (execution_id, changes, writing_participants, arrival_order_index, inquiry_or_timeout_at) =
-            Default::default();
+        let (execution_id, changes, writer_shards, arrival_index, next_deadline) = Default::default();
         Self {
             age,
             part,
             stage: ParticipantStage::WaitingForLock,
             execution_id,
             changes,
-            writing_participants,
+            writer_shards,
             low_water_mark,
-            arrival_order_index,
-            inquiry_or_timeout_at,
+            arrival_index,
+            next_deadline,
         }
     }
 
@@ -97,7 +96,7 @@ pub struct Shard {
     locks: LockTable,
     arrived_transaction_count: u64,
     /// The `(in doubt, waiting)` counts most recently reported in a [`Fact::HeldUp`].
-    reported_in_doubt_and_waiting: (u64, u64),
+    reported_blocked_counts: (u64, u64),
     /// When the next inquiry is due.
     inquiry_timer: DeadlineTimer,
     /// When the next idle transaction times out.
@@ -109,7 +108,7 @@ impl Shard {
     /// again and reacquire their locks.
     pub fn start(log: &TransactionLog, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         let mut shard = Self::from_log(context.me(), context.settings().account_placement(), log);
-        context.assert_or_abort_node(!recovery.corrupt, || "a log record is corrupt".to_owned());
+        context.assert_or_abort(!recovery.corrupt, || "a log record is corrupt".to_owned());
         for (id, prepared) in &log.prepared {
             shard.recover_prepared(*id, prepared, context);
         }
@@ -117,7 +116,7 @@ impl Shard {
             .report_fact(Fact::Keeps { records: log.records().len(), in_doubt: log.prepared.len() as u64 });
         // After a restart, inquire at once instead of waiting for the timer.
         shard.inquire_about_outcomes(true, context);
-        shard.rearm_timers_and_report_blocked(context);
+        shard.rearm_timers_and_report(context);
         shard
     }
 
@@ -127,7 +126,7 @@ impl Shard {
             transactions,
             locks,
             arrived_transaction_count,
-            reported_in_doubt_and_waiting,
+            reported_blocked_counts,
             inquiry_timer,
             idle_transaction_timer,
         ) = Default::default();
@@ -139,7 +138,7 @@ impl Shard {
             transactions,
             locks,
             arrived_transaction_count,
-            reported_in_doubt_and_waiting,
+            reported_blocked_counts,
             inquiry_timer,
             idle_transaction_timer,
         }
@@ -153,23 +152,17 @@ impl Shard {
     ) {
         let age = prepared.age;
         for change in prepared.changes.iter() {
-            self.locks
-                .grant_without_conflict_check(change.account, LockRequest { age, mode: LockMode::Exclusive });
+            self.locks.grant_unchecked(change.account, LockRequest { age, mode: LockMode::Exclusive });
         }
         let task = ParticipantTransaction::new(
             age,
             ParticipantOperation::Move { take: None, give: None, amount: Coins(0) },
             id,
         );
-        let (changes, writing_participants) = (Arc::clone(&prepared.changes), Arc::clone(&prepared.writers));
+        let (changes, writer_shards) = (Arc::clone(&prepared.changes), Arc::clone(&prepared.writers));
         self.transactions.insert(
             id,
-            ParticipantTransaction {
-                stage: ParticipantStage::InDoubt,
-                changes,
-                writing_participants,
-                ..task
-            },
+            ParticipantTransaction { stage: ParticipantStage::InDoubt, changes, writer_shards, ..task },
         );
         context.report_fact(Fact::Recovered { id });
         context.rule("recover", || {
@@ -247,7 +240,7 @@ impl Shard {
             Event::Synced(sync) => self.on_synced(sync, context),
             _ => {}
         }
-        self.rearm_timers_and_report_blocked(context);
+        self.rearm_timers_and_report(context);
     }
 
     /// Handles a completed sync. The yes votes that waited for it have now been sent.
@@ -282,14 +275,14 @@ impl Shard {
             return;
         }
         self.arrived_transaction_count += 1;
-        let (execution_id, inquiry_or_timeout_at) =
+        let (execution_id, next_deadline) =
             (context.new_rng().random_u64(), context.monotonic_time() + context.settings().idle);
         self.transactions.insert(
             id,
             ParticipantTransaction {
                 execution_id,
-                arrival_order_index: self.arrived_transaction_count,
-                inquiry_or_timeout_at,
+                arrival_index: self.arrived_transaction_count,
+                next_deadline,
                 ..ParticipantTransaction::new(age, part, low_water_mark)
             },
         );
@@ -318,15 +311,15 @@ impl Shard {
                         format!("does not let transaction {id} wait because transaction {holder} is older")
                     });
                     context.report_fact(Fact::Died { id, account, holder });
-                    return self.refuse_execute_request(id, RejectionReason::Held(account), context);
+                    return self.refuse_execution(id, RejectionReason::Held(account), context);
                 }
             }
         }
-        self.execute_participant_operation(id, context);
+        self.execute_operation(id, context);
     }
 
     /// Executes a task that holds all of its locks, or rejects it if funds are insufficient.
-    fn execute_participant_operation(&mut self, id: TransactionId, context: &mut Context<'_>) {
+    fn execute_operation(&mut self, id: TransactionId, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get(&id) else { return };
         let mut changes: Vec<BalanceChange> = Vec::new();
         if let ParticipantOperation::Move { take, give, amount } = task.part {
@@ -341,7 +334,7 @@ impl Shard {
                              the {amount} needed"
                         )
                     });
-                    return self.refuse_execute_request(id, RejectionReason::NotEnough(account), context);
+                    return self.refuse_execution(id, RejectionReason::NotEnough(account), context);
                 }
                 changes.push(BalanceChange { account, before, after: before + by });
             }
@@ -368,12 +361,7 @@ impl Shard {
         context.send(id.coordinator, Message::Worked { id, ticket: task.execution_id, balances });
     }
 
-    fn refuse_execute_request(
-        &mut self,
-        id: TransactionId,
-        reason: RejectionReason,
-        context: &mut Context<'_>,
-    ) {
+    fn refuse_execution(&mut self, id: TransactionId, reason: RejectionReason, context: &mut Context<'_>) {
         self.drop_transaction(id, context);
         context.send(id.coordinator, Message::Refused { id, reason });
     }
@@ -389,7 +377,7 @@ impl Shard {
         let waiting =
             self.transactions.values().filter(|task| task.stage == ParticipantStage::WaitingForLock);
         let mut waiting: Vec<(WaitDiePriority, u64)> =
-            waiting.map(|task| (task.age, task.arrival_order_index)).collect();
+            waiting.map(|task| (task.age, task.arrival_index)).collect();
         match context.settings().deadlocks {
             DeadlockPolicy::WaitDie => waiting.sort_by_key(|(age, _)| *age),
             DeadlockPolicy::WaitUntilTimeout => waiting.sort_by_key(|(_, arrived)| *arrived),
@@ -434,7 +422,7 @@ impl Shard {
                 self.drop_transaction(id, context);
             }
             ParticipantStage::Executed if task.execution_id == ticket => {
-                task.writing_participants = writers;
+                task.writer_shards = writers;
                 self.log_prepare_and_vote(id, context);
             }
             ParticipantStage::Executed | ParticipantStage::WaitingForLock => {
@@ -445,7 +433,7 @@ impl Shard {
                     )
                 });
                 context.send(id.coordinator, Message::Voted { id, vote: Vote::No });
-                self.abort_task(id, AbortCause::ExecutionLostBeforePrepare, context);
+                self.abort_unprepared(id, AbortCause::ExecutionLost, context);
             }
         }
     }
@@ -453,14 +441,14 @@ impl Shard {
     /// Forces a prepare record, and votes yes once it is durable.
     fn log_prepare_and_vote(&mut self, id: TransactionId, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get_mut(&id) else { return };
-        let (writers, changes) = (Arc::clone(&task.writing_participants), Arc::clone(&task.changes));
+        let (writers, changes) = (Arc::clone(&task.writer_shards), Arc::clone(&task.changes));
         let record = LogRecord::Prepare { id, age: task.age, writers, changes, settled: task.low_water_mark };
         let yes = Message::Voted { id, vote: Vote::Yes };
         if context.settings().potholes.vote_before_durable {
             context.rule("vote", || {
                 format!("votes yes on transaction {id} before its prepare record is durable")
             });
-            self.write_ahead_log.append_without_sync(record, context);
+            self.write_ahead_log.append_unsynced(record, context);
             context.send(id.coordinator, yes);
             return self.enter_in_doubt(id, context);
         }
@@ -477,7 +465,7 @@ impl Shard {
         let due = context.monotonic_time() + context.settings().ask;
         let Some(task) = self.transactions.get_mut(&id) else { return };
         task.stage = ParticipantStage::InDoubt;
-        task.inquiry_or_timeout_at = due;
+        task.next_deadline = due;
         let changes = Arc::clone(&task.changes);
         context.report_fact(Fact::Prepared { id, changes });
         if context.settings().potholes.unlock_at_vote {
@@ -522,19 +510,21 @@ format!("commits transaction {id} on COMMIT from {from}, and sends ACK {when} it
         }
         match self.transactions.get(&id) {
             None => {}
-            Some(task) if task.can_abort() => self.abort_task(id, AbortCause::Told(from), context),
-            Some(_) => self.abort_prepared(id, AbortCause::Told(from), context),
+            Some(task) if task.can_abort() => {
+                self.abort_unprepared(id, AbortCause::AbortReceivedFrom(from), context)
+            }
+            Some(_) => self.abort_prepared(id, AbortCause::AbortReceivedFrom(from), context),
         }
     }
 
     /// Aborts a prepared transaction and logs an unforced abort record.
     fn abort_prepared(&mut self, id: TransactionId, cause: AbortCause, context: &mut Context<'_>) {
-        self.write_ahead_log.append_without_sync(LogRecord::Aborted(id), context);
-        self.abort_task(id, cause, context);
+        self.write_ahead_log.append_unsynced(LogRecord::Aborted(id), context);
+        self.abort_unprepared(id, cause, context);
     }
 
     /// Aborts a transaction without logging anything, which is enough only before it has voted yes.
-    fn abort_task(&mut self, id: TransactionId, why: AbortCause, context: &mut Context<'_>) {
+    fn abort_unprepared(&mut self, id: TransactionId, why: AbortCause, context: &mut Context<'_>) {
         context.report_fact(Fact::Aborted { id, why });
         self.drop_transaction(id, context);
     }
@@ -544,7 +534,7 @@ format!("commits transaction {id} on COMMIT from {from}, and sends ACK {when} it
     /// Inquires about the in-doubt transactions that are due, or about all of them if `ignores_due_time` is set.
     fn inquire_about_outcomes(&mut self, ignores_due_time: bool, context: &mut Context<'_>) {
         let (now, again) = (context.monotonic_time(), context.monotonic_time() + context.settings().ask);
-        let in_doubt = self.deadlines(ParticipantTransaction::is_in_doubt);
+        let in_doubt = self.transaction_deadlines(ParticipantTransaction::is_in_doubt);
         for id in due_keys(in_doubt, if ignores_due_time { Time::MAX } else { now }) {
             if context.settings().potholes.abort_in_doubt {
                 context.rule("inquire", || {
@@ -554,11 +544,11 @@ format!("commits transaction {id} on COMMIT from {from}, and sends ACK {when} it
                 continue;
             }
             let Some(task) = self.transactions.get_mut(&id) else { continue };
-            task.inquiry_or_timeout_at = again;
+            task.next_deadline = again;
             context.report_fact(Fact::Inquires { id });
             context.rule("inquire", || format!("voted yes on transaction {id} and has no decision, so it keeps its locks and asks for the outcome"));
             context.send(id.coordinator, Message::Inquire { id });
-            let peers = task.writing_participants.iter().copied().filter(|peer| *peer != self.id);
+            let peers = task.writer_shards.iter().copied().filter(|peer| *peer != self.id);
             if context.settings().cooperative {
                 context.broadcast(peers, &Message::Inquire { id });
             }
@@ -575,7 +565,7 @@ format!("commits transaction {id} on COMMIT from {from}, and sends ACK {when} it
                 });
             }
             Some(_) => {
-                self.abort_task(id, AbortCause::Peer(from), context);
+                self.abort_unprepared(id, AbortCause::InquiryFromPeer(from), context);
                 false
             }
             // A commit does not finish until every yes voter has acknowledged it. So if a peer is still in
@@ -596,37 +586,39 @@ format!("commits transaction {id} on COMMIT from {from}, and sends ACK {when} it
 
     /// Aborts the transactions for which no PREPARE arrived before the idle timeout.
     fn abort_idle_transactions(&mut self, context: &mut Context<'_>) {
-        for id in due_keys(self.deadlines(ParticipantTransaction::can_abort), context.monotonic_time()) {
+        for id in
+            due_keys(self.transaction_deadlines(ParticipantTransaction::can_abort), context.monotonic_time())
+        {
             context
                 .rule("idle", || format!("aborts transaction {id}, which is safe because it has not voted"));
-            self.abort_task(id, AbortCause::PrepareTimedOut, context);
+            self.abort_unprepared(id, AbortCause::PrepareTimedOut, context);
         }
     }
 
     // --- timers and reporting ---
 
     /// When the next inquiry or abort is due, for each task that `is_included` accepts.
-    fn deadlines(
+    fn transaction_deadlines(
         &self,
         is_included: fn(&ParticipantTransaction) -> bool,
     ) -> impl Iterator<Item = (TransactionId, Time)> {
         self.transactions
             .iter()
             .filter(move |(_, task)| is_included(task))
-            .map(|(id, task)| (*id, task.inquiry_or_timeout_at))
+            .map(|(id, task)| (*id, task.next_deadline))
     }
 
-    fn rearm_timers_and_report_blocked(&mut self, context: &mut Context<'_>) {
+    fn rearm_timers_and_report(&mut self, context: &mut Context<'_>) {
         let earliest = |is_included: fn(&ParticipantTransaction) -> bool| {
-            self.deadlines(is_included).map(|(_, due)| due).min()
+            self.transaction_deadlines(is_included).map(|(_, due)| due).min()
         };
         let (ask, give_up) =
             (earliest(ParticipantTransaction::is_in_doubt), earliest(ParticipantTransaction::can_abort));
         self.inquiry_timer.set(Timer::InquireOutcome, ask, context);
         self.idle_transaction_timer.set(Timer::PrepareTimeout, give_up, context);
         let held_up = self.in_doubt_and_waiting_counts();
-        if held_up != self.reported_in_doubt_and_waiting {
-            self.reported_in_doubt_and_waiting = held_up;
+        if held_up != self.reported_blocked_counts {
+            self.reported_blocked_counts = held_up;
             context.report_fact(Fact::HeldUp { in_doubt: held_up.0, waiting: held_up.1 });
         }
     }
@@ -637,7 +629,7 @@ impl Shard {
     /// Adds an orphaned lock, held by a transaction that has no task.
     pub(super) fn with_orphaned_lock(mut self, account: Account, id: TransactionId) -> Self {
         let age = WaitDiePriority { began: Time::ZERO, id };
-        self.locks.grant_without_conflict_check(account, LockRequest { age, mode: LockMode::Exclusive });
+        self.locks.grant_unchecked(account, LockRequest { age, mode: LockMode::Exclusive });
         self
     }
 }

@@ -15,7 +15,7 @@ use super::{Actor, TwoPhaseCommit};
 use crate::bank::{Account, Coins, views_and_metrics};
 use sim::Message as _;
 use sim::kit::inspector::*;
-use sim::kit::{count_with_noun, join_or, join_with_and};
+use sim::kit::{join_and, join_or, pluralize};
 
 pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, log: &TransactionLog, view: &mut ActorView) {
     match state {
@@ -37,8 +37,8 @@ fn describe_coordinator(coordinator: &Coordinator, view: &mut ActorView) {
     let untold = open.values().filter(|open| matches!(open.phase, TransactionPhase::Telling(_))).count();
     view.subline = match (undecided, untold) {
         (0, 0) => "No open transactions".to_owned(),
-        (n, 0) => format!("Deciding {}", count_with_noun(n as u64, "transaction")),
-        (0, n) => format!("Announcing {}", count_with_noun(n as u64, "commit")),
+        (n, 0) => format!("Deciding {}", pluralize(n as u64, "transaction")),
+        (0, n) => format!("Announcing {}", pluralize(n as u64, "commit")),
         (n, m) => format!("{n} undecided, {m} awaiting ACKs"),
     };
     if !open.is_empty() {
@@ -62,8 +62,8 @@ fn describe_participant(shard: &Shard, view: &mut ActorView) {
     let (in_doubt, waiting) = shard.in_doubt_and_waiting_counts();
     view.subline = match (in_doubt, waiting) {
         (0, 0) => "No blocked transactions".to_owned(),
-        (0, n) => format!("{} waiting for a lock", count_with_noun(n, "transaction")),
-        (n, 0) => format!("{} in doubt", count_with_noun(n, "transaction")),
+        (0, n) => format!("{} waiting for a lock", pluralize(n, "transaction")),
+        (n, 0) => format!("{} in doubt", pluralize(n, "transaction")),
         (n, m) => format!("{n} in doubt, {m} waiting for a lock"),
     };
     if in_doubt > 0 {
@@ -87,7 +87,7 @@ fn describe_crashed_node(log: &TransactionLog, view: &mut ActorView) {
         view.add_field("life", "incarnation on disk", log.life, "coordinates");
         view.add_field("untold", "unacknowledged commits", log.unfinished.len(), "logged");
     }
-    for (account, coins) in log.balances_of_written_accounts() {
+    for (account, coins) in log.written_balances() {
         view.add_field(account.name(), account.name(), coins, "committed");
     }
     add_log_fields(log, view);
@@ -103,11 +103,11 @@ fn add_log_fields(log: &TransactionLog, view: &mut ActorView) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, TwoPhaseCommit>) -> Vec<Strip> {
+pub(super) fn state_strips(cluster: &Cluster<'_, TwoPhaseCommit>) -> Vec<StatePanel> {
     vec![accounts_strip(cluster), money_strip(cluster), logs_strip(cluster)]
 }
 
-fn money_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> Strip {
+fn money_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
     let known = |id: &TransactionId| {
         let mut logs = views_and_metrics::node_logs(cluster, Actor::log_and_durable_count);
         logs.any(|(_, log, _)| log.unfinished.contains_key(id) || log.committed.contains(id))
@@ -115,14 +115,14 @@ fn money_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> Strip {
     let money = money_totals(cluster, known);
     let total = cluster.settings.account_placement().total_money();
     let legend = "Money in accounts, plus committed transfers that a participant has not applied yet.";
-    Strip::gauges(
+    StatePanel::gauges(
         "All money",
         legend,
         [views_and_metrics::money_gauge(money.in_accounts, money.in_transit, total)],
     )
 }
 
-fn logs_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> Strip {
+fn logs_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
     let logs = views_and_metrics::node_logs(cluster, Actor::log_and_durable_count)
         .map(|(node, log, durable_count)| (node, log.records(), durable_count));
     views_and_metrics::log_strip(logs, |record| {
@@ -130,7 +130,7 @@ fn logs_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> Strip {
     })
 }
 
-fn accounts_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> Strip {
+fn accounts_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
     let branches = cluster.settings.account_placement();
     let shards = cluster.nodes_with_disks(Actor::shard).filter(|(id, ..)| branches.is_shard(*id));
     let rows = shards.map(|(id, shard, disk)| {
@@ -141,7 +141,7 @@ fn accounts_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> Strip {
         TableRow::for_actor(id, branches.accounts().map(entry))
     });
     let legend = "Coloured accounts are locked. A question mark means that the participant is in doubt.";
-    Strip::table("Accounts", legend, branches.accounts(), rows)
+    StatePanel::table("Accounts", legend, branches.accounts(), rows)
 }
 
 /// An account's table cell: `100`, `100 → 80` while a writer is active, or `100 or 80?` while the writer is
@@ -168,12 +168,12 @@ fn account_table_cell(
         Some((after, true)) => format!("{balance} or {after}?"),
     };
     TableEntry::new(text)
-        .with_emphasis(Emphasis::InTransition)
+        .emphasised(Emphasis::InTransition)
         .with_tooltip(describe_lock(lock, after.is_some_and(|(_, in_doubt)| in_doubt)))
 }
 
 fn describe_lock(lock: &Lock, in_doubt: bool) -> String {
-    let names = |claims: &[super::locks::LockRequest]| join_with_and(claims.iter().map(|claim| claim.age.id));
+    let names = |claims: &[super::locks::LockRequest]| join_and(claims.iter().map(|claim| claim.age.id));
     let how = match (in_doubt, lock.holders.first().map(|claim| claim.mode)) {
         (true, _) => " (in doubt)",
         (false, Some(LockMode::Shared)) => " (shared lock)",
@@ -191,9 +191,9 @@ fn crashed_account_cell(account: Account, log: &TransactionLog, balance: Coins) 
     let mut prepared =
         log.prepared.iter().flat_map(|(id, prepared)| prepared.changes.iter().map(move |c| (id, c)));
     match prepared.find(|(_, change)| change.account == account) {
-        None => TableEntry::new(balance.to_string()).with_emphasis(Emphasis::Faint),
+        None => TableEntry::new(balance.to_string()).emphasised(Emphasis::Faint),
         Some((id, change)) => TableEntry::new(format!("{balance} or {}?", change.after))
-            .with_emphasis(Emphasis::InTransition)
+            .emphasised(Emphasis::InTransition)
             .with_tooltip(format!("transaction {id} is prepared, but the log has no outcome for it")),
     }
 }

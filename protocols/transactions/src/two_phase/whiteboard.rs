@@ -26,7 +26,7 @@ struct Anomaly {
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, TwoPhaseCommit>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let facts: Vec<_> = past.facts::<Fact>(whiteboard_helpers::recent_period(past)).collect();
+    let facts: Vec<_> = past.facts::<Fact>(whiteboard_helpers::diagram_time_range(past)).collect();
     let logs: Vec<(ActorId, &TransactionLog)> =
         views_and_metrics::node_logs(cluster, Actor::log_and_durable_count)
             .map(|(node, log, _)| (node, log))
@@ -65,7 +65,7 @@ struct YesVote<'a> {
     participant: ActorId,
     changes: &'a [BalanceChange],
     /// When the participant voted, or last found the vote in its log.
-    voted_or_recovered_at: Time,
+    prepared_since: Time,
 }
 
 /// The first transaction in these facts that was split, lost or overwritten, or that saw a wrong total.
@@ -74,24 +74,19 @@ fn find_first_anomaly(facts: &RecordedFacts<'_>, settings: &Settings) -> Option<
         (settings.account_placement().total_money(), settings.potholes.tell_before_logging);
     let (mut votes, mut commits, mut aborts): (Vec<YesVote<'_>>, _, _) = (Vec::new(), Vec::new(), Vec::new());
     let (mut written, mut first) = (Vec::new(), None);
-    for &(voted_or_recovered_at, participant, fact) in facts {
+    for &(prepared_since, participant, fact) in facts {
         let index = votes.iter().position(|vote| {
             vote.participant == participant && Some(vote.transaction) == transaction_of_fact(fact)
         });
         let mut found = None;
         match (fact, index) {
             (Fact::Prepared { id: transaction, changes }, None) => {
-                votes.push(YesVote { transaction: *transaction, participant, changes, voted_or_recovered_at })
+                votes.push(YesVote { transaction: *transaction, participant, changes, prepared_since })
             }
-            (Fact::Recovered { id: transaction }, None) => votes.push(YesVote {
-                transaction: *transaction,
-                participant,
-                changes: &[],
-                voted_or_recovered_at,
-            }),
-            (Fact::Recovered { .. }, Some(index)) => {
-                votes[index].voted_or_recovered_at = voted_or_recovered_at
+            (Fact::Recovered { id: transaction }, None) => {
+                votes.push(YesVote { transaction: *transaction, participant, changes: &[], prepared_since })
             }
+            (Fact::Recovered { .. }, Some(index)) => votes[index].prepared_since = prepared_since,
             // A decision binds once it is durable, or once anybody has been told.
             (Fact::Decided { id: transaction, commit: true, .. }, _) if announces_before_logging => {
                 commits.push((*transaction, participant))
@@ -100,14 +95,14 @@ fn find_first_anomaly(facts: &RecordedFacts<'_>, settings: &Settings) -> Option<
             (Fact::Committed { id: transaction, .. }, _) => {
                 commits.push((*transaction, participant));
                 let changes = index.map_or(&[][..], |index| votes.swap_remove(index).changes);
-                found = record_commit_and_describe_overwrite(*transaction, changes, &mut written)
+                found = track_lost_update(*transaction, changes, &mut written)
                     .map(|description| (*transaction, description));
             }
             (Fact::Aborted { why, .. }, Some(index)) => {
                 aborts.push((votes.swap_remove(index).transaction, participant, *why))
             }
             (Fact::Keeps { .. }, _) => {
-                found = votes.iter().find(|vote| vote.participant == participant && vote.voted_or_recovered_at != voted_or_recovered_at).map(|YesVote { transaction, .. }| {
+                found = votes.iter().find(|vote| vote.participant == participant && vote.prepared_since != prepared_since).map(|YesVote { transaction, .. }| {
                     (*transaction, format!("Participant {participant} voted yes on {transaction}, then lost its prepare record in a crash."))
                 });
             }
@@ -125,7 +120,7 @@ fn find_first_anomaly(facts: &RecordedFacts<'_>, settings: &Settings) -> Option<
         first = first.or(found.map(|(transaction, description)| Anomaly {
             transaction,
             node: participant,
-            occurred_at: Some(voted_or_recovered_at),
+            occurred_at: Some(prepared_since),
             description,
         }));
     }
@@ -138,7 +133,7 @@ fn find_first_anomaly(facts: &RecordedFacts<'_>, settings: &Settings) -> Option<
 }
 
 /// Records a commit in `last_changes`, the last change of each account, and describes any earlier commit that it overwrote.
-fn record_commit_and_describe_overwrite(
+fn track_lost_update(
     id: TransactionId,
     changes: &[BalanceChange],
     last_changes: &mut Vec<(TransactionId, BalanceChange)>,
@@ -169,7 +164,9 @@ fn find_partial_commit(
     let committed =
         commits.iter().rfind(|(other, by)| *other == transaction && *by != node).map(|(_, by)| *by);
     let cause = match abort_cause {
-        AbortCause::Told(by) if by == transaction.coordinator => "when the coordinator answered ABORT",
+        AbortCause::AbortReceivedFrom(by) if by == transaction.coordinator => {
+            "when the coordinator answered ABORT"
+        }
         AbortCause::TimedOutInDoubt => "on its own after voting yes",
         _ => "when another participant answered ABORT",
     };
@@ -231,7 +228,7 @@ fn sequence_panel(
             && own().all(|(.., fact)| !matches!(fact, Fact::Begun { .. }))
         {
             sequence.enter_state(
-                whiteboard_helpers::recent_period(past).0,
+                whiteboard_helpers::diagram_time_range(past).0,
                 *node,
                 "in doubt",
                 ItemStyle::InTransition,
@@ -351,7 +348,7 @@ fn accounts_panel(cluster: &Cluster<'_, TwoPhaseCommit>, logs: &[(ActorId, &Tran
         let style = if shard.is_some() { ItemStyle::Plain } else { ItemStyle::Down };
         let cells: Vec<_> = branches.accounts_on(*node).map(cell).collect();
         grid.column_headings.resize(grid.column_headings.len().max(cells.len()), String::new());
-        grid.push_row(DiagramItem::new(&format!("participant {node}"), style).select_on_click(*node), cells);
+        grid.push_row(DiagramItem::new(&format!("participant {node}"), style).selecting(*node), cells);
     }
     let note =
         "A participant that has voted yes is in doubt, and keeps its locks until it learns the decision.";

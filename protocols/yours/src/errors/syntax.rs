@@ -134,7 +134,7 @@ fn error_byte_offset(source: &str, error: &ProgramError) -> Option<usize> {
 }
 
 /// The length of a text without the comments and white space at its end.
-fn length_without_trailing_comments(text: &str) -> usize {
+fn code_len(text: &str) -> usize {
     let code = tokenize(text)
         .filter(|(range, piece)| *piece != TokenKind::Comment && !text[range.clone()].trim().is_empty());
     code.last().map_or(0, |(range, _)| text[..range.end].trim_end().len())
@@ -142,10 +142,8 @@ fn length_without_trailing_comments(text: &str) -> usize {
 
 /// If the parser missed a token at the start of a line, moves the error back to the line that was left unfinished.
 fn blame_unfinished_line(source_before_error: &str, error: &ProgramError) -> Option<ProgramError> {
-    let line = u32::try_from(
-        source_before_error[..length_without_trailing_comments(source_before_error)].split('\n').count(),
-    )
-    .ok()?;
+    let line =
+        u32::try_from(source_before_error[..code_len(source_before_error)].split('\n').count()).ok()?;
     (line < error.line && error.text.starts_with("Expecting")).then(|| ProgramError {
         line,
         column: 0,
@@ -155,7 +153,7 @@ fn blame_unfinished_line(source_before_error: &str, error: &ProgramError) -> Opt
 
 /// Whether the last line of code ends in a comment that reads as a divisor, as in `n // 2 + 1;`.
 fn ends_in_floor_division(source_before_error: &str) -> bool {
-    let (code, rest) = source_before_error.split_at(length_without_trailing_comments(source_before_error));
+    let (code, rest) = source_before_error.split_at(code_len(source_before_error));
     let comment = rest.lines().next().and_then(|line| line.trim().strip_prefix("//")).unwrap_or_default();
     let words = split_into_tokens(comment);
     let is_prose =

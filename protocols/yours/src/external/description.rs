@@ -4,13 +4,13 @@ use sim::ProgramSource;
 use sim::code::EXTERNAL_PROGRAM_HEADER;
 use workload::Topology;
 
-const NAME_PREFIX: &str = "// Program: ";
-const TOPOLOGY_PREFIX: &str = "// Topology: ";
-const ZERO_BASED_LINE: &str = "// The program knows the last node as n0.";
+const NAME_COMMENT_PREFIX: &str = "// Program: ";
+const TOPOLOGY_COMMENT_PREFIX: &str = "// Topology: ";
+const ZERO_BASED_IDS_COMMENT: &str = "// The program knows the last node as n0.";
 
 /// What a run says about its external program.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Description {
+pub struct ProgramDescription {
     /// The program's name. It is only displayed, and never executed.
     pub name: String,
     /// Whether node IDs start at n0, as with Maelstrom's `--node-count`. The last node is then n0, and the others keep their IDs.
@@ -19,14 +19,14 @@ pub struct Description {
     pub topology: Topology,
 }
 
-impl Description {
+impl ProgramDescription {
     /// Reads the description in a run's program. Returns `None` for a Rhai program.
-    pub fn of(source: &ProgramSource) -> Option<Self> {
+    pub fn from_source(source: &ProgramSource) -> Option<Self> {
         let field = |prefix| source.text().lines().find_map(|line| line.strip_prefix(prefix));
         source.is_external().then(|| Self {
-            name: field(NAME_PREFIX).unwrap_or_default().to_owned(),
-            has_zero_based_ids: field(ZERO_BASED_LINE).is_some(),
-            topology: field(TOPOLOGY_PREFIX).and_then(|name| name.parse().ok()).unwrap_or_default(),
+            name: field(NAME_COMMENT_PREFIX).unwrap_or_default().to_owned(),
+            has_zero_based_ids: field(ZERO_BASED_IDS_COMMENT).is_some(),
+            topology: field(TOPOLOGY_COMMENT_PREFIX).and_then(|name| name.parse().ok()).unwrap_or_default(),
         })
     }
 
@@ -42,11 +42,11 @@ impl Description {
 
     pub(super) fn to_text(&self) -> String {
         let name: String = self.name.chars().filter(|c| !c.is_control()).take(200).collect();
-        let mut text = format!("{EXTERNAL_PROGRAM_HEADER}\n{NAME_PREFIX}{name}\n");
+        let mut text = format!("{EXTERNAL_PROGRAM_HEADER}\n{NAME_COMMENT_PREFIX}{name}\n");
         if self.topology != Topology::default() {
-            text.push_str(&format!("{TOPOLOGY_PREFIX}{}\n", self.topology_name()));
+            text.push_str(&format!("{TOPOLOGY_COMMENT_PREFIX}{}\n", self.topology_name()));
         }
-        text.extend(self.has_zero_based_ids.then(|| format!("{ZERO_BASED_LINE}\n")));
+        text.extend(self.has_zero_based_ids.then(|| format!("{ZERO_BASED_IDS_COMMENT}\n")));
         text.trim_end().to_owned()
     }
 }

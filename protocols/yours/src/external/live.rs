@@ -1,10 +1,10 @@
 //! Computes outputs with real processes. It memoises every output, and keeps recent processes so that a run can continue without
 //! a replay.
 
-use super::history::{History, Step};
+use super::history::{HistoryStep, ProcessHistory};
 use super::lock;
-use super::process::{Input, Launcher, Output, Process};
-use crate::value_conversion::shortened;
+use super::process::{Launcher, Process, ProcessInput, ProcessOutput};
+use crate::value_conversion::truncate_chars;
 use sim::Time;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, Weak};
@@ -14,73 +14,77 @@ pub const MAX_PARALLEL_RUNS: usize = 12;
 /// The limit on waiting processes, each of which holds a thread and six file descriptors. A run has up to nine nodes.
 const MAX_IDLE_PROCESSES: usize = 9 * MAX_PARALLEL_RUNS;
 /// The size of each of the memo's two generations.
-const MEMO_GENERATION_BYTES: usize = 64 << 20;
+const CACHE_GENERATION_BYTES: usize = 64 << 20;
 
 /// Outputs by the hash of the inputs that led to them. When the newer generation is full, the older one is dropped.
 #[derive(Default)]
-struct Memo {
-    newer: BTreeMap<u64, Arc<Output>>,
-    newer_bytes: usize,
-    older: BTreeMap<u64, Arc<Output>>,
+struct OutputCache {
+    new_generation: BTreeMap<u64, Arc<ProcessOutput>>,
+    new_generation_bytes: usize,
+    old_generation: BTreeMap<u64, Arc<ProcessOutput>>,
 }
 
-impl Memo {
-    fn get(&self, hash: u64) -> Option<Arc<Output>> {
-        self.newer.get(&hash).or_else(|| self.older.get(&hash)).cloned()
+impl OutputCache {
+    fn get(&self, hash: u64) -> Option<Arc<ProcessOutput>> {
+        self.new_generation.get(&hash).or_else(|| self.old_generation.get(&hash)).cloned()
     }
 
     /// Stores an output and returns it. If another thread was faster, its output is kept, so that all runs agree.
-    fn insert(&mut self, hash: u64, output: Output) -> Arc<Output> {
-        if self.newer_bytes > MEMO_GENERATION_BYTES {
-            (self.older, self.newer_bytes) = (std::mem::take(&mut self.newer), 0);
+    fn insert(&mut self, hash: u64, output: ProcessOutput) -> Arc<ProcessOutput> {
+        if self.new_generation_bytes > CACHE_GENERATION_BYTES {
+            (self.old_generation, self.new_generation_bytes) = (std::mem::take(&mut self.new_generation), 0);
         }
-        self.newer_bytes += output.size_bytes();
-        Arc::clone(self.newer.entry(hash).or_insert_with(|| Arc::new(output)))
+        self.new_generation_bytes += output.size_bytes();
+        Arc::clone(self.new_generation.entry(hash).or_insert_with(|| Arc::new(output)))
     }
 }
 
 /// A process that is waiting for its next input.
 struct IdleProcess {
     /// The hash of the inputs that it has had.
-    hash: u64,
+    input_history_hash: u64,
     /// The step before its last input. Once that is freed, no run can reach this process.
-    previous_step: Option<Weak<Step>>,
+    previous_step: Option<Weak<HistoryStep>>,
     process: Box<dyn Process>,
 }
 
 pub(super) struct LiveProgram {
     launcher: Box<dyn Launcher>,
-    memo: Mutex<Memo>,
+    output_cache: Mutex<OutputCache>,
     /// The least recently used process comes first.
     idle_processes: Mutex<Vec<IdleProcess>>,
 }
 
 impl LiveProgram {
     pub fn new(launcher: Box<dyn Launcher>) -> Self {
-        Self { launcher, memo: Mutex::default(), idle_processes: Mutex::default() }
+        Self { launcher, output_cache: Mutex::default(), idle_processes: Mutex::default() }
     }
 
     /// The output of a process with this history when it is given `input`.
-    pub fn output(&self, history: &History, input: &Input) -> Arc<Output> {
-        let hash = history.hash_after(input);
-        if let Some(output) = lock(&self.memo).get(hash) {
+    pub fn output_for(&self, history: &ProcessHistory, input: &ProcessInput) -> Arc<ProcessOutput> {
+        let input_history_hash = history.hash_after(input);
+        if let Some(output) = lock(&self.output_cache).get(input_history_hash) {
             return output;
         }
-        let output = match self.process_at(history) {
+        let output = match self.process_with_history(history) {
             Ok(mut process) => {
                 let output = process.step(input);
                 if output.failure.is_none() {
-                    self.park(IdleProcess { hash, previous_step: history.downgrade(), process });
+                    self.return_to_idle_pool(IdleProcess {
+                        input_history_hash,
+                        previous_step: history.weak_latest_step(),
+                        process,
+                    });
                 }
                 output
             }
-            Err(reason) => Output::failed(reason),
+            Err(reason) => ProcessOutput::failed(reason),
         };
-        lock(&self.memo).insert(hash, output)
+        lock(&self.output_cache).insert(input_history_hash, output)
     }
 
     /// Starts a process and replays a history to it. The error describes the first output that differs.
-    pub fn replay_in_new_process(&self, history: &History) -> Result<Box<dyn Process>, String> {
+    pub fn replay_in_new_process(&self, history: &ProcessHistory) -> Result<Box<dyn Process>, String> {
         let mut steps = history.steps();
         // A failure may not have come from the process, and a limit on CPU time need not be reached at the same point twice.
         steps.pop_if(|step| step.output.failure.is_some());
@@ -88,10 +92,10 @@ impl LiveProgram {
     }
 
     /// Returns a process that has had exactly the inputs in `history`, starting from the nearest one in the pool.
-    fn process_at(&self, history: &History) -> Result<Box<dyn Process>, String> {
+    fn process_with_history(&self, history: &ProcessHistory) -> Result<Box<dyn Process>, String> {
         let mut missed_steps = Vec::new();
         for step in history.steps_newest_first() {
-            if let Some(process) = self.take_idle_process(step.hash) {
+            if let Some(process) = self.take_idle_process(step.input_history_hash) {
                 missed_steps.reverse();
                 return replay(process, missed_steps);
             }
@@ -102,12 +106,12 @@ impl LiveProgram {
 
     fn take_idle_process(&self, hash: u64) -> Option<Box<dyn Process>> {
         let mut pool = lock(&self.idle_processes);
-        let index = pool.iter().rposition(|idle| idle.hash == hash)?;
+        let index = pool.iter().rposition(|idle| idle.input_history_hash == hash)?;
         Some(pool.remove(index).process)
     }
 
     /// Returns a process to the pool, and ends those that are unreachable or exceed the limit.
-    fn park(&self, process: IdleProcess) {
+    fn return_to_idle_pool(&self, process: IdleProcess) {
         let mut pool = lock(&self.idle_processes);
         let is_unreachable =
             |idle: &mut IdleProcess| idle.previous_step.as_ref().is_some_and(|step| step.strong_count() == 0);
@@ -122,7 +126,7 @@ impl LiveProgram {
     }
 }
 
-fn replay(mut process: Box<dyn Process>, steps: Vec<&Step>) -> Result<Box<dyn Process>, String> {
+fn replay(mut process: Box<dyn Process>, steps: Vec<&HistoryStep>) -> Result<Box<dyn Process>, String> {
     for step in steps {
         let output = process.step(&step.input);
         if output != *step.output {
@@ -132,9 +136,9 @@ fn replay(mut process: Box<dyn Process>, steps: Vec<&Step>) -> Result<Box<dyn Pr
     Ok(process)
 }
 
-fn describe_difference(step: &Step, replayed: &Output) -> String {
-    let actions = |output: &Output| -> Vec<String> {
-        let printed = output.lines.iter().map(|line| format!("printed {line}"));
+fn describe_difference(step: &HistoryStep, replayed: &ProcessOutput) -> String {
+    let actions = |output: &ProcessOutput| -> Vec<String> {
+        let printed = output.stdout_lines.iter().map(|line| format!("printed {line}"));
         let logged = output.log.iter().map(|line| format!("logged “{line}”"));
         let failed = output.failure.iter().map(|reason| format!("failed ({reason})"));
         let waited = output
@@ -146,14 +150,14 @@ fn describe_difference(step: &Step, replayed: &Output) -> String {
     let (first, second) = pairs.find(|(first, second)| first != second).unwrap_or_default();
     let cause = step
         .input
-        .line
+        .stdin_line
         .as_ref()
-        .map_or("a timer".to_owned(), |line| format!("the input {}", shortened(line, 160)));
+        .map_or("a timer".to_owned(), |line| format!("the input {}", truncate_chars(line, 160)));
     format!(
         "The program is not deterministic. After {cause} at {}, it first {}, but in a replay it {}. Check whether it was \
          rebuilt, or depends on files or hardware random numbers.",
         Time(step.input.monotonic_ns),
-        shortened(&first, 200),
-        shortened(&second, 200),
+        truncate_chars(&first, 200),
+        truncate_chars(&second, 200),
     )
 }

@@ -4,7 +4,7 @@
 //! and outputs are memoised by the history's hash. Moving back and forth in a run starts no program, and a branch rebuilds a
 //! process by replaying its inputs.
 //!
-//! This crate starts no process itself. The caller supplies a [`Launcher`] to [`register`]. A run that comes from a file or a link
+//! This crate starts no process itself. The caller supplies a [`Launcher`] to [`register_program`]. A run that comes from a file or a link
 //! never names a launcher: it plays from its [recording](with_recording), and stops where that ends.
 //!
 //! | file | contents |
@@ -23,13 +23,13 @@ mod node;
 mod process;
 mod recording;
 
-pub use description::Description;
+pub use description::ProgramDescription;
 pub use live::MAX_PARALLEL_RUNS;
 pub(crate) use node::ExternalNode;
-pub use process::{Input, Launcher, Output, Process};
+pub use process::{Launcher, Process, ProcessInput, ProcessOutput};
 pub use recording::MAX_RECORDING_BYTES;
 
-use history::History;
+use history::ProcessHistory;
 use live::LiveProgram;
 use recording::Recording;
 use sim::lab::RunSetup;
@@ -52,8 +52,8 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 ///
 /// While the source exists, a run with the same description and no recording uses this launcher too. That is how a run keeps its
 /// program when it is passed to the window as a link.
-pub fn register(
-    description: &Description,
+pub fn register_program(
+    description: &ProgramDescription,
     options: Vec<String>,
     launcher: Box<dyn Launcher>,
 ) -> ProgramSource {
@@ -65,14 +65,15 @@ pub fn register(
     source.parse_cached(|_| ExternalProgram {
         description: description.clone(),
         outputs: OutputSource::Live(Arc::clone(&live)),
-        observed: None,
+        observed_incarnations: None,
     });
     source
 }
 
 /// Whether `source` describes an external program that has not been registered, so that no new run can be computed.
 pub fn is_program_missing(source: &ProgramSource) -> bool {
-    ExternalProgram::of(source).is_some_and(|program| !matches!(program.outputs, OutputSource::Live(_)))
+    ExternalProgram::from_source(source)
+        .is_some_and(|program| !matches!(program.outputs, OutputSource::Live(_)))
 }
 
 /// Where a node's outputs come from.
@@ -87,10 +88,10 @@ enum OutputSource {
 /// An external program, as the lab's settings hold it.
 #[derive(Clone)]
 pub(crate) struct ExternalProgram {
-    description: Description,
+    description: ProgramDescription,
     outputs: OutputSource,
-    /// Collects the latest history of every process, while [`incarnations`] replays a run.
-    observed: Option<Arc<Mutex<Vec<Incarnation>>>>,
+    /// Collects the latest history of every process, while [`replay_incarnations`] replays a run.
+    observed_incarnations: Option<Arc<Mutex<Vec<ProcessIncarnation>>>>,
 }
 
 impl fmt::Debug for ExternalProgram {
@@ -101,10 +102,10 @@ impl fmt::Debug for ExternalProgram {
 
 impl ExternalProgram {
     /// The program that `source` describes, or `None` if it is a Rhai program.
-    pub(crate) fn of(source: &ProgramSource) -> Option<Arc<Self>> {
-        let description = Description::of(source)?;
+    pub(crate) fn from_source(source: &ProgramSource) -> Option<Arc<Self>> {
+        let description = ProgramDescription::from_source(source)?;
         Some(source.parse_cached(|text| {
-            let outputs = match source.recording().map(Recording::decode) {
+            let outputs = match source.recorded_output().map(Recording::decode) {
                 Some(Some(recording)) => OutputSource::Recorded(Arc::new(recording)),
                 Some(None) => OutputSource::Unavailable("the program's recorded output is damaged"),
                 None => lock(&REGISTERED_PROGRAMS)
@@ -115,25 +116,30 @@ impl ExternalProgram {
                         OutputSource::Live,
                     ),
             };
-            Self { description: description.clone(), outputs, observed: None }
+            Self { description: description.clone(), outputs, observed_incarnations: None }
         }))
     }
 
     /// Extends a node's history by one input. The error says why the output is not known.
-    fn step(&self, node: ActorId, history: &History, input: Input) -> Result<History, &'static str> {
+    fn step(
+        &self,
+        node: ActorId,
+        history: &ProcessHistory,
+        input: ProcessInput,
+    ) -> Result<ProcessHistory, &'static str> {
         let output = match &self.outputs {
-            OutputSource::Live(program) => program.output(history, &input),
+            OutputSource::Live(program) => program.output_for(history, &input),
             OutputSource::Recorded(recording) => recording
-                .output(history, &input)
+                .lookup_output(history, &input)
                 .ok_or("the run has left the path on which its program's output was recorded")?,
             OutputSource::Unavailable(reason) => return Err(reason),
         };
-        let history = history.extended(input, output);
-        if let Some(observed) = &self.observed {
+        let history = history.with_step(input, output);
+        if let Some(observed) = &self.observed_incarnations {
             let mut observed = lock(observed);
             match observed.iter_mut().rev().find(|known| known.history.seed() == history.seed()) {
                 Some(known) => known.history = history.clone(),
-                None => observed.push(Incarnation { node, history: history.clone() }),
+                None => observed.push(ProcessIncarnation { node, history: history.clone() }),
             }
         }
         Ok(history)
@@ -142,12 +148,12 @@ impl ExternalProgram {
 
 /// One process of a run: a node from a start to its next crash.
 #[derive(Clone, Debug)]
-pub struct Incarnation {
+pub struct ProcessIncarnation {
     node: ActorId,
-    history: History,
+    history: ProcessHistory,
 }
 
-impl Incarnation {
+impl ProcessIncarnation {
     /// The node that ran the process.
     pub fn node(&self) -> ActorId {
         self.node
@@ -156,7 +162,8 @@ impl Incarnation {
     /// Whether the process had a response from its disk.
     pub fn uses_disk(&self) -> bool {
         let is_from_disk = |line: &str| {
-            serde_json::from_str::<serde_json::Value>(line).is_ok_and(|message| message["src"] == node::DISK)
+            serde_json::from_str::<serde_json::Value>(line)
+                .is_ok_and(|message| message["src"] == node::DISK_SERVICE_NAME)
         };
         self.input_lines().into_iter().any(|(_, line)| is_from_disk(line))
     }
@@ -164,7 +171,9 @@ impl Incarnation {
     /// Each line of the process's standard input, with the time on the node's monotonic clock.
     pub fn input_lines(&self) -> Vec<(Time, &str)> {
         let steps = self.history.steps().into_iter();
-        steps.filter_map(|step| Some((Time(step.input.monotonic_ns), step.input.line.as_deref()?))).collect()
+        steps
+            .filter_map(|step| Some((Time(step.input.monotonic_ns), step.input.stdin_line.as_deref()?)))
+            .collect()
     }
 }
 
@@ -172,13 +181,15 @@ impl Incarnation {
 ///
 /// # Errors
 /// Says why the run stopped early, for example because it needs the program.
-pub fn incarnations(setup: &RunSetup) -> Result<Vec<Incarnation>, String> {
+pub fn replay_incarnations(setup: &RunSetup) -> Result<Vec<ProcessIncarnation>, String> {
     let Some(source) = setup.parameters.code() else { return Ok(Vec::new()) };
-    let Some(program) = ExternalProgram::of(source) else { return Ok(Vec::new()) };
+    let Some(program) = ExternalProgram::from_source(source) else { return Ok(Vec::new()) };
     let observed = Arc::new(Mutex::new(Vec::new()));
     let observing = ProgramSource::new(source.text());
-    observing
-        .parse_cached(|_| ExternalProgram { observed: Some(Arc::clone(&observed)), ..(*program).clone() });
+    observing.parse_cached(|_| ExternalProgram {
+        observed_incarnations: Some(Arc::clone(&observed)),
+        ..(*program).clone()
+    });
     let mut setup = setup.clone();
     setup.parameters.set_code(Some(observing));
     let end = RunPosition::end_of(setup.end);
@@ -193,17 +204,17 @@ pub fn incarnations(setup: &RunSetup) -> Result<Vec<Incarnation>, String> {
 
 /// Returns a copy of `source` that carries the outputs of these processes, so that their run opens without the program.
 /// Returns `None` if they exceed [`MAX_RECORDING_BYTES`].
-pub fn with_recording(source: &ProgramSource, incarnations: &[Incarnation]) -> Option<ProgramSource> {
-    let recording = recording::encode(incarnations.iter().map(|incarnation| &incarnation.history))?;
+pub fn with_recording(source: &ProgramSource, incarnations: &[ProcessIncarnation]) -> Option<ProgramSource> {
+    let recording = recording::encode_histories(incarnations.iter().map(|incarnation| &incarnation.history))?;
     Some(ProgramSource::external(source.text(), Vec::new(), Some(&recording)))
 }
 
 /// Gives each process's inputs to a new process, and describes the first output that differs. Returns `None` if none does, or if
 /// the program is not available.
-pub fn find_nondeterminism(source: &ProgramSource, incarnations: &[Incarnation]) -> Option<String> {
-    let program = ExternalProgram::of(source)?;
+pub fn find_nondeterminism(source: &ProgramSource, incarnations: &[ProcessIncarnation]) -> Option<String> {
+    let program = ExternalProgram::from_source(source)?;
     let OutputSource::Live(live) = &program.outputs else { return None };
-    incarnations.iter().find_map(|Incarnation { node, history }| {
+    incarnations.iter().find_map(|ProcessIncarnation { node, history }| {
         live.replay_in_new_process(history).err().map(|difference| format!("{node}: {difference}"))
     })
 }

@@ -2,12 +2,12 @@
 //! into messages, timers and disk writes.
 
 use super::ExternalProgram;
-use super::history::History;
-use super::process::Input;
+use super::history::ProcessHistory;
+use super::process::ProcessInput;
 use crate::budgets::RunBudgets;
 use crate::message::Message;
-use crate::settings::WorkloadChoice;
-use crate::value_conversion::shortened;
+use crate::settings::WorkloadKind;
+use crate::value_conversion::truncate_chars;
 use crate::{Context, Event, Fact, Timer, WriteRecord};
 use serde_json::{Map, Value as Json, json};
 use sim::{ActorId, Span, SyncId};
@@ -15,33 +15,33 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// Fires when the program's earliest sleep ends.
-const ALARM: Timer = Timer::Own(0);
+const ALARM_TIMER: Timer = Timer::Own(0);
 /// How long a program has to answer `init` and `topology`. It is the same as in Maelstrom.
 const SETUP_TIMEOUT: Span = Span::secs(10);
 /// The longest sleep that is simulated, which outlasts any run.
 const MAX_SLEEP: Span = Span::secs(100_000);
 /// The sender of `init` and `topology`.
-const SETUP_CLIENT: &str = "c0";
+const SETUP_CLIENT_NAME: &str = "c0";
 /// The name of the node's disk as a service, and the key under which it stores the program's data.
-pub(super) const DISK: &str = "disk";
+pub(super) const DISK_SERVICE_NAME: &str = "disk";
 /// The limit on saves that are waiting for the disk.
-const MAX_PENDING_SAVES: usize = 1_000;
+const MAX_PENDING_DISK_WRITES: usize = 1_000;
 /// The wall-clock time at which every run starts: 1 January 2025, in nanoseconds since the Unix epoch.
 const RUN_START_UNIX_NS: u64 = 1_735_689_600_000_000_000;
 /// A step of a process takes about as long as this many events of a built-in lab.
-const KERNEL_EVENTS_PER_STEP: u64 = 40;
+const SIM_EVENTS_PER_STEP: u64 = 40;
 /// The limit on message types that get their own label, per process. Labels are never freed.
 const MAX_MESSAGE_KINDS: usize = 24;
 
 /// Why a node cannot continue.
-enum Interruption {
+enum NodeHaltReason {
     /// The program failed, as this sentence explains.
     Failure(String),
     /// The program's output is not known, for this reason.
     OutputUnavailable(&'static str),
 }
 
-impl From<String> for Interruption {
+impl From<String> for NodeHaltReason {
     fn from(sentence: String) -> Self {
         Self::Failure(sentence)
     }
@@ -66,14 +66,14 @@ impl SetupRequest {
 #[derive(Clone, Debug)]
 pub(crate) struct ExternalNode {
     program: Arc<ExternalProgram>,
-    history: History,
+    history: ProcessHistory,
     pending_setup: Option<SetupRequest>,
     /// The time on the monotonic clock by which setup must be complete.
     setup_deadline_ns: u64,
     /// Whether the program has sent anything, which shows that it has read `init`.
-    has_sent: bool,
+    has_sent_message: bool,
     /// The lines to deliver during the current event.
-    ready_lines: VecDeque<String>,
+    ready_input_lines: VecDeque<String>,
     /// Messages from other nodes, held until the program knows its ID.
     held_peer_lines: Vec<String>,
     /// Client requests, held until setup is complete.
@@ -88,11 +88,11 @@ impl ExternalNode {
     pub fn start(program: Arc<ExternalProgram>, context: &mut Context<'_>) -> Self {
         let mut node = Self {
             program,
-            history: History::new(context.new_rng().random_u64()),
+            history: ProcessHistory::new(context.new_rng().random_u64()),
             pending_setup: None,
             setup_deadline_ns: context.monotonic_time().0.saturating_add(SETUP_TIMEOUT.0),
-            has_sent: false,
-            ready_lines: VecDeque::new(),
+            has_sent_message: false,
+            ready_input_lines: VecDeque::new(),
             held_peer_lines: Vec::new(),
             held_client_lines: Vec::new(),
             pending_saves: VecDeque::new(),
@@ -100,12 +100,12 @@ impl ExternalNode {
         };
         context.rule("start", || "starts its program and sends it “init”".to_owned());
         let ids = (node.name_of(context.me(), context), node.node_names(context));
-        node.request_setup(
+        node.send_setup_request(
             SetupRequest::Init,
             json!({"type": "init", "node_id": ids.0, "node_ids": ids.1}),
             context,
         );
-        node.run(false, context);
+        node.run_pending_steps(false, context);
         node
     }
 
@@ -116,13 +116,13 @@ impl ExternalNode {
             Event::Timer(_) => context.rule("timer", || "wakes its program from a sleep".to_owned()),
             Event::Synced(sync) => {
                 while let Some((_, line)) = self.pending_saves.pop_front_if(|(id, _)| id.0 <= sync.0) {
-                    self.ready_lines.push_back(line);
+                    self.ready_input_lines.push_back(line);
                 }
             }
             Event::DiskFailed { full } => return sim::kit::abort_on_disk_failure(full, context),
             Event::Verb { .. } => {}
         }
-        self.run(is_alarm, context);
+        self.run_pending_steps(is_alarm, context);
     }
 
     /// The ID by which the program knows an actor.
@@ -144,71 +144,73 @@ impl ExternalNode {
             "n0" => ActorId::node(context.node_count()),
             _ => settings.service_actor(name).or_else(|| name.parse().ok())?,
         };
-        let count = if actor.is_node() { context.node_count() } else { settings.total_client_count() };
+        let count = if actor.is_node() { context.node_count() } else { settings.total_clients() };
         let exists = (1..=count).contains(&actor.number()) || settings.service_name_of(actor).is_some();
         (exists && self.name_of(actor, context) == name).then_some(actor)
     }
 
-    fn input_line(&self, sender: &str, body: &Json, context: &Context<'_>) -> String {
+    fn format_input_line(&self, sender: &str, body: &Json, context: &Context<'_>) -> String {
         let (sender, me) = (Json::from(sender), self.name_of(context.me(), context));
         format!(r#"{{"id":{},"src":{sender},"dest":"{me}","body":{body}}}"#, self.history.step_count())
     }
 
-    fn request_setup(&mut self, request: SetupRequest, mut body: Json, context: &Context<'_>) {
+    fn send_setup_request(&mut self, request: SetupRequest, mut body: Json, context: &Context<'_>) {
         body["msg_id"] = (request as u64).into();
         self.pending_setup = Some(request);
-        self.ready_lines.push_back(self.input_line(SETUP_CLIENT, &body, context));
+        self.ready_input_lines.push_back(self.format_input_line(SETUP_CLIENT_NAME, &body, context));
     }
 
     fn receive(&mut self, from: ActorId, message: &Message, context: &mut Context<'_>) {
         let sender = self.name_of(message.forwarded_from.unwrap_or(from), context);
-        let line = self.input_line(&sender, &Json::Object((*message.body).clone()), context);
+        let line = self.format_input_line(&sender, &Json::Object((*message.body).clone()), context);
         let is_request = from.is_client() && context.settings().service_name_of(from).is_none();
         context.rule(if is_request { "request" } else { "message" }, || {
             format!("gives its program “{}” from {from}", sim::Message::label(message))
         });
         if is_request && self.pending_setup.is_some() {
             self.held_client_lines.push(line);
-        } else if from.is_node() && !self.has_sent {
+        } else if from.is_node() && !self.has_sent_message {
             self.held_peer_lines.push(line);
         } else {
-            self.ready_lines.push_back(line);
+            self.ready_input_lines.push_back(line);
         }
     }
 
     /// Steps the program for a due alarm and for every ready line. Stops the node or the run if the program cannot continue.
-    fn run(&mut self, is_alarm: bool, context: &mut Context<'_>) {
+    fn run_pending_steps(&mut self, is_alarm: bool, context: &mut Context<'_>) {
         context.simulate_processing_time(context.settings().work);
         let mut outcome = if is_alarm { self.step(None, context) } else { Ok(()) };
         while outcome.is_ok()
-            && let Some(line) = self.ready_lines.pop_front()
+            && let Some(line) = self.ready_input_lines.pop_front()
         {
             outcome = self.step(Some(line), context);
         }
         match outcome {
             Ok(()) => {}
-            Err(Interruption::Failure(sentence)) => {
+            Err(NodeHaltReason::Failure(sentence)) => {
                 let sentence = sentence.trim_end_matches('.');
                 context.rule("error", || "stops, because its program failed".to_owned());
-                context.assert_or_abort_node(false, || sentence.to_owned());
+                context.assert_or_abort(false, || sentence.to_owned());
                 context.report_fact(Fact::Fails { line: 0, text: sentence.into() });
             }
-            Err(Interruption::OutputUnavailable(reason)) => context.halt_run(&format!(
+            Err(NodeHaltReason::OutputUnavailable(reason)) => context.halt_run(&format!(
                 "the program is needed to continue, because {reason}. Open the run with “potholes FILE --bin PROGRAM”"
             )),
         }
     }
 
-    fn step(&mut self, line: Option<String>, context: &mut Context<'_>) -> Result<(), Interruption> {
-        context.report_wall_time_cost(KERNEL_EVENTS_PER_STEP);
+    fn step(&mut self, stdin_line: Option<String>, context: &mut Context<'_>) -> Result<(), NodeHaltReason> {
+        context.report_cpu_cost(SIM_EVENTS_PER_STEP);
         let now_ns = context.monotonic_time().0;
-        let input = Input {
+        let input = ProcessInput {
             monotonic_ns: now_ns,
             wall_ns: RUN_START_UNIX_NS.saturating_add(context.wall_time().0),
-            line,
+            stdin_line,
         };
-        self.history =
-            self.program.step(context.me(), &self.history, input).map_err(Interruption::OutputUnavailable)?;
+        self.history = self
+            .program
+            .step(context.me(), &self.history, input)
+            .map_err(NodeHaltReason::OutputUnavailable)?;
         let Some(output) = self.history.latest().map(|step| Arc::clone(&step.output)) else { return Ok(()) };
         let budgets = RunBudgets::new(context.settings());
         for text in &output.log {
@@ -217,8 +219,8 @@ impl ExternalNode {
                 context.report_fact(Fact::Says { text: text.as_str().into(), line: 0 });
             }
         }
-        for line in output.lines.iter().filter(|line| !line.trim().is_empty()) {
-            self.route(line, &budgets, context)?;
+        for stdin_line in output.stdout_lines.iter().filter(|stdin_line| !stdin_line.trim().is_empty()) {
+            self.route_output_line(stdin_line, &budgets, context)?;
         }
         if let Some(sentence) = &output.failure {
             return Err(sentence.clone().into());
@@ -232,27 +234,32 @@ impl ExternalNode {
         }
         let until_deadline = self.pending_setup.map(|_| self.setup_deadline_ns - now_ns);
         match output.alarm_after_ns.into_iter().chain(until_deadline).min() {
-            Some(ns) => context.set_timer(ALARM, Span(ns.clamp(1, MAX_SLEEP.0))),
-            None => context.cancel_timer(ALARM),
+            Some(ns) => context.set_timer(ALARM_TIMER, Span(ns.clamp(1, MAX_SLEEP.0))),
+            None => context.cancel_timer(ALARM_TIMER),
         }
         Ok(())
     }
 
     /// Carries out one line of the program's standard output.
-    fn route(&mut self, line: &str, budgets: &RunBudgets, context: &mut Context<'_>) -> Result<(), String> {
+    fn route_output_line(
+        &mut self,
+        line: &str,
+        budgets: &RunBudgets,
+        context: &mut Context<'_>,
+    ) -> Result<(), String> {
         let (source, destination, body) = parse_envelope(line).ok_or_else(|| {
             format!(
                 "The program printed “{}”, which is not a JSON message with “src”, “dest” and “body”. Write logs to standard error",
-                shortened(line, 120)
+                truncate_chars(line, 120)
             )
         })?;
         budgets.charge_message(line.len() as u64, context)?;
-        if destination == DISK {
+        if destination == DISK_SERVICE_NAME {
             return self.serve_disk_request(body, context);
         }
-        self.has_sent = true;
-        self.ready_lines.extend(self.held_peer_lines.drain(..));
-        if destination == SETUP_CLIENT {
+        self.has_sent_message = true;
+        self.ready_input_lines.extend(self.held_peer_lines.drain(..));
+        if destination == SETUP_CLIENT_NAME {
             return self.handle_setup_reply(&body, context);
         }
         let to = self.actor_named(&destination, context).ok_or_else(|| {
@@ -263,7 +270,7 @@ impl ExternalNode {
             };
             format!(
                 "The program sent a message to “{}”, which does not exist. {advice}",
-                shortened(&destination, 40)
+                truncate_chars(&destination, 40)
             )
         })?;
         let kind = self.message_kind(&body);
@@ -301,14 +308,14 @@ impl ExternalNode {
         };
         let name = request.message_type();
         if body.get("type").and_then(Json::as_str) != Some(&format!("{name}_ok")) {
-            let reply = shortened(&Json::Object(body.clone()).to_string(), 160);
+            let reply = truncate_chars(&Json::Object(body.clone()).to_string(), 160);
             return Err(format!("The program answered “{name}” with {reply} instead of “{name}_ok”"));
         }
-        if request == SetupRequest::Init && context.settings().workload == WorkloadChoice::Broadcast {
+        if request == SetupRequest::Init && context.settings().workload == WorkloadKind::Broadcast {
             let body = self.program.description.topology.message_body(&self.node_names(context));
-            self.request_setup(SetupRequest::Topology, body, context);
+            self.send_setup_request(SetupRequest::Topology, body, context);
         } else {
-            self.ready_lines.extend(self.held_client_lines.drain(..));
+            self.ready_input_lines.extend(self.held_client_lines.drain(..));
         }
         Ok(())
     }
@@ -323,21 +330,25 @@ impl ExternalNode {
             Some("load") => {
                 let data = context
                     .disk_contents()
-                    .text(DISK)
+                    .get_str(DISK_SERVICE_NAME)
                     .and_then(|text| serde_json::from_str::<Json>(text).ok());
                 let reply = json!({"type": "load_ok", "in_reply_to": id, "data": data});
-                self.ready_lines.push_back(self.input_line(DISK, &reply, context));
+                self.ready_input_lines.push_back(self.format_input_line(DISK_SERVICE_NAME, &reply, context));
             }
-            Some("save") if self.pending_saves.len() >= MAX_PENDING_SAVES => {
+            Some("save") if self.pending_saves.len() >= MAX_PENDING_DISK_WRITES => {
                 return Err(format!(
-                    "More than {MAX_PENDING_SAVES} saves are waiting for the disk. Wait for “save_ok”"
+                    "More than {MAX_PENDING_DISK_WRITES} saves are waiting for the disk. Wait for “save_ok”"
                 ));
             }
             Some("save") => {
                 let data = request.remove("data").unwrap_or_default();
                 context.rule("flush", || "starts to sync its program's data to disk".to_owned());
-                context.write(WriteRecord::replace_with_text(DISK, &data.to_string()));
-                let reply = self.input_line(DISK, &json!({"type": "save_ok", "in_reply_to": id}), context);
+                context.write(WriteRecord::replace_with_text(DISK_SERVICE_NAME, &data.to_string()));
+                let reply = self.format_input_line(
+                    DISK_SERVICE_NAME,
+                    &json!({"type": "save_ok", "in_reply_to": id}),
+                    context,
+                );
                 self.pending_saves.push_back((context.sync(), reply));
             }
             _ => return Err("The program sent “disk” a request that is neither “save” nor “load”".to_owned()),

@@ -14,25 +14,25 @@ pub trait Launcher: Send + Sync {
 /// A process in virtual time. Dropping it ends the process.
 pub trait Process: Send {
     /// Sets the clocks, delivers the input's line and runs the process until it waits.
-    fn step(&mut self, input: &Input) -> Output;
+    fn step(&mut self, input: &ProcessInput) -> ProcessOutput;
 }
 
 /// What a process is given in one step.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Input {
+pub struct ProcessInput {
     /// The node's monotonic clock.
     pub monotonic_ns: u64,
     /// The node's wall clock, since the Unix epoch.
     pub wall_ns: u64,
     /// A line for standard input, or `None` if an alarm is due.
-    pub line: Option<String>,
+    pub stdin_line: Option<String>,
 }
 
 /// What a process did in one step.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Output {
+pub struct ProcessOutput {
     /// The lines on standard output, without their line endings.
-    pub lines: Vec<String>,
+    pub stdout_lines: Vec<String>,
     /// The lines on standard error, without their line endings.
     pub log: Vec<String>,
     /// The time until the process needs another step even without input.
@@ -41,7 +41,7 @@ pub struct Output {
     pub failure: Option<String>,
 }
 
-impl Output {
+impl ProcessOutput {
     /// The output of a process that ends for this reason.
     pub fn failed(reason: String) -> Self {
         Self { failure: Some(reason), ..Self::default() }
@@ -49,6 +49,6 @@ impl Output {
 
     /// Estimates the memory that this output occupies.
     pub(super) fn size_bytes(&self) -> usize {
-        200 + self.lines.iter().chain(&self.log).map(|line| 32 + line.len()).sum::<usize>()
+        200 + self.stdout_lines.iter().chain(&self.log).map(|line| 32 + line.len()).sum::<usize>()
     }
 }

@@ -1,7 +1,7 @@
 //! Reads and changes what a chain such as `this.log[i].term` refers to.
 
 use super::arrays::resolve_index;
-use super::binary_operator::BinaryOperator;
+use super::binary_operator::BinaryOp;
 use super::error::{EvalResult, script_error, throw_text, truncate_name, type_mismatch};
 use super::evaluator::{Evaluator, unbound_this_error};
 use super::rhai_builtins;
@@ -12,13 +12,13 @@ use smallvec::SmallVec;
 use std::sync::Arc;
 
 /// One link of a chain, such as `.term`, `[i]` or `.push(x)`, with its index or arguments already evaluated.
-struct EvaluatedChainLink<'a> {
+struct EvaluatedLink<'a> {
     link: &'a ChainLink,
     index: Value,
     arguments: Vec<Value>,
 }
 
-impl EvaluatedChainLink<'_> {
+impl EvaluatedLink<'_> {
     /// The key that this step looks up in a map.
     fn map_key(&self) -> EvalResult<&ImmutableString> {
         match (&self.link.access, &self.index) {
@@ -41,10 +41,7 @@ pub(super) type MutationFn<'c, 'a> = &'c mut dyn FnMut(&mut Evaluator<'a>, &mut 
 
 impl<'a> Evaluator<'a> {
     /// Evaluates all indexes and arguments from left to right. Like Rhai, this happens before the root is evaluated.
-    fn evaluate_links(
-        &mut self,
-        links: &'a [ChainLink],
-    ) -> EvalResult<SmallVec<[EvaluatedChainLink<'a>; 3]>> {
+    fn evaluate_links(&mut self, links: &'a [ChainLink]) -> EvalResult<SmallVec<[EvaluatedLink<'a>; 3]>> {
         self.meter.charge_steps(links.len() as u64)?;
         let mut steps = SmallVec::new();
         for link in links {
@@ -53,7 +50,7 @@ impl<'a> Evaluator<'a> {
                 ChainAccess::Index(index) => (self.evaluate(index)?, Vec::new()),
                 ChainAccess::Method(_, arguments) => (Value::Unit, self.evaluate_expressions(arguments)?),
             };
-            steps.push(EvaluatedChainLink { link, index, arguments });
+            steps.push(EvaluatedLink { link, index, arguments });
         }
         Ok(steps)
     }
@@ -80,7 +77,7 @@ impl<'a> Evaluator<'a> {
         let mut steps = self.evaluate_links(links)?;
         // Up to the first method call, the chain refers to a part of the root. After it, to a temporary value.
         let mut is_in_root = matches!(root.kind, ExprKind::Variable(_) | ExprKind::This);
-        let mut value = self.evaluate_without_copy_charge(root)?;
+        let mut value = self.evaluate_borrowed(root)?;
         for link_index in 0..steps.len() {
             let link = steps[link_index].link;
             if link.is_null_safe && matches!(value, Value::Unit) {
@@ -89,7 +86,7 @@ impl<'a> Evaluator<'a> {
             let ChainAccess::Method(name, _) = link.access else {
                 value = self
                     .read_link(&value, &steps[link_index])
-                    .map_err(|interrupt| interrupt.with_default_position(link.position))?;
+                    .map_err(|interrupt| interrupt.or_position(link.position))?;
                 continue;
             };
             let mut arguments = std::mem::take(&mut steps[link_index].arguments);
@@ -106,13 +103,13 @@ impl<'a> Evaluator<'a> {
                 }
                 self.call_method(&mut value, name, arguments, link.position)
             };
-            value = outcome.map_err(|interrupt| interrupt.with_default_position(link.position))?;
+            value = outcome.map_err(|interrupt| interrupt.or_position(link.position))?;
             is_in_root = false;
         }
         Ok(value)
     }
 
-    fn read_link(&mut self, value: &Value, step: &EvaluatedChainLink<'a>) -> EvalResult {
+    fn read_link(&mut self, value: &Value, step: &EvaluatedLink<'a>) -> EvalResult {
         match (value, &step.link.access) {
             (Value::Map(map), _) => {
                 let key = step.map_key()?;
@@ -128,7 +125,7 @@ impl<'a> Evaluator<'a> {
     pub(super) fn assign(
         &mut self,
         target: &'a Expr,
-        operator: Option<&'a BinaryOperator>,
+        operator: Option<&'a BinaryOp>,
         value: &'a Expr,
     ) -> EvalResult {
         let mut value = self.evaluate(value)?;
@@ -152,7 +149,7 @@ impl<'a> Evaluator<'a> {
         let mut copy = self.evaluate(root)?;
         match root.kind {
             ExprKind::Variable(name) if steps.is_empty() => self.constant_assignment_error(name),
-            _ => self.mutate_along_path(&mut copy, &steps, true, change),
+            _ => self.mutate_path(&mut copy, &steps, true, change),
         }
     }
 
@@ -191,7 +188,7 @@ impl<'a> Evaluator<'a> {
     fn modify_at_path(
         &mut self,
         root: &Expr,
-        path: &[EvaluatedChainLink<'a>],
+        path: &[EvaluatedLink<'a>],
         creates_missing_key: bool,
         change: MutationFn<'_, 'a>,
     ) -> EvalResult {
@@ -223,11 +220,11 @@ impl<'a> Evaluator<'a> {
     fn mutate_and_check_size(
         &mut self,
         root: &mut Value,
-        path: &[EvaluatedChainLink<'a>],
+        path: &[EvaluatedLink<'a>],
         creates_missing_key: bool,
         change: MutationFn<'_, 'a>,
     ) -> EvalResult {
-        let outcome = self.mutate_along_path(root, path, creates_missing_key, change);
+        let outcome = self.mutate_path(root, path, creates_missing_key, change);
         if outcome.as_ref().err().is_none_or(|interrupt| interrupt.is_catchable()) {
             self.meter.check_size_and_depth(root)?;
         }
@@ -235,10 +232,10 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Follows a path into a value. If `creates_missing_key` is set, the last step adds a missing key.
-    fn mutate_along_path(
+    fn mutate_path(
         &mut self,
         value: &mut Value,
-        path: &[EvaluatedChainLink<'a>],
+        path: &[EvaluatedLink<'a>],
         creates_missing_key: bool,
         change: MutationFn<'_, 'a>,
     ) -> EvalResult {
@@ -258,16 +255,11 @@ impl<'a> Evaluator<'a> {
                         index
                     }
                     Err(_) => {
-                        return machine.mutate_along_path(
-                            &mut Value::Unit,
-                            rest,
-                            creates_missing_key,
-                            change,
-                        );
+                        return machine.mutate_path(&mut Value::Unit, rest, creates_missing_key, change);
                     }
                 };
                 Arc::make_mut(map).update_value_at(index, |item| {
-                    machine.mutate_along_path(item, rest, creates_missing_key, change)
+                    machine.mutate_path(item, rest, creates_missing_key, change)
                 })
             }
             (_, ChainAccess::Property(name)) if creates_missing_key && rest.is_empty() => {
@@ -280,22 +272,22 @@ impl<'a> Evaluator<'a> {
             }
             (_, ChainAccess::Property(name)) => {
                 let mut copy = machine.read_property(value, name)?;
-                machine.mutate_along_path(&mut copy, rest, creates_missing_key, change)
+                machine.mutate_path(&mut copy, rest, creates_missing_key, change)
             }
             (Value::Array(array), _) => {
                 let index = step.array_index(array)?;
                 Arc::make_mut(array).update_item_at(index, |item| {
-                    machine.mutate_along_path(item, rest, creates_missing_key, change)
+                    machine.mutate_path(item, rest, creates_missing_key, change)
                 })
             }
             // A character of a string, a bit of a number or a byte of a blob.
             _ => {
                 let mut part = rhai_builtins::read_index(value, &step.index, machine.meter)?;
-                let result = machine.mutate_along_path(&mut part, rest, creates_missing_key, change)?;
-                *value = rhai_builtins::with_element_replaced(value, &step.index, &part, machine.meter)?;
+                let result = machine.mutate_path(&mut part, rest, creates_missing_key, change)?;
+                *value = rhai_builtins::with_element(value, &step.index, &part, machine.meter)?;
                 Ok(result)
             }
         });
-        outcome.map_err(|interrupt| interrupt.with_default_position(step.link.position))
+        outcome.map_err(|interrupt| interrupt.or_position(step.link.position))
     }
 }

@@ -9,11 +9,11 @@ use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
 /// Searching this many items counts as one step.
-const ITEM_COMPARISONS_PER_METERED_STEP: usize = 4;
+const COMPARISONS_PER_STEP: usize = 4;
 
 /// The effect of a mutating built-in: the range to replace, the new items, and a function that builds its result from the
 /// removed items.
-type SpliceRangeItemsAndResultFn = (Range<usize>, Vec<Value>, fn(Vec<Value>) -> Value);
+type SplicePlan = (Range<usize>, Vec<Value>, fn(Vec<Value>) -> Value);
 
 /// The index of an existing item. A negative index counts from the end.
 pub(super) fn resolve_index(length: usize, index: i64) -> Option<usize> {
@@ -79,7 +79,7 @@ impl Evaluator<'_> {
         let (items, length) = (&**array, array.len());
         let single = |removed: Vec<Value>| removed.into_iter().next().unwrap_or_default();
         let nothing = |_| Value::Unit;
-        let (range, new, result): SpliceRangeItemsAndResultFn = match (name, arguments) {
+        let (range, new, result): SplicePlan = match (name, arguments) {
             ("push", [item]) => {
                 self.meter.charge_allocation(SCALAR_SIZE_BYTES)?;
                 Arc::make_mut(array).push(item.clone());
@@ -139,7 +139,7 @@ impl Evaluator<'_> {
                 }
                 None => return Ok(None),
             },
-            _ => return self.call_read_only_builtin(name, items, arguments),
+            _ => return self.query_array(name, items, arguments),
         };
         self.meter.charge_item_shifts(length - range.end)?;
         self.meter.charge_steps((2 + range.len() + new.len()) as u64 / 2)?;
@@ -148,12 +148,7 @@ impl Evaluator<'_> {
     }
 
     /// Calls a built-in that leaves the array unchanged, or returns `None` if there is none that takes these arguments.
-    fn call_read_only_builtin(
-        &mut self,
-        name: &str,
-        items: &Array,
-        arguments: &[Value],
-    ) -> EvalResult<Option<Value>> {
+    fn query_array(&mut self, name: &str, items: &Array, arguments: &[Value]) -> EvalResult<Option<Value>> {
         let length = items.len();
         let index_value = |index: Option<usize>| index.map_or(Value::Int(-1), Value::from_usize);
         let range = match (name, arguments) {
@@ -186,7 +181,7 @@ impl Evaluator<'_> {
 
     fn position_of(&mut self, items: &Array, wanted: &Value, start: usize) -> EvalResult<Option<usize>> {
         for index in start..items.len() {
-            if index % ITEM_COMPARISONS_PER_METERED_STEP == 0 {
+            if index % COMPARISONS_PER_STEP == 0 {
                 self.meter.charge_steps(1)?;
             }
             if self.are_equal(&items[index], wanted)? {

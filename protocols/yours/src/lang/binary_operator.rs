@@ -5,7 +5,7 @@ use rhai::ImmutableString;
 use std::cmp::Ordering;
 
 /// A binary operator.
-pub(super) struct BinaryOperator {
+pub(super) struct BinaryOp {
     pub symbol: ImmutableString,
     pub kind: OperatorKind,
 }
@@ -24,7 +24,7 @@ pub(super) enum OperatorKind {
     Other,
 }
 
-impl BinaryOperator {
+impl BinaryOp {
     pub fn new(symbol: &str) -> Self {
         let kind = match symbol {
             "+" => OperatorKind::Add,

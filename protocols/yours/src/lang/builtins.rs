@@ -1,17 +1,17 @@
 //! Routes a call of a built-in to its implementation, and implements those that accept any type.
 
-use super::binary_operator::BinaryOperator;
+use super::binary_operator::BinaryOp;
 use super::error::{EvalInterrupt, EvalResult, function_not_found, script_error, throw_text, truncate_name};
 use super::evaluator::Evaluator;
-use super::function_names::is_anonymous_function_name;
+use super::function_names::is_closure_name;
 use super::meter::check_string_length;
-use super::value::{Array, FunctionPointer, Map, Value};
+use super::value::{Array, FnPointer, Map, Value};
 use super::{format, rhai_builtins};
 use rhai::{EvalAltResult, FnPtr, ImmutableString, Position};
 use std::sync::Arc;
 
 impl Evaluator<'_> {
-    pub(super) fn call_builtin_without_arguments(&mut self, name: &str) -> EvalResult {
+    pub(super) fn call_nullary_builtin(&mut self, name: &str) -> EvalResult {
         match name {
             "exit" => Err(Box::new(EvalInterrupt::Exit)),
             "print" | "debug" => self.print(""),
@@ -81,7 +81,7 @@ impl Evaluator<'_> {
                 }
             }
             ("append", Str(_), [item]) => {
-                self.compound_assign(&BinaryOperator::new("+"), receiver, item.clone())?;
+                self.compound_assign(&BinaryOp::new("+"), receiver, item.clone())?;
                 Value::Unit
             }
             ("curry", _, _) => self.curry(receiver.clone(), arguments.to_vec())?,
@@ -111,8 +111,8 @@ impl Evaluator<'_> {
                 return throw_text("values have no tags: keep the number in a map beside the value");
             }
             // An operator called through a pointer, such as `Fn("+")`.
-            (_, _, [right]) if BinaryOperator::is_operator_symbol(name) => {
-                self.apply_binary(&BinaryOperator::new(name), receiver.clone(), right.clone())?
+            (_, _, [right]) if BinaryOp::is_operator_symbol(name) => {
+                self.apply_binary(&BinaryOp::new(name), receiver.clone(), right.clone())?
             }
             ("call" | "eval" | "Fn", ..) => {
                 return function_not_found(name, std::iter::once(&*receiver).chain(arguments));
@@ -123,10 +123,10 @@ impl Evaluator<'_> {
     }
 
     /// A pointer to a function, which need not exist as long as its name is valid.
-    pub(super) fn function_pointer(&mut self, name: &ImmutableString) -> EvalResult<Arc<FunctionPointer>> {
+    pub(super) fn function_pointer(&mut self, name: &ImmutableString) -> EvalResult<Arc<FnPointer>> {
         self.meter.charge_steps(name.len() as u64)?;
         FnPtr::new(name.clone()).or_else(|error| script_error(*error))?;
-        Ok(Arc::new(FunctionPointer { name: name.clone(), bound_arguments: Array::default() }))
+        Ok(Arc::new(FnPointer { name: name.clone(), bound_arguments: Array::default() }))
     }
 
     /// Pads a string to a number of characters. Rhai's version never returns if the padding is empty.
@@ -152,9 +152,7 @@ impl Evaluator<'_> {
             (Value::Array(array), "len") => Ok(Value::from_usize(array.len())),
             (Value::Array(array), "is_empty") => Ok(Value::Bool(array.is_empty())),
             (Value::Function(function), "name") => Ok(Value::Str(function.name.clone())),
-            (Value::Function(function), "is_anonymous") => {
-                Ok(Value::Bool(is_anonymous_function_name(&function.name)))
-            }
+            (Value::Function(function), "is_anonymous") => Ok(Value::Bool(is_closure_name(&function.name))),
             _ if value.is_container() || matches!(value, Value::Unit) || name == "tag" => {
                 let text = format!(
                     "a value of type {} has no property “{}”",
@@ -201,7 +199,7 @@ impl Evaluator<'_> {
                 function.parameters.iter().map(|name| script.name_text(*name).into()).collect();
             let fields = [
                 ("access", if function.is_private { "private" } else { "public" }.into()),
-                ("is_anonymous", Value::Bool(is_anonymous_function_name(text))),
+                ("is_anonymous", Value::Bool(is_closure_name(text))),
                 ("name", text.into()),
                 ("params", parameters.into()),
             ];

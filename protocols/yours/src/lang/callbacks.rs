@@ -3,14 +3,14 @@
 use super::arrays::{clamp_offset, without_repeats};
 use super::error::{EvalResult, function_not_found};
 use super::evaluator::Evaluator;
-use super::value::{Array, FunctionPointer, Value};
+use super::value::{Array, FnPointer, Value};
 use std::sync::Arc;
 
 /// The built-ins that also accept a callback's name as a string.
-const BUILTINS_TAKING_CALLBACK_NAME: &[&str] =
+const NAMED_CALLBACK_BUILTINS: &[&str] =
     &["map", "filter", "index_of", "some", "all", "dedup", "reduce", "reduce_rev", "sort", "drain", "retain"];
 
-pub(super) fn is_true(value: &Value) -> bool {
+pub(super) fn is_bool_true(value: &Value) -> bool {
     matches!(value, Value::Bool(true))
 }
 
@@ -19,7 +19,7 @@ impl Evaluator<'_> {
     /// as `this`; with `leading_argument` and the item; or with `leading_argument`, the item and its `index`.
     pub(super) fn invoke_callback_on_item(
         &mut self,
-        callback: &FunctionPointer,
+        callback: &FnPointer,
         item: &mut Value,
         leading_argument: Option<Value>,
         index: Option<usize>,
@@ -43,7 +43,7 @@ impl Evaluator<'_> {
         &mut self,
         array: &mut Arc<Array>,
         index: usize,
-        callback: &FunctionPointer,
+        callback: &FnPointer,
         leading_argument: Option<Value>,
     ) -> EvalResult {
         if self.uses_this(callback) {
@@ -68,7 +68,7 @@ impl Evaluator<'_> {
             }
             ("push" | "contains" | "curry", _) => return Ok(None),
             (_, [Value::Function(callback), rest @ ..]) => (Arc::clone(callback), rest),
-            (_, [Value::Str(text), rest @ ..]) if BUILTINS_TAKING_CALLBACK_NAME.contains(&name) => {
+            (_, [Value::Str(text), rest @ ..]) if NAMED_CALLBACK_BUILTINS.contains(&name) => {
                 // `index_of("x")` searches for the string unless the program has a function of that name.
                 let is_function = self
                     .script
@@ -112,7 +112,7 @@ impl Evaluator<'_> {
             ("filter" | "drain" | "retain", []) => {
                 let (mut accepted, mut rejected) = (Vec::new(), Vec::new());
                 for index in 0..length {
-                    let passes = is_true(&self.invoke_callback_at_index(array, index, callback, None)?);
+                    let passes = is_bool_true(&self.invoke_callback_at_index(array, index, callback, None)?);
                     if passes { &mut accepted } else { &mut rejected }.push(array[index].clone());
                 }
                 let (result, remaining) =
@@ -137,7 +137,7 @@ impl Evaluator<'_> {
             }
             ("dedup", []) => {
                 let kept = without_repeats(array, |last, item| {
-                    Ok(is_true(&self.call_comparator(callback, last, item)?))
+                    Ok(is_bool_true(&self.call_comparator(callback, last, item)?))
                 })?;
                 *receiver = kept.into();
                 Value::Unit
@@ -174,11 +174,11 @@ impl Evaluator<'_> {
         name: &str,
         array: &mut Arc<Array>,
         start: usize,
-        callback: &FunctionPointer,
+        callback: &FnPointer,
     ) -> EvalResult {
         for index in start..array.len() {
             let verdict = self.invoke_callback_at_index(array, index, callback, None)?;
-            match (name, is_true(&verdict)) {
+            match (name, is_bool_true(&verdict)) {
                 ("some", true) | ("all", false) => return Ok(Value::Bool(name == "some")),
                 ("index_of", true) => return Ok(Value::from_usize(index)),
                 ("find", true) => return Ok(array[index].clone()),
@@ -194,7 +194,7 @@ impl Evaluator<'_> {
     }
 
     /// Calls a comparison callback. As in Rhai, an error in it counts as no answer; exceeding a limit does not.
-    fn call_comparator(&mut self, callback: &FunctionPointer, a: &Value, b: &Value) -> EvalResult {
+    fn call_comparator(&mut self, callback: &FnPointer, a: &Value, b: &Value) -> EvalResult {
         self.meter.charge_copy(a)?;
         self.meter.charge_copy(b)?;
         match self.call_function_pointer(callback, None, vec![a.clone(), b.clone()]) {
@@ -204,7 +204,7 @@ impl Evaluator<'_> {
     }
 
     /// A stable sort that tolerates an inconsistent comparison, on which the standard library's sort may panic.
-    fn merge_sort(&mut self, items: &[Value], callback: &FunctionPointer) -> EvalResult<Vec<Value>> {
+    fn merge_sort(&mut self, items: &[Value], callback: &FnPointer) -> EvalResult<Vec<Value>> {
         if items.len() < 2 {
             return Ok(items.to_vec());
         }

@@ -1,10 +1,10 @@
 //! Decides what a call refers to, and calls the program's own functions.
 
 use super::error::{EvalInterrupt, EvalResult, type_mismatch};
-use super::evaluator::{ArgumentPassing, Evaluator};
+use super::evaluator::{Evaluator, PassingMode};
 use super::meter::limit_exceeded;
 use super::syntax::{Expr, ExprKind, FunctionCall, FunctionDefinition, NameId};
-use super::value::{FunctionPointer, Value};
+use super::value::{FnPointer, Value};
 use rhai::Position;
 use std::sync::Arc;
 
@@ -12,12 +12,12 @@ use std::sync::Arc;
 const MAX_CALL_DEPTH: u32 = 32;
 
 impl<'a> Evaluator<'a> {
-    pub(super) fn call_script_function(
+    pub(super) fn call_script_fn(
         &mut self,
         function: &'a FunctionDefinition,
         mut this: Option<&mut Value>,
         arguments: Vec<Value>,
-        passing: ArgumentPassing,
+        passing: PassingMode,
     ) -> EvalResult {
         self.meter.charge_steps(3 + arguments.len() as u64)?;
         if self.call_depth >= MAX_CALL_DEPTH {
@@ -27,7 +27,7 @@ impl<'a> Evaluator<'a> {
         }
         let (caller_frame, caller_variables) = (self.frame_first_variable_index, self.variables.len());
         let caller_this = std::mem::replace(&mut self.this, this.as_deref_mut().map(std::mem::take));
-        if passing != ArgumentPassing::WithCallerScope {
+        if passing != PassingMode::WithCallerScope {
             self.frame_first_variable_index = caller_variables;
         }
         self.call_depth += 1;
@@ -35,7 +35,7 @@ impl<'a> Evaluator<'a> {
         let outcome =
             parameters.try_for_each(|(name, value)| self.push_variable(*name, value, false)).and_then(|()| {
                 for parameter in &mut self.variables[caller_variables..] {
-                    parameter.is_copy_charge_deferred = passing == ArgumentPassing::ByBorrow;
+                    parameter.copy_uncharged = passing == PassingMode::ByBorrow;
                 }
                 self.run_statements(&function.body)
             });
@@ -56,35 +56,35 @@ impl<'a> Evaluator<'a> {
         let (name, text) = (call.name, self.script.name_text(call.name));
         let definition = self.script.find_function(name, call.arguments.len(), None);
         let passing =
-            if call.shares_caller_scope { ArgumentPassing::WithCallerScope } else { ArgumentPassing::ByCopy };
+            if call.shares_caller_scope { PassingMode::WithCallerScope } else { PassingMode::ByCopy };
         let Some((first, rest)) = call.arguments.split_first() else {
             self.call_position = position;
             return match definition {
-                Some(function) => self.call_script_function(function, None, Vec::new(), passing),
-                None => self.call_builtin_without_arguments(text),
+                Some(function) => self.call_script_fn(function, None, Vec::new(), passing),
+                None => self.call_nullary_builtin(text),
             };
         };
         match text {
             "curry" => return self.evaluate_curry(first, rest),
             "is_shared" if rest.is_empty() => {
                 return self
-                    .evaluate_without_copy_charge(first)
+                    .evaluate_borrowed(first)
                     .map(|_| Value::Bool(self.captured_variable_cell(first).is_some()));
             }
             _ => {}
         }
-        if let Some(function) = definition.filter(|_| {
-            !call.shares_caller_scope && call.is_first_argument_pure && call.are_other_arguments_pure
-        }) {
+        if let Some(function) =
+            definition.filter(|_| !call.shares_caller_scope && call.first_arg_pure && call.other_args_pure)
+        {
             let mut arguments = Vec::with_capacity(call.arguments.len());
             for argument in &call.arguments {
                 arguments.push(if self.can_pass_by_borrow(argument) {
-                    self.evaluate_without_copy_charge(argument)?
+                    self.evaluate_borrowed(argument)?
                 } else {
                     self.evaluate(argument)?
                 });
             }
-            return self.call_script_function(function, None, arguments, ArgumentPassing::ByBorrow);
+            return self.call_script_fn(function, None, arguments, PassingMode::ByBorrow);
         }
         // Rhai reads a variable in the first position after evaluating the other arguments.
         let is_variable = matches!(first.kind, ExprKind::Variable(_) | ExprKind::This);
@@ -92,9 +92,7 @@ impl<'a> Evaluator<'a> {
         let only_reads = definition.is_none() && !mutates;
         let early = match is_variable {
             true => None,
-            false if only_reads && call.are_other_arguments_pure => {
-                Some(self.evaluate_without_copy_charge(first)?)
-            }
+            false if only_reads && call.other_args_pure => Some(self.evaluate_borrowed(first)?),
             false => Some(self.evaluate(first)?),
         };
         let mut arguments = self.evaluate_expressions(rest)?;
@@ -107,14 +105,14 @@ impl<'a> Evaluator<'a> {
         }
         let mut receiver = match early {
             Some(value) => value,
-            None if only_reads => self.evaluate_without_copy_charge(first)?,
+            None if only_reads => self.evaluate_borrowed(first)?,
             None => self.evaluate(first)?,
         };
         self.call_position = position;
         match definition {
             Some(function) => {
                 arguments.insert(0, receiver);
-                self.call_script_function(function, None, arguments, passing)
+                self.call_script_fn(function, None, arguments, passing)
             }
             None => self.call_builtin(text, &mut receiver, arguments),
         }
@@ -149,7 +147,7 @@ impl<'a> Evaluator<'a> {
     }
 
     /// The function stored in a map under a method's name.
-    fn method_stored_in_map(&self, receiver: &Value, name: NameId) -> Option<Arc<FunctionPointer>> {
+    fn method_stored_in_map(&self, receiver: &Value, name: NameId) -> Option<Arc<FnPointer>> {
         let map = receiver.as_map().filter(|_| receiver.size().unserializable_count > 0)?;
         match map.get(self.script.name_text(name))? {
             Value::Function(function) => Some(Arc::clone(function)),
@@ -171,7 +169,7 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Whether a callback can change the item that it is called on.
-    pub(super) fn uses_this(&self, function: &FunctionPointer) -> bool {
+    pub(super) fn uses_this(&self, function: &FnPointer) -> bool {
         match self.script.lookup_name(&function.name).map(|name| &self.script.names[name.0].function_indices)
         {
             Some(functions) if !functions.is_empty() => {
@@ -200,9 +198,7 @@ impl<'a> Evaluator<'a> {
             return self.call_function_pointer(&function, Some(receiver), arguments);
         }
         match self.script.find_function(name, arguments.len(), Some(receiver)) {
-            Some(function) => {
-                self.call_script_function(function, Some(receiver), arguments, ArgumentPassing::ByCopy)
-            }
+            Some(function) => self.call_script_fn(function, Some(receiver), arguments, PassingMode::ByCopy),
             None => self.call_builtin(text, receiver, arguments),
         }
     }
@@ -210,7 +206,7 @@ impl<'a> Evaluator<'a> {
     /// The program's function that a pointer refers to when it is given this many further arguments.
     pub(super) fn resolve_function_pointer(
         &self,
-        function: &FunctionPointer,
+        function: &FnPointer,
         extra_argument_count: usize,
         this: Option<&Value>,
     ) -> Option<&'a FunctionDefinition> {
@@ -221,7 +217,7 @@ impl<'a> Evaluator<'a> {
     /// Calls a function pointer. A built-in receives `this` as its first argument.
     pub(super) fn call_function_pointer(
         &mut self,
-        function: &FunctionPointer,
+        function: &FnPointer,
         this: Option<&mut Value>,
         arguments: Vec<Value>,
     ) -> EvalResult {
@@ -241,11 +237,9 @@ impl<'a> Evaluator<'a> {
         }
         all.extend(arguments);
         self.with_deeper_nesting(|machine| match (definition, this) {
-            (Some(definition), this) => {
-                machine.call_script_function(definition, this, all, ArgumentPassing::ByCopy)
-            }
+            (Some(definition), this) => machine.call_script_fn(definition, this, all, PassingMode::ByCopy),
             (None, Some(this)) => machine.call_builtin(&function.name, this, all),
-            (None, None) if all.is_empty() => machine.call_builtin_without_arguments(&function.name),
+            (None, None) if all.is_empty() => machine.call_nullary_builtin(&function.name),
             (None, None) => {
                 let mut receiver = all.remove(0);
                 machine.call_builtin(&function.name, &mut receiver, all)

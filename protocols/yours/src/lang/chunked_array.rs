@@ -133,14 +133,11 @@ impl Array {
             }
             _ => &mut self.tail[index - offset],
         };
-        self.contents_size.change_item_and_update_size(item, change)
+        self.contents_size.update_item(item, change)
     }
 
     /// The indexes at which this array may differ from `other`. Chunks that the two share are skipped.
-    pub(super) fn indices_outside_shared_chunks<'a>(
-        &'a self,
-        other: &'a Array,
-    ) -> impl Iterator<Item = usize> + 'a {
+    pub(super) fn unshared_indices<'a>(&'a self, other: &'a Array) -> impl Iterator<Item = usize> + 'a {
         let (ours, theirs) = (self.chunks(), other.chunks());
         let candidates = if std::ptr::eq(ours, theirs) { 0 } else { ours.len() };
         (0..candidates)
@@ -161,7 +158,7 @@ mod tests {
 
     #[test]
     fn an_array_and_its_earlier_copies_behave_like_vectors() {
-        let mut draw = KeyedRng::new(1, RandomPurpose::Handler, 0, 0, 0);
+        let mut draw = KeyedRng::new(1, RandomPurpose::ActorHandler, 0, 0, 0);
         let (mut array, mut model, mut copies) = (Array::default(), Vec::new(), Vec::new());
         for number in 0..3_000 {
             let index = draw.random_below(model.len() as u64 + 1) as usize;
@@ -199,7 +196,7 @@ mod tests {
         for _ in 0..100 {
             let mut longer = array.clone();
             longer.push(Value::Unit);
-            assert!(longer.indices_outside_shared_chunks(&array).count() <= 2 * ITEMS_PER_CHUNK);
+            assert!(longer.unshared_indices(&array).count() <= 2 * ITEMS_PER_CHUNK);
             array = longer;
         }
     }

@@ -59,7 +59,7 @@ pub fn function_not_found<'a, T>(
 
 impl EvalInterrupt {
     /// Sets the position, unless a more precise one is already known.
-    pub fn with_default_position(mut self: Box<Self>, position: Position) -> Box<Self> {
+    pub fn or_position(mut self: Box<Self>, position: Position) -> Box<Self> {
         match &mut *self {
             EvalInterrupt::Thrown(_, known) | EvalInterrupt::LimitExceeded(_, known) if known.is_none() => {
                 *known = position

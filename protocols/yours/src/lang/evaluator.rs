@@ -3,7 +3,7 @@
 use super::error::{EvalInterrupt, EvalResult, script_error, throw_text, truncate_name, type_mismatch};
 use super::meter::{ResourceMeter, limit_exceeded};
 use super::syntax::{Expr, ExprKind, ForLoop, LoopExpr, NameId, Script, SwitchExpr};
-use super::value::{Array, FunctionPointer, Map, SCALAR_SIZE_BYTES, Value};
+use super::value::{Array, FnPointer, Map, SCALAR_SIZE_BYTES, Value};
 use super::{format, rhai_builtins};
 use rhai::{EvalAltResult, Position};
 use sim::ordered::SortedSet;
@@ -28,7 +28,7 @@ pub trait Host {
 
 /// How arguments are passed to a function that the program defines.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum ArgumentPassing {
+pub(super) enum PassingMode {
     /// By value. The copies have already been charged for.
     ByCopy,
     /// By value, but a copy is charged for only if the function changes it. Reading a long log through a helper is then cheap.
@@ -43,7 +43,7 @@ pub(super) struct Variable {
     pub value: Value,
     pub is_constant: bool,
     /// A parameter whose copy has not been charged for. That happens if it is changed or captured.
-    pub is_copy_charge_deferred: bool,
+    pub copy_uncharged: bool,
 }
 
 /// The constants that a program's top-level statements have defined.
@@ -142,7 +142,7 @@ impl<'a> Evaluator<'a> {
         self.meter.charge_allocation(cells.iter().flatten().map(|value| value.size().bytes).sum())?;
         self.captured_cells = cells.clone();
         let arguments = std::iter::once(argument).take(handler.parameters.len()).collect();
-        match self.call_script_function(handler, Some(state), arguments, ArgumentPassing::ByCopy) {
+        match self.call_script_fn(handler, Some(state), arguments, PassingMode::ByCopy) {
             Err(interrupt) if !matches!(*interrupt, EvalInterrupt::Exit) => Err(interrupt),
             _ => self.meter.check_size_and_depth(state),
         }
@@ -151,17 +151,15 @@ impl<'a> Evaluator<'a> {
     /// Evaluates an expression to a value that the caller may keep.
     #[inline]
     pub(super) fn evaluate(&mut self, expression: &'a Expr) -> EvalResult {
-        let value = self.evaluate_without_copy_charge(expression)?;
+        let value = self.evaluate_borrowed(expression)?;
         if matches!(expression.kind, ExprKind::Variable(_) | ExprKind::This | ExprKind::AccessChain(..)) {
-            self.meter
-                .charge_copy(&value)
-                .map_err(|interrupt| interrupt.with_default_position(expression.position))?;
+            self.meter.charge_copy(&value).map_err(|interrupt| interrupt.or_position(expression.position))?;
         }
         Ok(value)
     }
 
     /// Evaluates an expression without charging for a copy. The caller must drop the value before any variable changes.
-    pub(super) fn evaluate_without_copy_charge(&mut self, expression: &'a Expr) -> EvalResult {
+    pub(super) fn evaluate_borrowed(&mut self, expression: &'a Expr) -> EvalResult {
         // Most expressions are leaves, which can skip the general dispatch.
         let leaf = match &expression.kind {
             _ if self.nesting_depth + 1 >= MAX_EXPRESSION_NESTING => None,
@@ -174,7 +172,7 @@ impl<'a> Evaluator<'a> {
             Some((value, steps)) => self.meter.charge_steps(1 + steps).map(|()| value),
             None => self.with_deeper_nesting(|evaluator| evaluator.evaluate_by_expression_kind(expression)),
         }
-        .map_err(|interrupt| interrupt.with_default_position(expression.position))
+        .map_err(|interrupt| interrupt.or_position(expression.position))
     }
 
     /// Counts one step and one level of recursion.
@@ -203,7 +201,7 @@ impl<'a> Evaluator<'a> {
             ExprKind::Unary(operator, operand) => self.evaluate_unary(operator, operand),
             ExprKind::Binary(parts) => self.evaluate_binary(&parts.0, &parts.1, &parts.2),
             ExprKind::Assign(parts) => self.assign(&parts.0, parts.1.as_ref(), &parts.2),
-            ExprKind::InterpolatedString(parts) => self.evaluate_interpolated_string(parts),
+            ExprKind::InterpolatedString(parts) => self.interpolate(parts),
             ExprKind::Array(items) => self.evaluate_array_literal(items),
             ExprKind::Map(keys, entries) => self.evaluate_map_literal(keys, entries),
             ExprKind::And(parts) => self.evaluate_short_circuit(parts, false),
@@ -218,7 +216,7 @@ impl<'a> Evaluator<'a> {
             ExprKind::Loop(repeat) => self.run_loop(repeat),
             ExprKind::For(each) => self.run_for_loop(each),
             ExprKind::Let { name, is_constant, value } => self.define_variable(*name, *is_constant, value),
-            ExprKind::Try(body, variable, handler) => self.run_try_catch(body, *variable, handler),
+            ExprKind::Try(body, variable, handler) => self.run_try(body, *variable, handler),
             ExprKind::Break(value) => self.interrupt_with_value(value, EvalInterrupt::Break),
             ExprKind::Continue => Err(Box::new(EvalInterrupt::Continue)),
             ExprKind::Return(value) => self.interrupt_with_value(value, EvalInterrupt::Return),
@@ -257,7 +255,7 @@ impl<'a> Evaluator<'a> {
             None if info.function_indices.is_empty() => {
                 script_error(EvalAltResult::ErrorVariableNotFound(truncate_name(&info.text), Position::NONE))
             }
-            None => Ok(Value::Function(Arc::new(FunctionPointer {
+            None => Ok(Value::Function(Arc::new(FnPointer {
                 name: info.text.clone(),
                 bound_arguments: Array::default(),
             }))),
@@ -272,14 +270,14 @@ impl<'a> Evaluator<'a> {
         if self.variables.len() - self.frame_first_variable_index >= MAX_VARIABLES_PER_FUNCTION {
             return limit_exceeded(format!("a function has at most {MAX_VARIABLES_PER_FUNCTION} variables"));
         }
-        self.variables.push(Variable { name, value, is_constant, is_copy_charge_deferred: false });
+        self.variables.push(Variable { name, value, is_constant, copy_uncharged: false });
         Ok(())
     }
 
     /// Charges for a borrowed parameter's copy, because it is about to change.
     pub(super) fn charge_deferred_copy(&mut self, index: usize) -> EvalResult<()> {
         let variable = &mut self.variables[index];
-        if std::mem::take(&mut variable.is_copy_charge_deferred) {
+        if std::mem::take(&mut variable.copy_uncharged) {
             self.meter.charge_copy(&variable.value)
         } else {
             Ok(())
@@ -321,10 +319,10 @@ impl<'a> Evaluator<'a> {
 
     // --- expressions ---
 
-    fn evaluate_interpolated_string(&mut self, parts: &'a [Expr]) -> EvalResult {
+    fn interpolate(&mut self, parts: &'a [Expr]) -> EvalResult {
         let mut text = String::new();
         for part in parts {
-            let value = self.evaluate_without_copy_charge(part)?;
+            let value = self.evaluate_borrowed(part)?;
             format::write_display(&value, &mut text, self.meter)?;
         }
         self.meter.charge_new_value(text.as_str().into())
@@ -367,10 +365,11 @@ impl<'a> Evaluator<'a> {
 
     fn evaluate_condition(&mut self, expression: &'a Expr) -> EvalResult<bool> {
         self.record_line(expression);
-        match self.evaluate_without_copy_charge(expression)? {
+        match self.evaluate_borrowed(expression)? {
             Value::Bool(flag) => Ok(flag),
-            other => type_mismatch("bool", &other)
-                .map_err(|interrupt| interrupt.with_default_position(expression.position)),
+            other => {
+                type_mismatch("bool", &other).map_err(|interrupt| interrupt.or_position(expression.position))
+            }
         }
     }
 
@@ -400,7 +399,7 @@ impl<'a> Evaluator<'a> {
         let Some((last, others)) = statements.split_last() else { return Ok(Value::Unit) };
         for statement in others {
             self.record_line(statement);
-            self.evaluate_without_copy_charge(statement)?;
+            self.evaluate_borrowed(statement)?;
         }
         self.record_line(last);
         self.evaluate(last)
@@ -474,7 +473,7 @@ impl<'a> Evaluator<'a> {
     fn run_for_loop(&mut self, for_loop: &'a ForLoop) -> EvalResult {
         let source = self.evaluate(&for_loop.iterable)?;
         let mut items = rhai_builtins::ForLoopItems::from_value(source)
-            .map_err(|interrupt| interrupt.with_default_position(for_loop.iterable.position))?;
+            .map_err(|interrupt| interrupt.or_position(for_loop.iterable.position))?;
         self.with_new_scope(|evaluator| {
             let first = evaluator.variables.len();
             for name in std::iter::once(for_loop.item_variable).chain(for_loop.counter_variable) {
@@ -499,12 +498,7 @@ impl<'a> Evaluator<'a> {
         })
     }
 
-    fn run_try_catch(
-        &mut self,
-        body: &'a [Expr],
-        variable: Option<NameId>,
-        handler: &'a [Expr],
-    ) -> EvalResult {
+    fn run_try(&mut self, body: &'a [Expr], variable: Option<NameId>, handler: &'a [Expr]) -> EvalResult {
         let error = match self.run_block(body) {
             Err(error) if error.is_catchable() => error,
             outcome => return outcome,

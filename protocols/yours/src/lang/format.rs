@@ -1,7 +1,7 @@
 //! Converts values to and from text, in Rhai's notation.
 
 use super::error::{EvalInterrupt, EvalResult, message_without_position, throw_text};
-use super::meter::{PerEventResourceLimits, ResourceMeter, check_string_length};
+use super::meter::{EventLimits, ResourceMeter, check_string_length};
 use super::rhai_builtins;
 use super::value::{Map, Value};
 use serde_json::Value as Json;
@@ -18,7 +18,7 @@ pub(super) fn write_display(value: &Value, text: &mut String, meter: &mut Resour
             text.push_str(string);
             check_string_length(text.len())
         }
-        Value::Opaque(_) => write_via_rhai_formatter("to_string", value, text, meter),
+        Value::Opaque(_) => write_via_rhai("to_string", value, text, meter),
         _ => write_debug(value, text, meter),
     }
 }
@@ -34,7 +34,7 @@ pub(super) fn write_debug(value: &Value, text: &mut String, meter: &mut Resource
         Value::Char(letter) => write!(text, "{letter}"),
         Value::Function(function) => write!(text, "Fn({})", function.name),
         Value::Str(string) => return write_quoted(string, text, meter),
-        Value::Opaque(_) => return write_via_rhai_formatter("to_debug", value, text, meter),
+        Value::Opaque(_) => return write_via_rhai("to_debug", value, text, meter),
         Value::Array(array) => {
             text.push('[');
             for (index, item) in array.iter().enumerate() {
@@ -63,7 +63,7 @@ fn write_quoted(string: &str, text: &mut String, meter: &mut ResourceMeter) -> E
     check_string_length(text.len())
 }
 
-fn write_via_rhai_formatter(
+fn write_via_rhai(
     function: &str,
     value: &Value,
     text: &mut String,
@@ -78,7 +78,7 @@ fn write_via_rhai_formatter(
 /// Formats a value like Rhai's `to_string`, truncated to a length that an error message can quote.
 pub fn abbreviated_text(value: &Value) -> String {
     let mut text = String::new();
-    let mut meter = ResourceMeter::new(PerEventResourceLimits {
+    let mut meter = ResourceMeter::new(EventLimits {
         max_steps: 2_000,
         max_allocated_bytes: 1 << 20,
         max_value_bytes: 1 << 20,

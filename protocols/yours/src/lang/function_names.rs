@@ -44,7 +44,7 @@ pub(super) fn is_mutating_builtin(name: &str) -> bool {
 }
 
 /// Whether this is a name that the parser generated for a closure.
-pub(super) fn is_anonymous_function_name(name: &str) -> bool {
+pub(super) fn is_closure_name(name: &str) -> bool {
     name.starts_with("anon$")
 }
 

@@ -1,11 +1,11 @@
 //! The map built-ins.
 
-use super::callbacks::is_true;
+use super::callbacks::is_bool_true;
 use super::error::EvalResult;
 use super::evaluator::Evaluator;
 use super::meter::check_string_length;
 use super::rhai_builtins;
-use super::value::{FunctionPointer, Map, SCALAR_SIZE_BYTES, Value};
+use super::value::{FnPointer, Map, SCALAR_SIZE_BYTES, Value};
 use rhai::ImmutableString;
 use std::sync::Arc;
 
@@ -60,7 +60,7 @@ impl Evaluator<'_> {
             }
             ("map" | "filter" | "drain" | "retain", [Value::Function(callback)]) => {
                 self.meter.charge_allocation(bytes)?;
-                self.call_map_callback_builtin(name, map, callback)?
+                self.call_map_callback(name, map, callback)?
             }
             ("to_json", []) => {
                 self.meter.charge_steps(bytes / 4)?;
@@ -95,12 +95,7 @@ impl Evaluator<'_> {
         Ok(())
     }
 
-    fn call_map_callback_builtin(
-        &mut self,
-        name: &str,
-        map: &mut Arc<Map>,
-        callback: &FunctionPointer,
-    ) -> EvalResult {
+    fn call_map_callback(&mut self, name: &str, map: &mut Arc<Map>, callback: &FnPointer) -> EvalResult {
         let (mut accepted, mut rejected, mut bytes) = (Vec::new(), Vec::new(), 0);
         for index in 0..map.keys().len() {
             let key = map.keys()[index].clone();
@@ -113,7 +108,7 @@ impl Evaluator<'_> {
                 self.meter.check_value_bytes(bytes)?;
                 accepted.push((key, result));
             } else {
-                if is_true(&result) { &mut accepted } else { &mut rejected }
+                if is_bool_true(&result) { &mut accepted } else { &mut rejected }
                     .push((key, map.values()[index].clone()));
             }
         }

@@ -10,15 +10,15 @@ use super::value::Value;
 use rhai::Position;
 
 /// Allocating or copying this many bytes counts as one step.
-const COPIED_BYTES_PER_METERED_STEP: u64 = 256;
+const COPIED_BYTES_PER_STEP: u64 = 256;
 /// Moving this many items within an array or a map counts as one step.
-const ITEM_MOVES_PER_METERED_STEP: usize = 16;
+const ITEM_MOVES_PER_STEP: usize = 16;
 /// The deepest nesting of arrays and maps. Dropping, sending and comparing a value recurse this deep.
 const MAX_VALUE_DEPTH: u32 = 100;
 
 /// The limits for one event.
 #[derive(Clone, Copy, Debug)]
-pub struct PerEventResourceLimits {
+pub struct EventLimits {
     pub max_steps: u64,
     /// Bytes allocated or copied in total.
     pub max_allocated_bytes: u64,
@@ -28,7 +28,7 @@ pub struct PerEventResourceLimits {
 
 #[derive(Clone, Debug)]
 pub struct ResourceMeter {
-    limits: PerEventResourceLimits,
+    limits: EventLimits,
     steps_used: u64,
     bytes_allocated: u64,
 }
@@ -56,11 +56,11 @@ pub fn check_string_length(bytes: usize) -> EvalResult<()> {
 }
 
 impl ResourceMeter {
-    pub fn new(limits: PerEventResourceLimits) -> Self {
+    pub fn new(limits: EventLimits) -> Self {
         Self { limits, steps_used: 0, bytes_allocated: 0 }
     }
 
-    pub fn limits(&self) -> &PerEventResourceLimits {
+    pub fn limits(&self) -> &EventLimits {
         &self.limits
     }
 
@@ -77,7 +77,7 @@ impl ResourceMeter {
 
     #[cold]
     fn out_of_steps_error(&self) -> EvalResult<()> {
-        let mostly_copies = self.bytes_allocated / COPIED_BYTES_PER_METERED_STEP > self.steps_used / 2;
+        let mostly_copies = self.bytes_allocated / COPIED_BYTES_PER_STEP > self.steps_used / 2;
         let hint = if mostly_copies {
             "does a loop copy a large array or map?"
         } else {
@@ -88,7 +88,7 @@ impl ResourceMeter {
 
     /// Charges for shifting items.
     pub fn charge_item_shifts(&mut self, item_count: usize) -> EvalResult<()> {
-        self.charge_steps((item_count / ITEM_MOVES_PER_METERED_STEP) as u64)
+        self.charge_steps((item_count / ITEM_MOVES_PER_STEP) as u64)
     }
 
     /// Charges for searching or comparing a string.
@@ -104,7 +104,7 @@ impl ResourceMeter {
                 "too much memory: one event may allocate or copy at most {limit}"
             ));
         }
-        self.charge_steps(bytes / COPIED_BYTES_PER_METERED_STEP)
+        self.charge_steps(bytes / COPIED_BYTES_PER_STEP)
     }
 
     /// Charges for a copy of a value. Strings are immutable, so copying one is free.

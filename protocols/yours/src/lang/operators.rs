@@ -1,6 +1,6 @@
 //! Evaluates operators. Common cases and everything that involves an array or a map are handled here; Rhai handles the rest.
 
-use super::binary_operator::{BinaryOperator, OperatorKind};
+use super::binary_operator::{BinaryOp, OperatorKind};
 use super::error::{EvalResult, function_not_found};
 use super::evaluator::Evaluator;
 use super::syntax::Expr;
@@ -9,7 +9,7 @@ use super::{format, rhai_builtins};
 
 impl<'a> Evaluator<'a> {
     pub(super) fn evaluate_unary(&mut self, symbol: &str, operand: &'a Expr) -> EvalResult {
-        match (symbol, self.evaluate_without_copy_charge(operand)?) {
+        match (symbol, self.evaluate_borrowed(operand)?) {
             ("!", Value::Bool(flag)) => Ok(Value::Bool(!flag)),
             ("-", Value::Int(number)) if number != i64::MIN => Ok(Value::Int(-number)),
             (_, mut value) => rhai_builtins::call_rhai_builtin(symbol, Some(&mut value), &[], self.meter),
@@ -18,24 +18,19 @@ impl<'a> Evaluator<'a> {
 
     pub(super) fn evaluate_binary(
         &mut self,
-        operator: &BinaryOperator,
+        operator: &BinaryOp,
         left: &'a Expr,
         right: &'a Expr,
     ) -> EvalResult {
-        let left = self.evaluate_without_copy_charge(left)?;
+        let left = self.evaluate_borrowed(left)?;
         if left.is_container() && !right.is_pure() {
             self.meter.charge_copy(&left)?;
         }
-        let right = self.evaluate_without_copy_charge(right)?;
+        let right = self.evaluate_borrowed(right)?;
         self.apply_binary(operator, left, right)
     }
 
-    pub(super) fn apply_binary(
-        &mut self,
-        operator: &BinaryOperator,
-        mut left: Value,
-        right: Value,
-    ) -> EvalResult {
+    pub(super) fn apply_binary(&mut self, operator: &BinaryOp, mut left: Value, right: Value) -> EvalResult {
         let quick = match (&left, &right) {
             (Value::Int(a), Value::Int(b)) => operator.apply_to_integers(*a, *b),
             (Value::Str(a), Value::Str(b)) => {
@@ -76,7 +71,7 @@ impl<'a> Evaluator<'a> {
     /// Applies a compound assignment operator such as `+=` to a value in place.
     pub(super) fn compound_assign(
         &mut self,
-        operator: &BinaryOperator,
+        operator: &BinaryOp,
         target: &mut Value,
         value: Value,
     ) -> EvalResult<()> {
@@ -105,7 +100,7 @@ impl<'a> Evaluator<'a> {
                 return Ok(text.chars().eq([*letter]));
             }
             (Value::Array(a), Value::Array(b)) if a.len() == b.len() => {
-                return self.are_all_pairs_equal(a.iter().zip(b.iter()));
+                return self.all_pairs_equal(a.iter().zip(b.iter()));
             }
             (Value::Map(a), Value::Map(b)) if a.keys().len() == b.keys().len() => {
                 for (a, b) in a.keys().iter().zip(b.keys()) {
@@ -129,10 +124,10 @@ impl<'a> Evaluator<'a> {
             }
             _ => return Ok(false),
         };
-        self.are_all_pairs_equal(a.iter().zip(b))
+        self.all_pairs_equal(a.iter().zip(b))
     }
 
-    fn are_all_pairs_equal<'v>(
+    fn all_pairs_equal<'v>(
         &mut self,
         pairs: impl Iterator<Item = (&'v Value, &'v Value)>,
     ) -> EvalResult<bool> {

@@ -7,16 +7,16 @@ use super::engine::{RHAI_ENGINES, RhaiEngines, rhai_engine};
 use super::error::{EvalInterrupt, EvalResult, function_not_found, script_error, type_mismatch};
 use super::function_names::is_mutating_builtin;
 use super::meter::{ResourceMeter, check_string_length};
-use super::value::{Array, FunctionPointer, Map, OpaqueRhaiValue, Value};
+use super::value::{Array, FnPointer, Map, OpaqueRhaiValue, Value};
 use rhai::{CallFnOptions, Dynamic, EvalAltResult, FnPtr, NativeCallContext, Position, Scope};
 use std::hash::{BuildHasher, Hash, Hasher};
 use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
 /// The fixed cost of a call into Rhai.
-const METERED_STEPS_PER_RHAI_CALL: u64 = 20;
+const STEPS_PER_RHAI_CALL: u64 = 20;
 /// Rhai handles this many bytes of a string or a blob in about the time of one step.
-const RHAI_BYTES_PER_METERED_STEP: u64 = 8;
+const RHAI_BYTES_PER_STEP: u64 = 8;
 /// No built-in takes more arguments after its first.
 const MAX_BUILTIN_ARGUMENTS: usize = 4;
 
@@ -55,7 +55,7 @@ pub fn from_dynamic(value: &Dynamic) -> Value {
         map.iter().map(|(key, item)| (key.as_str().into(), from_dynamic(item))).collect::<Map>().into()
     } else if let Some(pointer) = value.read_lock::<FnPtr>() {
         let bound: Vec<Value> = pointer.iter_curry().map(from_dynamic).collect();
-        Value::Function(Arc::new(FunctionPointer {
+        Value::Function(Arc::new(FnPointer {
             name: pointer.fn_name().into(),
             bound_arguments: Array::from(bound),
         }))
@@ -78,12 +78,9 @@ pub(super) fn switch_case_hash(value: &Value) -> Option<u64> {
 }
 
 /// Charges for handing these values to Rhai.
-fn charge_arguments<'a>(
-    values: impl IntoIterator<Item = &'a Value>,
-    meter: &mut ResourceMeter,
-) -> EvalResult<()> {
+fn charge_args<'a>(values: impl IntoIterator<Item = &'a Value>, meter: &mut ResourceMeter) -> EvalResult<()> {
     let bytes: u64 = values.into_iter().map(|value| value.size().bytes).sum();
-    meter.charge_steps(METERED_STEPS_PER_RHAI_CALL + bytes / RHAI_BYTES_PER_METERED_STEP)
+    meter.charge_steps(STEPS_PER_RHAI_CALL + bytes / RHAI_BYTES_PER_STEP)
 }
 
 /// Converts and charges for what Rhai returned.
@@ -92,7 +89,7 @@ fn convert_rhai_result(result: Result<Dynamic, Box<EvalAltResult>>, meter: &mut 
         Ok(value) => {
             let value = from_dynamic(&value);
             check_string_length(value.as_str().map_or(0, str::len))?;
-            meter.charge_steps(value.size().bytes / RHAI_BYTES_PER_METERED_STEP)?;
+            meter.charge_steps(value.size().bytes / RHAI_BYTES_PER_STEP)?;
             return meter.charge_new_value(value);
         }
         Err(error) => error,
@@ -146,7 +143,7 @@ pub(super) fn call_rhai_builtin(
     if arguments.len() > MAX_BUILTIN_ARGUMENTS || all().any(Value::is_container) {
         return function_not_found(name, all());
     }
-    charge_arguments(all(), meter)?;
+    charge_args(all(), meter)?;
     meter.charge_steps(name.len() as u64)?;
     reject_runaway_rhai_call(name, receiver.as_deref(), arguments)?;
     let mut values: Vec<Dynamic> = all().map(to_dynamic).collect();
@@ -169,8 +166,8 @@ pub(super) fn call_rhai_builtin(
 }
 
 fn call_helper_script(name: &str, arguments: &[&Value], meter: &mut ResourceMeter) -> EvalResult {
-    meter.charge_steps(3 * METERED_STEPS_PER_RHAI_CALL)?;
-    charge_arguments(arguments.iter().copied(), meter)?;
+    meter.charge_steps(3 * STEPS_PER_RHAI_CALL)?;
+    charge_args(arguments.iter().copied(), meter)?;
     let values: Vec<Dynamic> = arguments.iter().map(|value| to_dynamic(value)).collect();
     let RhaiEngines { unlimited_engine, helper_ast, .. } = &*RHAI_ENGINES;
     let options = CallFnOptions::new().eval_ast(false);
@@ -196,7 +193,7 @@ pub(super) fn read_index(value: &Value, index: &Value, meter: &mut ResourceMeter
 }
 
 /// Returns a copy of a string, a number or a blob with `value[index] = part` applied.
-pub(super) fn with_element_replaced(
+pub(super) fn with_element(
     value: &Value,
     index: &Value,
     part: &Value,

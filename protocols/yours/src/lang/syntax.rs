@@ -1,8 +1,8 @@
 //! Converts Rhai's syntax tree into the tree that the machine evaluates.
 
-use super::binary_operator::BinaryOperator;
+use super::binary_operator::BinaryOp;
 use super::engine::rhai_engine;
-use super::function_names::{self, is_anonymous_function_name};
+use super::function_names::{self, is_closure_name};
 use super::rhai_builtins;
 use super::value::Value;
 use rhai::{
@@ -61,7 +61,7 @@ pub(super) enum ExprKind {
     AccessChain(Box<Expr>, Vec<ChainLink>),
     Call(Box<FunctionCall>),
     Unary(ImmutableString, Box<Expr>),
-    Binary(Box<(BinaryOperator, Expr, Expr)>),
+    Binary(Box<(BinaryOp, Expr, Expr)>),
     And(Vec<Expr>),
     Or(Vec<Expr>),
     Coalesce(Vec<Expr>),
@@ -76,7 +76,7 @@ pub(super) enum ExprKind {
         value: Box<Expr>,
     },
     /// An assignment: the target, the operator if it is compound (`+=`), and the value.
-    Assign(Box<(Expr, Option<BinaryOperator>, Expr)>),
+    Assign(Box<(Expr, Option<BinaryOp>, Expr)>),
     Try(Vec<Expr>, Option<NameId>, Vec<Expr>),
     Break(Box<Expr>),
     Continue,
@@ -107,9 +107,9 @@ pub(super) struct FunctionCall {
     /// Whether the call is written `f!()`, which lets the function access the caller's variables.
     pub shares_caller_scope: bool,
     /// Whether evaluating the first argument cannot change a variable.
-    pub is_first_argument_pure: bool,
+    pub first_arg_pure: bool,
     /// Whether evaluating the remaining arguments cannot change a variable.
-    pub are_other_arguments_pure: bool,
+    pub other_args_pure: bool,
 }
 
 pub(super) struct SwitchExpr {
@@ -174,7 +174,7 @@ impl Script {
         // Rhai keeps functions in a hash map, whose order must not reach a run.
         let mut definitions: Vec<_> = ast.iter_fn_def().collect();
         definitions.sort_by_key(|it| (it.body.start_position(), it.name.clone(), it.params.len()));
-        let closures = definitions.iter().filter(|it| is_anonymous_function_name(&it.name)).enumerate();
+        let closures = definitions.iter().filter(|it| is_closure_name(&it.name)).enumerate();
         lowering.stable_closure_names =
             closures.map(|(index, it)| (it.name.clone(), format!("anon${index}").into())).collect();
         for definition in definitions {
@@ -274,36 +274,34 @@ impl AstLowering {
         statements.iter().map(|statement| self.lower_statement(statement)).collect()
     }
 
-    fn lower_expressions(&mut self, expressions: &[rhai::Expr]) -> Vec<Expr> {
-        expressions.iter().map(|expression| self.lower_expression(expression)).collect()
+    fn lower_exprs(&mut self, expressions: &[rhai::Expr]) -> Vec<Expr> {
+        expressions.iter().map(|expression| self.lower_expr(expression)).collect()
     }
 
-    fn lower_expression_or_unit(&mut self, expression: Option<&rhai::Expr>) -> Box<Expr> {
-        Box::new(self.lower_expression(expression.unwrap_or(&rhai::Expr::Unit(Position::NONE))))
+    fn lower_expr_or_unit(&mut self, expression: Option<&rhai::Expr>) -> Box<Expr> {
+        Box::new(self.lower_expr(expression.unwrap_or(&rhai::Expr::Unit(Position::NONE))))
     }
 
     fn lower_statement(&mut self, statement: &Stmt) -> Expr {
         let kind = match statement {
             Stmt::Noop(_) => ExprKind::Constant(Value::Unit),
-            Stmt::Expr(expression) => return self.lower_expression(expression),
+            Stmt::Expr(expression) => return self.lower_expr(expression),
             Stmt::FnCall(call, _) => self.lower_call(call),
             Stmt::Block(block) => ExprKind::Block(self.lower_block(block.statements())),
             Stmt::If(flow, _) => ExprKind::If(
-                self.lower_expression_or_unit(Some(&flow.expr)),
+                self.lower_expr_or_unit(Some(&flow.expr)),
                 self.lower_block(flow.body.statements()),
                 self.lower_block(flow.branch.statements()),
             ),
             Stmt::Switch(switch, _) => {
                 let (subject, table) = &**switch;
                 let arms = table.expressions.iter();
-                let arms = arms
-                    .map(|arm| (self.lower_expression(&arm.lhs), self.lower_expression(&arm.rhs)))
-                    .collect();
+                let arms = arms.map(|arm| (self.lower_expr(&arm.lhs), self.lower_expr(&arm.rhs))).collect();
                 let arms_by_literal_hash =
                     table.cases.iter().map(|(hash, case)| (*hash, case.blocks.to_vec())).collect();
                 let (range_cases, default_arm) = (table.ranges.to_vec(), table.def_case);
                 ExprKind::Switch(Box::new(SwitchExpr {
-                    subject: self.lower_expression(subject),
+                    subject: self.lower_expr(subject),
                     arms,
                     arms_by_literal_hash,
                     range_cases,
@@ -315,7 +313,7 @@ impl AstLowering {
                     rhai::Expr::Unit(position) => {
                         Expr { kind: ExprKind::Constant(Value::Bool(true)), position }
                     }
-                    _ => self.lower_expression(&flow.expr),
+                    _ => self.lower_expr(&flow.expr),
                 };
                 ExprKind::Loop(Box::new(LoopExpr {
                     condition,
@@ -327,20 +325,20 @@ impl AstLowering {
             Stmt::For(parts, _) => ExprKind::For(Box::new(ForLoop {
                 item_variable: self.intern_name(&parts.0.name),
                 counter_variable: parts.1.as_ref().map(|counter| self.intern_name(&counter.name)),
-                iterable: self.lower_expression(&parts.2.expr),
+                iterable: self.lower_expr(&parts.2.expr),
                 body: self.lower_block(parts.2.body.statements()),
             })),
             Stmt::Var(parts, flags, _) => ExprKind::Let {
                 name: self.intern_name(&parts.0.name),
                 is_constant: flags.contains(ASTFlags::CONSTANT),
-                value: self.lower_expression_or_unit(Some(&parts.1)),
+                value: self.lower_expr_or_unit(Some(&parts.1)),
             },
             Stmt::Assignment(parts) => {
-                let operator = parts.0.get_op_assignment_info().map(|info| BinaryOperator::new(info.5));
+                let operator = parts.0.get_op_assignment_info().map(|info| BinaryOp::new(info.5));
                 ExprKind::Assign(Box::new((
-                    self.lower_expression(&parts.1.lhs),
+                    self.lower_expr(&parts.1.lhs),
                     operator,
-                    self.lower_expression(&parts.1.rhs),
+                    self.lower_expr(&parts.1.rhs),
                 )))
             }
             Stmt::TryCatch(flow, _) => {
@@ -355,13 +353,13 @@ impl AstLowering {
                 )
             }
             Stmt::BreakLoop(value, flags, _) if flags.contains(ASTFlags::BREAK) => {
-                ExprKind::Break(self.lower_expression_or_unit(value.as_deref()))
+                ExprKind::Break(self.lower_expr_or_unit(value.as_deref()))
             }
             Stmt::BreakLoop(..) => ExprKind::Continue,
             Stmt::Return(value, flags, _) if flags.contains(ASTFlags::BREAK) => {
-                ExprKind::Throw(self.lower_expression_or_unit(value.as_deref()))
+                ExprKind::Throw(self.lower_expr_or_unit(value.as_deref()))
             }
-            Stmt::Return(value, ..) => ExprKind::Return(self.lower_expression_or_unit(value.as_deref())),
+            Stmt::Return(value, ..) => ExprKind::Return(self.lower_expr_or_unit(value.as_deref())),
             Stmt::Share(variables) => {
                 ExprKind::CaptureVariables(variables.iter().map(|it| self.intern_name(&it.0.name)).collect())
             }
@@ -370,7 +368,7 @@ impl AstLowering {
         Expr { kind, position: statement.position() }
     }
 
-    fn lower_expression(&mut self, expression: &rhai::Expr) -> Expr {
+    fn lower_expr(&mut self, expression: &rhai::Expr) -> Expr {
         use rhai::Expr as E;
         let kind = match expression {
             E::DynamicConstant(value, _) => {
@@ -385,12 +383,12 @@ impl AstLowering {
             E::CharConstant(letter, _) => ExprKind::Constant(Value::Char(*letter)),
             E::StringConstant(text, _) => ExprKind::Constant(Value::Str(text.clone())),
             E::Unit(_) => ExprKind::Constant(Value::Unit),
-            E::InterpolatedString(parts, _) => ExprKind::InterpolatedString(self.lower_expressions(parts)),
-            E::Array(items, _) => ExprKind::Array(self.lower_expressions(items)),
+            E::InterpolatedString(parts, _) => ExprKind::InterpolatedString(self.lower_exprs(parts)),
+            E::Array(items, _) => ExprKind::Array(self.lower_exprs(items)),
             E::Map(map, _) => {
                 let keys: Vec<ImmutableString> = map.1.keys().map(|key| key.as_str().into()).collect();
                 let entry = |(key, value): &(rhai::Ident, E)| {
-                    (keys.binary_search(&key.name).unwrap_or_default(), self.lower_expression(value))
+                    (keys.binary_search(&key.name).unwrap_or_default(), self.lower_expr(value))
                 };
                 let values = map.0.iter().map(entry).collect();
                 ExprKind::Map(Arc::new(keys), values)
@@ -403,13 +401,13 @@ impl AstLowering {
             E::Stmt(block) => ExprKind::Block(self.lower_block(block.statements())),
             E::FnCall(call, _) => self.lower_call(call),
             E::Dot(parts, ..) | E::Index(parts, ..) => {
-                let root = self.lower_expression_or_unit(Some(&parts.lhs));
+                let root = self.lower_expr_or_unit(Some(&parts.lhs));
                 self.lower_chain_links(expression)
                     .map_or(ExprKind::Unsupported, |links| ExprKind::AccessChain(root, links))
             }
-            E::And(parts, _) => ExprKind::And(self.lower_expressions(parts)),
-            E::Or(parts, _) => ExprKind::Or(self.lower_expressions(parts)),
-            E::Coalesce(parts, _) => ExprKind::Coalesce(self.lower_expressions(parts)),
+            E::And(parts, _) => ExprKind::And(self.lower_exprs(parts)),
+            E::Or(parts, _) => ExprKind::Or(self.lower_exprs(parts)),
+            E::Coalesce(parts, _) => ExprKind::Coalesce(self.lower_exprs(parts)),
             _ => ExprKind::Unsupported,
         };
         Expr { kind, position: expression.position() }
@@ -418,27 +416,23 @@ impl AstLowering {
     fn lower_call(&mut self, call: &FnCallExpr) -> ExprKind {
         match &call.args[..] {
             [operand] if call.is_operator_call() => {
-                ExprKind::Unary(call.name.clone(), self.lower_expression_or_unit(Some(operand)))
+                ExprKind::Unary(call.name.clone(), self.lower_expr_or_unit(Some(operand)))
             }
             // `a in b` is parsed as `contains(b, a)`.
-            [left, right] if call.is_operator_call() && call.name != "contains" => {
-                ExprKind::Binary(Box::new((
-                    BinaryOperator::new(&call.name),
-                    self.lower_expression(left),
-                    self.lower_expression(right),
-                )))
-            }
+            [left, right] if call.is_operator_call() && call.name != "contains" => ExprKind::Binary(
+                Box::new((BinaryOp::new(&call.name), self.lower_expr(left), self.lower_expr(right))),
+            ),
             arguments => {
-                let arguments = self.lower_expressions(arguments);
-                let is_first_argument_pure = arguments.first().is_none_or(Expr::is_pure);
-                let are_other_arguments_pure = arguments.iter().skip(1).all(Expr::is_pure);
+                let arguments = self.lower_exprs(arguments);
+                let first_arg_pure = arguments.first().is_none_or(Expr::is_pure);
+                let other_args_pure = arguments.iter().skip(1).all(Expr::is_pure);
                 let (name, shares_caller_scope) = (self.intern_name(&call.name), call.capture_parent_scope);
                 ExprKind::Call(Box::new(FunctionCall {
                     name,
                     arguments,
                     shares_caller_scope,
-                    is_first_argument_pure,
-                    are_other_arguments_pure,
+                    first_arg_pure,
+                    other_args_pure,
                 }))
             }
         }
@@ -459,10 +453,10 @@ impl AstLowering {
                 last => (last, None),
             };
             let access = match operand {
-                _ if is_index => ChainAccess::Index(self.lower_expression(operand)),
+                _ if is_index => ChainAccess::Index(self.lower_expr(operand)),
                 E::Property(property, _) => ChainAccess::Property(property.2.clone()),
                 E::MethodCall(call, _) => {
-                    ChainAccess::Method(self.intern_name(&call.name), self.lower_expressions(&call.args))
+                    ChainAccess::Method(self.intern_name(&call.name), self.lower_exprs(&call.args))
                 }
                 _ => return None,
             };

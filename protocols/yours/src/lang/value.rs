@@ -10,7 +10,7 @@ pub const SCALAR_SIZE_BYTES: u64 = 32;
 const ARRAY_OVERHEAD_BYTES: u64 = 64;
 const MAP_OVERHEAD_BYTES: u64 = 128;
 /// A changed value of up to this size is not searched for parts that it could share with its earlier version.
-const STRUCTURE_SHARING_THRESHOLD_BYTES: u64 = 2_048;
+const MIN_SHARING_BYTES: u64 = 2_048;
 
 /// A value of a program.
 #[derive(Clone, Debug, Default)]
@@ -23,7 +23,7 @@ pub enum Value {
     Str(ImmutableString),
     Array(Arc<Array>),
     Map(Arc<Map>),
-    Function(Arc<FunctionPointer>),
+    Function(Arc<FnPointer>),
     /// A variable that a closure has captured, as an index into the machine's cells. It appears only as a bound argument.
     CapturedVariable(usize),
     /// A range, a blob or an iterator, which only Rhai's built-ins look into.
@@ -50,11 +50,7 @@ impl ValueSize {
     }
 
     /// Applies `change` to one of the items counted in this total, and updates the total.
-    pub(super) fn change_item_and_update_size<T>(
-        &mut self,
-        item: &mut Value,
-        change: impl FnOnce(&mut Value) -> T,
-    ) -> T {
+    pub(super) fn update_item<T>(&mut self, item: &mut Value, change: impl FnOnce(&mut Value) -> T) -> T {
         self.remove(item.size());
         let result = change(item);
         self.add(item.size());
@@ -75,7 +71,7 @@ impl ValueSize {
     }
 
     /// The size of a container with these contents.
-    fn with_container_overhead(self, overhead: u64) -> ValueSize {
+    fn with_overhead(self, overhead: u64) -> ValueSize {
         ValueSize { bytes: self.bytes + overhead, depth: self.depth + 1, ..self }
     }
 }
@@ -90,15 +86,13 @@ impl Value {
         match self {
             Value::Str(text) => flat(text.len(), 0),
             Value::Char(_) => ValueSize { char_item_count: 1, ..flat(0, 0) },
-            Value::Array(array) => array.contents_size().with_container_overhead(ARRAY_OVERHEAD_BYTES),
-            Value::Map(map) => {
-                map.contents_size.with_container_overhead(MAP_OVERHEAD_BYTES + map.total_key_bytes)
-            }
+            Value::Array(array) => array.contents_size().with_overhead(ARRAY_OVERHEAD_BYTES),
+            Value::Map(map) => map.contents_size.with_overhead(MAP_OVERHEAD_BYTES + map.total_key_bytes),
             Value::Function(function) => {
                 let size = function
                     .bound_arguments
                     .contents_size()
-                    .with_container_overhead(ARRAY_OVERHEAD_BYTES + function.name.len() as u64);
+                    .with_overhead(ARRAY_OVERHEAD_BYTES + function.name.len() as u64);
                 ValueSize { unserializable_count: size.unserializable_count + 1, ..size }
             }
             Value::Opaque(value) => flat(value.heap_bytes, 1),
@@ -141,8 +135,7 @@ impl Value {
             _ if self.is_identical(older) => return None,
             (Value::Str(new), Value::Str(old)) if new == old => return None,
             (Value::Array(new), Value::Array(old)) => {
-                new.indices_outside_shared_chunks(old)
-                    .for_each(|index| rebase_item(index, &new[index], old.get(index)));
+                new.unshared_indices(old).for_each(|index| rebase_item(index, &new[index], old.get(index)));
                 (new.len(), new.len() == old.len(), 0)
             }
             (Value::Map(new), Value::Map(old)) => {
@@ -159,7 +152,7 @@ impl Value {
             return None;
         }
         let mut rebased = self.clone();
-        if self.size().bytes <= STRUCTURE_SHARING_THRESHOLD_BYTES {
+        if self.size().bytes <= MIN_SHARING_BYTES {
             return Some((rebased, self.size().bytes));
         }
         for (index, item) in replaced {
@@ -265,7 +258,7 @@ impl std::ops::Deref for OpaqueRhaiValue {
 
 /// A function pointer or a closure.
 #[derive(Clone, Debug)]
-pub struct FunctionPointer {
+pub struct FnPointer {
     pub name: ImmutableString,
     /// The leading arguments: captured variables, then whatever `curry` added.
     pub bound_arguments: Array,
@@ -370,6 +363,6 @@ impl Map {
 
     /// Changes the value at a valid index.
     pub fn update_value_at<T>(&mut self, index: usize, change: impl FnOnce(&mut Value) -> T) -> T {
-        self.contents_size.change_item_and_update_size(&mut self.values[index], change)
+        self.contents_size.update_item(&mut self.values[index], change)
     }
 }

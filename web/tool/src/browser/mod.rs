@@ -121,7 +121,7 @@ impl Browser {
             .stdout(Stdio::null())
             .stderr(Stdio::null())
             .spawn()
-            .map_err(|error| Error::ProgramFailed {
+            .map_err(|error| Error::SubprocessFailed {
                 program: chromium.display().to_string(),
                 how: error.to_string(),
             })?;

@@ -204,7 +204,7 @@ impl Page {
     /// When the program has not started.
     pub fn wasm_memory_bytes(&self) -> Result<u64> {
         // Once the module is initialised, its `init` function just returns the exports.
-        let bytes = self.eval(
+        let bytes = self.eval_js(
             "import(performance.getEntriesByType('resource').find((entry) => entry.name.includes('/potholes.js')).name) \
              .then((program) => program.default()).then((exports) => exports.memory.buffer.byteLength)",
         )?;
@@ -231,7 +231,7 @@ impl Page {
     /// # Errors
     /// Fails if it does not load in time.
     pub fn reload(&self) -> Result<()> {
-        self.await_new_document(|| self.call_devtools("Page.reload", json!({})).map(drop))
+        self.navigate_and_await_load(|| self.call_devtools("Page.reload", json!({})).map(drop))
     }
 
     /// Clicks a link that reloads the page, and waits for the new document.
@@ -240,7 +240,7 @@ impl Page {
     /// Fails if it does not load in time.
     pub fn click_and_await_reload(&self, x: f64, y: f64) -> Result<()> {
         self.move_mouse_to(x, y)?;
-        self.await_new_document(|| {
+        self.navigate_and_await_load(|| {
             self.dispatch_mouse_event("mousePressed", x, y, MouseButton::Left.name(), 1)?;
             // The page may unload before it acknowledges the release. Only the new document matters.
             let _ = self.dispatch_mouse_event("mouseReleased", x, y, MouseButton::Left.name(), 1);
@@ -250,8 +250,8 @@ impl Page {
 
     /// Runs `navigate`, which replaces the document, and waits for the new one. `navigate` must not query the old document, because the
     /// browser aborts evaluations during navigation.
-    fn await_new_document(&self, navigate: impl FnOnce() -> Result<()>) -> Result<()> {
-        self.eval("window.wasHereBefore = true")?;
+    fn navigate_and_await_load(&self, navigate: impl FnOnce() -> Result<()>) -> Result<()> {
+        self.eval_js("window.wasHereBefore = true")?;
         navigate()?;
         let fresh = "!window.wasHereBefore && document.readyState === 'complete'";
         self.wait_until(fresh, LOAD_TIMEOUT, "the page to reload").map(drop)
@@ -267,13 +267,13 @@ impl Page {
         loop {
             // Evaluation fails while the document is being replaced.
             if let Ok(shown) =
-                self.eval(&format!("({over})?.id ?? (window.potholes ? 'nothing' : 'no program')"))
+                self.eval_js(&format!("({over})?.id ?? (window.potholes ? 'nothing' : 'no program')"))
             {
                 match shown.as_str() {
                     Some("nothing") => return Ok(()),
                     Some("loading" | "no program") | None => {}
                     Some(_) => {
-                        let words = self.eval(&format!("({over})?.innerText"))?;
+                        let words = self.eval_js(&format!("({over})?.innerText"))?;
                         let words = words.as_str().unwrap_or_default().to_owned();
                         return Err(Error::BrowserTestFailed(format!(
                             "the page shows an error instead of the app: {words}"
@@ -296,7 +296,7 @@ impl Page {
     ///
     /// # Errors
     /// Fails if the expression throws.
-    pub fn eval(&self, expression: &str) -> Result<Value> {
+    pub fn eval_js(&self, expression: &str) -> Result<Value> {
         let parameters = json!({ "expression": expression, "awaitPromise": true, "returnByValue": true, "userGesture": true });
         let mut answer = self.call_devtools("Runtime.evaluate", parameters)?;
         if let Some(exception) = answer.get("exceptionDetails") {
@@ -312,7 +312,7 @@ impl Page {
     pub fn wait_until(&self, expression: &str, timeout: Duration, description: &str) -> Result<Value> {
         let deadline = Instant::now() + timeout;
         loop {
-            let value = self.eval(expression);
+            let value = self.eval_js(expression);
             if let Ok(value) = &value
                 && !matches!(value, Value::Null | Value::Bool(false))
                 && value.as_str() != Some("")
@@ -336,7 +336,7 @@ impl Page {
     /// # Errors
     /// Fails if the app does not return JSON.
     pub fn app_state(&self) -> Result<Value> {
-        self.eval("JSON.parse(window.potholes.state())")
+        self.eval_js("JSON.parse(window.potholes.state())")
     }
 
     /// Waits until an expression over the program's state, which it sees as `s`, is true.
@@ -368,7 +368,7 @@ impl Page {
             Ok(bounds) => parse_rect(&bounds)
                 .ok_or_else(|| Error::BrowserTestFailed(format!("{name:?} is at {bounds}"))),
             Err(error) => {
-                let names = self.eval(
+                let names = self.eval_js(
                     "[...document.querySelectorAll('#mirror > *')].map((e) => e.ariaLabel || e.textContent).join(' | ')",
                 )?;
                 Err(Error::BrowserTestFailed(format!(
@@ -380,7 +380,7 @@ impl Page {
     }
 
     /// Finds an element and waits until it stops moving. Opening panels shift the layout, and messages are animated.
-    fn find_element_once_still(&self, name: &str) -> Result<Rect> {
+    fn find_settled_element(&self, name: &str) -> Result<Rect> {
         const MAX_ELEMENT_SETTLE_POLLS: u32 = 20;
         let mut bounds = self.find_element(name)?;
         for _ in 0..MAX_ELEMENT_SETTLE_POLLS {
@@ -399,7 +399,7 @@ impl Page {
     /// # Errors
     /// Fails if the page does not respond.
     pub fn is_element_shown(&self, name: &str) -> Result<bool> {
-        Ok(!self.eval(&script_to_locate_element(name))?.is_null())
+        Ok(!self.eval_js(&script_to_locate_element(name))?.is_null())
     }
 
     /// Clicks the centre of the element with this name, or taps it on a touch screen.
@@ -407,7 +407,7 @@ impl Page {
     /// # Errors
     /// Fails if there is no such element.
     pub fn click_on(&self, name: &str) -> Result<()> {
-        let (x, y) = self.find_element_once_still(name)?.center();
+        let (x, y) = self.find_settled_element(name)?.center();
         if self.has_touch_screen { self.tap(x, y) } else { self.click(x, y, MouseButton::Left) }
     }
 
@@ -562,7 +562,7 @@ impl Page {
     /// # Errors
     /// When the page does not answer.
     pub fn wait_two_frames(&self) -> Result<()> {
-        self.eval(
+        self.eval_js(
             "new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))",
         )
         .map(drop)

@@ -29,7 +29,10 @@ pub fn pack_tar_gz(tree: &FileTree, path_prefix: &str, unix_time: u64) -> Result
         .chain(files)
         .try_for_each(|(path, kind, mode, bytes)| add(&path, kind, mode, bytes))
         .and_then(|()| archive.into_inner());
-    gzip(&result.map_err(|error| Error::InvalidRequest(format!("cannot create the tar archive: {error}")))?)
+    gzip(
+        &result
+            .map_err(|error| Error::InvalidInvocation(format!("cannot create the tar archive: {error}")))?,
+    )
 }
 
 #[cfg(test)]

@@ -63,7 +63,7 @@ pub fn build_deb(tree: &FileTree, program: &Executable, maintainer: &str, unix_t
     });
     written
         .and_then(|()| package.into_inner())
-        .map_err(|error| Error::InvalidRequest(format!("cannot create the Debian package: {error}")))
+        .map_err(|error| Error::InvalidInvocation(format!("cannot create the Debian package: {error}")))
 }
 
 fn control_file(tree: &FileTree, program: &Executable, maintainer: &str) -> String {

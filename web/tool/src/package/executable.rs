@@ -44,7 +44,7 @@ impl Executable {
         if let Some(commit) = commit {
             cargo.env("POTHOLES_BUILT_FROM", &commit.hash_and_date);
         }
-        let failed = |how: String| Error::ProgramFailed { program: "the compiler".to_owned(), how };
+        let failed = |how: String| Error::SubprocessFailed { program: "the compiler".to_owned(), how };
         let status = cargo.status().map_err(|error| failed(error.to_string()))?;
         if !status.success() {
             return Err(failed(status.to_string()));
@@ -62,7 +62,7 @@ impl Executable {
         else {
             let what =
                 "only executables for Linux with the GNU C library, on x86-64 or 64-bit Arm, can be packaged";
-            return Err(Error::InvalidRequest(format!("{}: {what}", path.display())));
+            return Err(Error::InvalidInvocation(format!("{}: {what}", path.display())));
         };
         Ok(Self { path, bytes, architecture, min_glibc_minor })
     }
@@ -86,7 +86,7 @@ impl Executable {
     }
 
     fn run_for_stdout(&self, args: &[OsString]) -> Result<Vec<u8>> {
-        let failed = |how: String| Error::ProgramFailed { program: self.path.display().to_string(), how };
+        let failed = |how: String| Error::SubprocessFailed { program: self.path.display().to_string(), how };
         let output = Command::new(&self.path).args(args).stderr(Stdio::inherit()).output();
         let output = output.map_err(|error| failed(error.to_string()))?;
         if output.status.success() { Ok(output.stdout) } else { Err(failed(output.status.to_string())) }

@@ -59,7 +59,9 @@ pub fn build_packages(workspace: &Workspace, arguments: &PackageArguments) -> Re
     let commit = GitCommit::checked_out_in(&workspace.root);
     let maintainer = arguments.maintainer.clone().or_else(|| commit.as_ref().map(|it| it.author.clone()));
     let maintainer = maintainer.ok_or_else(|| {
-        Error::InvalidRequest("cannot get the author from git. Use --maintainer \"NAME <MAIL>\"".to_owned())
+        Error::InvalidInvocation(
+            "cannot get the author from git. Use --maintainer \"NAME <MAIL>\"".to_owned(),
+        )
     })?;
     if !arguments.no_build {
         build::build_web_app(workspace, BuildKind::Release, "")?;
@@ -133,7 +135,7 @@ fn collect_brotli_files(dist: &Path) -> Result<FileTree> {
     if page.files().all(|(name, _)| name != "index.html.br") {
         let why =
             "the web app in web/dist was built with --quick. Omit --no-build, or run `cargo web build` first";
-        return Err(Error::InvalidRequest(why.to_owned()));
+        return Err(Error::InvalidInvocation(why.to_owned()));
     }
     Ok(page)
 }

@@ -15,7 +15,7 @@ const LICENCE_FILE_PREFIXES: [&str; 6] = ["licen", "copying", "copyright", "noti
 
 /// Returns the output of `cargo metadata` for this machine's Linux target.
 pub fn cargo_metadata(root: &Path) -> Result<Value> {
-    let failed = |how: String| Error::ProgramFailed { program: "cargo metadata".to_owned(), how };
+    let failed = |how: String| Error::SubprocessFailed { program: "cargo metadata".to_owned(), how };
     let host = format!("{}-unknown-linux-gnu", env::consts::ARCH);
     let output = workspace::cargo_command()
         .current_dir(root)
@@ -50,7 +50,7 @@ pub fn third_party_notices(metadata: &Value) -> Result<String> {
         }
     }
     if count == 0 {
-        return Err(Error::InvalidRequest("cargo metadata lists no dependencies for the app".to_owned()));
+        return Err(Error::InvalidInvocation("cargo metadata lists no dependencies for the app".to_owned()));
     }
     for (text, names) in texts {
         list.push_str(&format!("\n\n---- {}\n\n{text}\n", names.join(", ")));

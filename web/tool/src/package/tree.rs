@@ -109,7 +109,7 @@ fn files_common_to_packages(inputs: &PackageInputs<'_>, zsh_completions_dir: &st
 pub fn gzip(bytes: &[u8]) -> Result<Vec<u8>> {
     let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
     let written = encoder.write_all(bytes).and_then(|()| encoder.finish());
-    written.map_err(|error| Error::InvalidRequest(format!("cannot compress with gzip: {error}")))
+    written.map_err(|error| Error::InvalidInvocation(format!("cannot compress with gzip: {error}")))
 }
 
 #[cfg(test)]

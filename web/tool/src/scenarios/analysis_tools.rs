@@ -238,7 +238,7 @@ fn zooms_and_exports_diagram(stage: &TestEnvironment<'_>) -> Result<()> {
     page.scroll_wheel((x + width / 2.0, y + height / 2.0), -360.0, CTRL_MODIFIER)?;
     page.wait_two_frames()?;
     ensure(page.screenshot()? != before, || "the wheel changed nothing on the diagram".to_owned())?;
-    page.eval(RECORD_DOWNLOADS_SCRIPT)?;
+    page.eval_js(RECORD_DOWNLOADS_SCRIPT)?;
     for (format, sign) in [("SVG", "<svg"), ("Mermaid", "sequenceDiagram"), ("Perfetto", "traceEvents")] {
         page.press_key("s", CTRL_MODIFIER)?;
         let row = wait_for_accessible_name_containing(&page, format, ACTION_TIMEOUT)?;

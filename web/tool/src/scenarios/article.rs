@@ -54,7 +54,7 @@ fn embedded_run_pauses_at_stops(stage: &TestEnvironment<'_>) -> Result<()> {
     for (number, words) in words.iter().enumerate() {
         let next = page.wait_until(&at("Next"), PLAYBACK_TIMEOUT, "the way to the next stop")?;
         let frame =
-            page.eval("(({ x, y }) => [x, y])(document.querySelector('iframe').getBoundingClientRect())")?;
+            page.eval_js("(({ x, y }) => [x, y])(document.querySelector('iframe').getBoundingClientRect())")?;
         let along = |side: &str, length: &str, from: usize| {
             let value = |value: &serde_json::Value| value.as_f64().unwrap_or_default();
             value(&next[side]) + value(&next[length]) / 2.0 + value(&frame[from])

@@ -30,7 +30,7 @@ const TRIGGER_PANIC_SCRIPT: &str = "(() => { const script = performance.getEntri
 
 /// Clicks a link on the crash screen and waits for the app to restart.
 fn click_crash_screen_link(page: &Page, id: &str) -> Result<()> {
-    let at = page.eval(&format!(
+    let at = page.eval_js(&format!(
         "(({{ x, y, width, height }}) => [x + width / 2, y + height / 2])\
          (document.getElementById('{id}').getBoundingClientRect())"
     ))?;
@@ -45,7 +45,7 @@ fn restarts_without_crashed_run(stage: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("Node n2")?;
     page.click_on("Crash")?;
     page.wait_for_state(N2_IS_DOWN_EXPRESSION)?;
-    page.eval(TRIGGER_PANIC_SCRIPT)?;
+    page.eval_js(TRIGGER_PANIC_SCRIPT)?;
     page.wait_until(
         "!document.getElementById('crashed').hidden",
         ACTION_TIMEOUT,
@@ -67,7 +67,7 @@ fn restarts_without_crashed_run(stage: &TestEnvironment<'_>) -> Result<()> {
 
 fn panic_shows_crash_screen(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
-    page.eval(TRIGGER_PANIC_SCRIPT)?;
+    page.eval_js(TRIGGER_PANIC_SCRIPT)?;
     let words = page.wait_until(
         "!document.getElementById('crashed').hidden && document.getElementById('crashed').innerText",
         ACTION_TIMEOUT,
@@ -75,10 +75,10 @@ fn panic_shows_crash_screen(stage: &TestEnvironment<'_>) -> Result<()> {
     )?;
     ensure(words.as_str().is_some_and(|words| words.contains("on purpose")), || format!("it says {words}"))?;
     page.discard_errors()?;
-    let link = page.eval("document.getElementById('crashed-again').hash")?;
+    let link = page.eval_js("document.getElementById('crashed-again').hash")?;
     ensure(link.as_str().is_some_and(|link| link.len() > 1), || format!("the link is {link}"))?;
     click_crash_screen_link(&page, "crashed-again")?;
-    let again = page.eval("location.hash")?;
+    let again = page.eval_js("location.hash")?;
     ensure(again == link || again == json!(""), || format!("reopened at {again}, not at {link}"))?;
     page.discard_errors()
 }

@@ -126,7 +126,7 @@ impl Drop for FaultyStaticHost {
 }
 
 fn follow_link(page: &Page, link: &str) -> Result<()> {
-    page.eval(&format!("location.hash = {}; true", json!(link))).map(drop)
+    page.eval_js(&format!("location.hash = {}; true", json!(link))).map(drop)
 }
 
 /// Waits until the name or description of something on the screen contains `text`.
@@ -178,7 +178,7 @@ fn retries_failed_text_download(stage: &TestEnvironment<'_>) -> Result<()> {
 }
 
 fn keeps_progress_when_download_fails(stage: &TestEnvironment<'_>) -> Result<()> {
-    let saved = |page: &Page| -> Result<Value> { page.eval("localStorage.getItem('potholes')") };
+    let saved = |page: &Page| -> Result<Value> { page.eval_js("localStorage.getItem('potholes')") };
     let host = FaultyStaticHost::start(stage, TextDownloadBehaviour::ServeFile)?;
     let page = host.open_app(stage, LESSON_LINK)?;
     let lesson = page.app_state()?["lesson"].clone();
@@ -204,7 +204,7 @@ fn keeps_progress_when_download_fails(stage: &TestEnvironment<'_>) -> Result<()>
     ensure(saved(&page)? == before, || "a failed start changed the saved state".to_owned())?;
 
     host.set_behaviour(TextDownloadBehaviour::ServeFile);
-    let (x, y) = serde_json::from_value(page.eval(
+    let (x, y) = serde_json::from_value(page.eval_js(
         "((box) => [box.x + box.width / 2, box.y + box.height / 2])\
          (document.getElementById('not-loaded-again').getBoundingClientRect())",
     )?)
@@ -240,7 +240,7 @@ fn downloads_source_on_demand(stage: &TestEnvironment<'_>) -> Result<()> {
     let host = FaultyStaticHost::start_for_file(stage, RAFT_SOURCE_FILE, TextDownloadBehaviour::Stall)?;
     let run = host
         .open_app(stage, "")?
-        .eval("potholes.run({ lab: 'raft', for: '2s', set: { ack_before_fsync: 'on' } }).link")?;
+        .eval_js("potholes.run({ lab: 'raft', for: '2s', set: { ack_before_fsync: 'on' } }).link")?;
     let link = format!("{}&panel=settings", run.as_str().unwrap_or_default());
     let page = host.open_app(stage, &link)?;
     page.click_on("Show the code")?;
@@ -258,7 +258,7 @@ fn downloads_source_on_demand(stage: &TestEnvironment<'_>) -> Result<()> {
     let requested = format!(
         "performance.getEntriesByType('resource').some((entry) => entry.name.includes('/{LAB_SOURCE_FILE_PREFIX}'))"
     );
-    let is_early = page.eval(&cached)? == json!(true) || page.eval(&requested)? == json!(true);
+    let is_early = page.eval_js(&cached)? == json!(true) || page.eval_js(&requested)? == json!(true);
     ensure(!is_early, || "the source code was downloaded before anyone asked for it".to_owned())?;
     page.click_on("Show the code")?;
     page.wait_until(&cached, ACTION_TIMEOUT, "the service worker to cache the source code")?;

@@ -34,7 +34,8 @@ fn wasm_run_hashes_match_native(stage: &TestEnvironment<'_>) -> Result<()> {
         let (hash, request) = line
             .split_once(' ')
             .ok_or_else(|| Error::BrowserTestFailed(format!("{}: no request in {line:?}", path.display())))?;
-        let answer = page.eval(&format!("JSON.parse(window.potholes.run({})).trace_hash", json!(request)))?;
+        let answer =
+            page.eval_js(&format!("JSON.parse(window.potholes.run({})).trace_hash", json!(request)))?;
         runs += 1;
         if answer != json!(hash) {
             differ.push(format!("{request}: {hash} native, {answer} here"));
@@ -46,8 +47,8 @@ fn wasm_run_hashes_match_native(stage: &TestEnvironment<'_>) -> Result<()> {
 
 fn validates_run_requests(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
-    let as_text = page.eval(r#"JSON.parse(window.potholes.run('{"lab":"raft","seed":7,"for":"2s"}'))"#)?;
-    let as_object = page.eval(r#"window.potholes.run({ lab: 'raft', seed: 7, for: '2s' })"#)?;
+    let as_text = page.eval_js(r#"JSON.parse(window.potholes.run('{"lab":"raft","seed":7,"for":"2s"}'))"#)?;
+    let as_object = page.eval_js(r#"window.potholes.run({ lab: 'raft', seed: 7, for: '2s' })"#)?;
     ensure(as_text == as_object && as_text["schema"] == json!(1), || format!("{as_text} or {as_object}"))?;
     for wrong in [
         "''",
@@ -67,14 +68,15 @@ fn validates_run_requests(stage: &TestEnvironment<'_>) -> Result<()> {
         "{ lab: 'raft', more: true }",
         "'x'.repeat(10_000_000)",
     ] {
-        let answer = page.eval(&format!(
+        let answer = page.eval_js(&format!(
             "(() => {{ const a = window.potholes.run({wrong}); return typeof a === 'string' ? JSON.parse(a) : a }})()"
         ))?;
         let told = answer["error"].as_str().is_some_and(|told| told.len() > 10);
         ensure(told && answer["schema"] == json!(1), || format!("run({wrong}) answers {answer}"))?;
     }
-    let nowhere = page
-        .eval("[window.potholes.locate(''), window.potholes.locate('Nobody'), window.potholes.locate()]")?;
+    let nowhere = page.eval_js(
+        "[window.potholes.locate(''), window.potholes.locate('Nobody'), window.potholes.locate()]",
+    )?;
     ensure(nowhere == json!([Value::Null, Value::Null, Value::Null]), || format!("nothing is at {nowhere}"))?;
     // The invalid requests must not have affected the app.
     page.wait_until_started()?;

@@ -87,7 +87,7 @@ impl FirstLoadCost {
 fn page_loads_and_draws(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
     page.wait_two_frames()?;
-    let exported = page.eval("Object.keys(window.potholes).sort().join()")?;
+    let exported = page.eval_js("Object.keys(window.potholes).sort().join()")?;
     ensure(exported == json!("locate,run,state"), || format!("window.potholes has {exported}"))?;
     page.wait_until(
         "document.querySelectorAll('#mirror > *').length",
@@ -101,9 +101,9 @@ fn page_loads_and_draws(stage: &TestEnvironment<'_>) -> Result<()> {
     })?;
     // The first `getContext` call decides this, and eframe would use the browser's default.
     let multisampled =
-        page.eval("document.getElementById('app').getContext('webgl2').getContextAttributes().antialias")?;
+        page.eval_js("document.getElementById('app').getContext('webgl2').getContextAttributes().antialias")?;
     ensure(multisampled == json!(false), || "the canvas takes several samples a pixel".to_owned())?;
-    let elsewhere = page.eval(&format!(
+    let elsewhere = page.eval_js(&format!(
         "performance.getEntriesByType('resource').map((e) => e.name).filter((n) => !n.startsWith({}))",
         json!(stage.url())
     ))?;
@@ -119,7 +119,7 @@ fn first_load_fits_budget(stage: &TestEnvironment<'_>) -> Result<()> {
     page.navigate_to(stage.url())?;
     // The progress bar disappears when the app starts, and the first screen appears one frame later. Use an observer, because
     // polling every frame would force a hundred extra frames and inflate the CPU time.
-    let by_the_clock = page.eval(
+    let by_the_clock = page.eval_js(
         "new Promise((done) => { const look = () => document.querySelector('section.over:not([hidden])') \
          || requestAnimationFrame(() => requestAnimationFrame(() => done(performance.now() / 1000))); \
          new MutationObserver(look).observe(document.body, { subtree: true, attributeFilter: ['hidden'] }); look(); })",
@@ -127,7 +127,7 @@ fn first_load_fits_budget(stage: &TestEnvironment<'_>) -> Result<()> {
     let work = page.cpu_seconds()?;
     page.wait_until_started()?;
     // The scenario `text-late` shows that the first screen does not need the reading matter.
-    let transfers = page.eval(
+    let transfers = page.eval_js(
         "['navigation', 'resource'].flatMap((kind) => performance.getEntriesByType(kind)) \
          .filter((entry) => !entry.name.includes('/reading.txt')).map((entry) => entry.transferSize)",
     )?;
@@ -156,12 +156,12 @@ fn follows_system_theme(stage: &TestEnvironment<'_>) -> Result<()> {
     for (prefers_dark, ground) in [(true, "rgb(15, 20, 25)"), (false, "rgb(243, 245, 248)")] {
         let page = stage.open_blank_page(EmulatedScreen { prefers_dark, ..EmulatedScreen::DESKTOP })?;
         page.navigate_to(stage.url())?;
-        let before = page.eval("getComputedStyle(document.body).backgroundColor")?;
+        let before = page.eval_js("getComputedStyle(document.body).backgroundColor")?;
         ensure(before == json!(ground), || {
             format!("before the program the ground is {before}, not {ground}")
         })?;
         page.wait_until_started()?;
-        let after = page.eval("getComputedStyle(document.body).backgroundColor")?;
+        let after = page.eval_js("getComputedStyle(document.body).backgroundColor")?;
         ensure(after == json!(ground), || format!("with the program the ground is {after}, not {ground}"))?;
     }
     Ok(())
@@ -169,16 +169,16 @@ fn follows_system_theme(stage: &TestEnvironment<'_>) -> Result<()> {
 
 fn fills_phone_screen(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = stage.open_app(EmulatedScreen::PHONE, "")?;
-    let sizes = page.eval(
+    let sizes = page.eval_js(
         "(() => { const c = document.getElementById('app').getBoundingClientRect(); \
          return [c.x, c.y, c.width, c.height, document.documentElement.scrollHeight, innerWidth, innerHeight] })()",
     )?;
     ensure(sizes == json!([0, 0, 390, 844, 844, 390, 844]), || format!("the canvas lies {sizes}"))?;
-    let pixels = page.eval("(({ width, height }) => [width, height])(document.getElementById('app'))")?;
+    let pixels = page.eval_js("(({ width, height }) => [width, height])(document.getElementById('app'))")?;
     ensure(pixels == json!([780, 1688]), || {
         format!("the canvas has {pixels} pixels: the picture is blurred")
     })?;
-    let touch = page.eval("getComputedStyle(document.getElementById('app')).touchAction")?;
+    let touch = page.eval_js("getComputedStyle(document.getElementById('app')).touchAction")?;
     ensure(touch == json!("none"), || format!("touch-action is {touch}: the browser takes gestures"))
 }
 
@@ -188,13 +188,13 @@ fn exposes_canvas_to_screen_readers(stage: &TestEnvironment<'_>) -> Result<()> {
                   .find((e) => e.ariaLabel && window.potholes.locate(e.ariaLabel))";
     page.wait_until(&format!("Boolean({button})"), ACTION_TIMEOUT, "a button in the mirror")?;
     // The mirror element must be positioned over its widget.
-    let apart = page.eval(&format!(
+    let apart = page.eval_js(&format!(
         "(() => {{ const e = {button}, b = e.getBoundingClientRect(), at = window.potholes.locate(e.ariaLabel); \
          return Math.max(Math.abs(b.x - at.x), Math.abs(b.y - at.y), Math.abs(b.width - at.w)) }})()"
     ))?;
     ensure(apart.as_f64().is_some_and(|apart| apart <= 2.0), || format!("{apart} pixels apart"))?;
     // Pointer events must pass through to the canvas.
-    let hit = page.eval(&format!(
+    let hit = page.eval_js(&format!(
         "(() => {{ const b = {button}.getBoundingClientRect(); \
          return document.elementFromPoint(b.x + b.width / 2, b.y + b.height / 2).id }})()"
     ))?;
@@ -202,9 +202,9 @@ fn exposes_canvas_to_screen_readers(stage: &TestEnvironment<'_>) -> Result<()> {
     // Activate it as a screen reader would. The mirror forwards the click to the app.
     page.wait_for_state("s.first")?;
     let pressed = "[...document.querySelectorAll('#mirror [role]')].find((e) => e.ariaLabel === 'Break something')?.click()";
-    page.eval(&format!("{pressed}; true"))?;
+    page.eval_js(&format!("{pressed}; true"))?;
     page.wait_for_state("!s.first")?;
-    let named = page.eval("[...document.querySelectorAll('#mirror [role]')].every((e) => e.ariaLabel)")?;
+    let named = page.eval_js("[...document.querySelectorAll('#mirror [role]')].every((e) => e.ariaLabel)")?;
     ensure(named == json!(true), || "something in the mirror has no name".to_owned())
 }
 

@@ -206,7 +206,7 @@ pub fn run_scenarios(
         })
         .collect();
     if chosen.is_empty() {
-        return Err(Error::InvalidRequest(format!(
+        return Err(Error::InvalidInvocation(format!(
             "no scenario is called {}; there are:\n{}",
             name_filters.join(" or "),
             format_scenario_list()

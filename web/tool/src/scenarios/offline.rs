@@ -42,7 +42,7 @@ fn works_offline(stage: &TestEnvironment<'_>) -> Result<()> {
     stage.go_offline();
     page.reload()?;
     page.wait_until_started()?;
-    let online = page.eval("fetch('nothing-of-the-kind').then(() => true, () => false)")?;
+    let online = page.eval_js("fetch('nothing-of-the-kind').then(() => true, () => false)")?;
     ensure(online == json!(false), || "there still is a network".to_owned())?;
     page.discard_errors()?;
     let url = format!("{}index.html#elsewhere", stage.url());
@@ -89,7 +89,7 @@ fn follows_redirect_to_moved_site(stage: &TestEnvironment<'_>) -> Result<()> {
     let redirect = RedirectServer::start(stage.port, new.url())?;
     page.reload()?;
     page.wait_until_started()?;
-    let here = page.eval("location.href")?;
+    let here = page.eval_js("location.href")?;
     let led = here.as_str().is_some_and(|here| here.starts_with(&new.url()));
     // The browser's update check for the old service worker fails, as expected.
     page.discard_errors()?;
@@ -144,7 +144,7 @@ fn wait_until_cached(page: &ErrorCheckedPage) -> Result<()> {
 }
 
 fn page_version(page: &ErrorCheckedPage) -> Result<String> {
-    let version = page.eval("new URL(document.querySelector('script').src).searchParams.get('v')")?;
+    let version = page.eval_js("new URL(document.querySelector('script').src).searchParams.get('v')")?;
     Ok(version.as_str().unwrap_or_default().to_owned())
 }
 

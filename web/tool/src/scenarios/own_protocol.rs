@@ -57,7 +57,7 @@ fn editor_indents_and_logs(stage: &TestEnvironment<'_>) -> Result<()> {
     const EXPECTED_INDENTED_PROGRAM: &str = "fn request(r) {\n    log(40 + 2);\n}";
     let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
     let asked = json!({ "lab": "yours", "set": { "workload": "echo" }, "for": "1s" }).to_string();
-    let ran = page.eval(&format!("JSON.parse(window.potholes.run({}))", json!(asked)))?;
+    let ran = page.eval_js(&format!("JSON.parse(window.potholes.run({}))", json!(asked)))?;
     let page = stage.open_app(EmulatedScreen::DESKTOP, ran["link"].as_str().unwrap_or_default())?;
     type_program(&page, "fn request(r) {")?;
     for line in ["log(40 + 2);", "}"] {
@@ -153,7 +153,7 @@ fn stops_runaway_programs(stage: &TestEnvironment<'_>) -> Result<()> {
         let asked =
             json!({ "lab": "yours", "set": { "workload": "echo" }, "for": "5s", "code": code }).to_string();
         let before = page.cpu_seconds()?;
-        let ran = page.eval(&format!("JSON.parse(window.potholes.run({}))", json!(asked)))?;
+        let ran = page.eval_js(&format!("JSON.parse(window.potholes.run({}))", json!(asked)))?;
         let work = page.cpu_seconds()? - before;
         longest = longest.max(work);
         ensure(ran["claims"].to_string().contains(words), || format!("{name} ends in {ran}"))?;

@@ -63,8 +63,8 @@ const RECORD_URL_UPDATES_SCRIPT: &str = "(() => { const write = history.replaceS
 fn url_tracks_current_run(stage: &TestEnvironment<'_>) -> Result<()> {
     const N2_IS_DOWN_EXPRESSION: &str = "s.actors.find((a) => a.id === 'n2')?.status === 'down'";
     let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
-    let steps = page.eval("history.length")?;
-    page.eval(RECORD_URL_UPDATES_SCRIPT)?;
+    let steps = page.eval_js("history.length")?;
+    page.eval_js(RECORD_URL_UPDATES_SCRIPT)?;
     page.click_on("Node n2")?;
     page.click_on("Crash")?;
     page.wait_for_state(N2_IS_DOWN_EXPRESSION)?;
@@ -77,15 +77,15 @@ fn url_tracks_current_run(stage: &TestEnvironment<'_>) -> Result<()> {
     thread::sleep(Duration::from_secs(3));
     page.press_key(" ", 0)?;
     page.wait_for_state("!s.playing")?;
-    let often = page.eval("Math.min(...window.writes.slice(1).map((at, i) => at - window.writes[i]))")?;
+    let often = page.eval_js("Math.min(...window.writes.slice(1).map((at, i) => at - window.writes[i]))")?;
     ensure(often.as_f64().is_some_and(|often| often > 250.0), || format!("written again after {often} ms"))?;
-    let now = page.eval("history.length")?;
+    let now = page.eval_js("history.length")?;
     ensure(now == steps, || format!("{steps} steps of the history became {now}"))?;
     // The URL must open the same view in another browser and after a reload.
     let link = page.app_state()?["link"].as_str().unwrap_or_default().to_owned();
     let names = format!("location.hash.split('&')[0] === {}", json!(format!("#{link}")));
     page.wait_until(&names, ACTION_TIMEOUT, "the address to name the new moment")?;
-    let copied = page.eval("location.href")?;
+    let copied = page.eval_js("location.href")?;
     let other = stage.open_blank_page(EmulatedScreen::DESKTOP)?;
     other.navigate_to(copied.as_str().unwrap_or_default())?;
     other.wait_until_started()?;
@@ -102,7 +102,7 @@ fn url_tracks_current_run(stage: &TestEnvironment<'_>) -> Result<()> {
 
 fn failure_link_shows_explanation(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
-    let link = page.eval(LOST_WRITE_LINK_SCRIPT)?;
+    let link = page.eval_js(LOST_WRITE_LINK_SCRIPT)?;
     let link = link.as_str().unwrap_or_default();
     for screen in [EmulatedScreen::DESKTOP, EmulatedScreen::PHONE] {
         let friend = stage.open_app(screen, link)?;
@@ -139,7 +139,7 @@ fn two_tabs_merge_progress(stage: &TestEnvironment<'_>) -> Result<()> {
         kept.progress['one-liar'] = { done: ['learned elsewhere'], finished: true, predicted: {} }; \
         localStorage.setItem('potholes', JSON.stringify(kept)); return true })()";
     one.wait_until("localStorage.getItem('potholes')", ACTION_TIMEOUT, "the window to keep its state")?;
-    one.eval(learn)?;
+    one.eval_js(learn)?;
     for (page, node) in [(&one, "n2"), (&two, "n3")] {
         if page.app_state()?["first"] == json!(true) {
             page.click_on("Break something")?;
@@ -159,7 +159,7 @@ fn two_tabs_merge_progress(stage: &TestEnvironment<'_>) -> Result<()> {
 fn reports_full_storage(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
     // Fill the storage to the last byte.
-    page.eval(
+    page.eval_js(
         "(() => { let text = 'x'.repeat(1 << 22); let n = 0; \
          while (text) { try { localStorage.setItem('full' + n++, text) } catch { text = text.slice(text.length / 2 + 1) } } return n })()",
     )?;
@@ -208,7 +208,7 @@ fn respects_reduced_motion(stage: &TestEnvironment<'_>) -> Result<()> {
         page.press_key("?", SHIFT_MODIFIER)?;
         page.find_element("Reduce motion")?;
         page.wait_until(switch, ACTION_TIMEOUT, "the switch to stand in the page")?;
-        let on = page.eval(&format!("{switch}.ariaChecked ?? {switch}.ariaPressed"))?;
+        let on = page.eval_js(&format!("{switch}.ariaChecked ?? {switch}.ariaPressed"))?;
         ensure(on == json!(asked.to_string()), || format!("the system asks: {asked}; the switch is {on}"))?;
     }
     Ok(())

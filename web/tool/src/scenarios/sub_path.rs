@@ -28,14 +28,14 @@ fn works_under_sub_path(stage: &TestEnvironment<'_>) -> Result<()> {
     page.navigate_to(&format!("{url}#lesson=first.md"))?;
     page.wait_until_started()?;
     page.find_element("Stop the first one")?;
-    page.eval("location.hash = 'lesson=leader-nobody-hears.1'; true")?;
+    page.eval_js("location.hash = 'lesson=leader-nobody-hears.1'; true")?;
     page.wait_for_state("s.lesson?.name === 'leader-nobody-hears'")?;
-    let elsewhere = page.eval(&format!(
+    let elsewhere = page.eval_js(&format!(
         "performance.getEntriesByType('resource').map((e) => e.name).filter((n) => !n.startsWith({}))",
         json!(url)
     ))?;
     ensure(elsewhere == json!([]), || format!("the page asked outside of its folder: {elsewhere}"))?;
-    let address = page.eval("location.pathname")?;
+    let address = page.eval_js("location.pathname")?;
     ensure(address == json!(HOST_SUB_PATH), || format!("the page's address is now {address}"))?;
     let kept = page.wait_until(
         "navigator.serviceWorker.ready.then((it) => it.scope)",

@@ -142,7 +142,7 @@ fn first_screen_starts_lesson(stage: &TestEnvironment<'_>) -> Result<()> {
     page.find_element("Three servers store one shopping list. The leader wears the crown.")?;
     page.wait_for_state("s.first && s.playing")?;
     ensure(!page.is_element_shown("Pause")?, || "the first screen has controls".to_owned())?;
-    let live = page.eval("document.getElementById('live').getAttribute('aria-live')")?;
+    let live = page.eval_js("document.getElementById('live').getAttribute('aria-live')")?;
     ensure(live == json!("polite"), || format!("the live line is {live}"))?;
     page.click_on("Isolate the leader")?;
     page.wait_for_state(&format!(
@@ -227,7 +227,7 @@ fn zooms_cluster(stage: &TestEnvironment<'_>) -> Result<()> {
         page.wait_two_frames()?;
         let after = apart(&page)?;
         ensure(after > before * 1.3, || format!("n1 and n2 were {before:.0} apart and are {after:.0}"))?;
-        let still = page.eval("[visualViewport.scale, scrollX, scrollY]")?;
+        let still = page.eval_js("[visualViewport.scale, scrollX, scrollY]")?;
         ensure(still == json!([1, 0, 0]), || format!("the page itself was scaled or scrolled: {still}"))?;
     }
     Ok(())
@@ -271,7 +271,7 @@ fn shortcuts_open_palette(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
     let prevented = "window.prevented = []; \
         addEventListener('keydown', (e) => { if (e.ctrlKey) setTimeout(() => window.prevented.push(e.key + e.defaultPrevented)) }, true); true";
-    page.eval(prevented)?;
+    page.eval_js(prevented)?;
     page.press_key("k", CTRL_MODIFIER)?;
     page.wait_two_frames()?;
     page.type_text("crash n2")?;
@@ -283,13 +283,13 @@ fn shortcuts_open_palette(stage: &TestEnvironment<'_>) -> Result<()> {
     page.press_key("Enter", 0)?;
     page.wait_for_state("s.actors.find((a) => a.id === 'n3').status === 'down'")?;
     // Repeat with the focus outside the canvas, as after a click on one of the page's messages.
-    page.eval("document.activeElement.blur(); true")?;
+    page.eval_js("document.activeElement.blur(); true")?;
     page.press_key("k", CTRL_MODIFIER)?;
     page.wait_two_frames()?;
     page.type_text("restart n2")?;
     page.press_key("Enter", 0)?;
     page.wait_for_state("s.actors.find((a) => a.id === 'n2').status === 'up'")?;
-    let prevented = page.eval("window.prevented.filter((k) => k[0] === 'k' || k[0] === 'p').join()")?;
+    let prevented = page.eval_js("window.prevented.filter((k) => k[0] === 'k' || k[0] === 'p').join()")?;
     ensure(prevented == json!("ktrue,ptrue,ktrue"), || {
         format!("the browser's own was kept from it: {prevented}")
     })
@@ -297,7 +297,7 @@ fn shortcuts_open_palette(stage: &TestEnvironment<'_>) -> Result<()> {
 
 /// The parts of the state that a link must restore.
 fn state_restored_by_link(page: &Page) -> Result<Value> {
-    page.eval("(({ run, moment, actors, broken, verdict }) => ({ run, moment, actors, broken, verdict }))(JSON.parse(window.potholes.state()))")
+    page.eval_js("(({ run, moment, actors, broken, verdict }) => ({ run, moment, actors, broken, verdict }))(JSON.parse(window.potholes.state()))")
 }
 
 fn link_restores_playback_position(stage: &TestEnvironment<'_>) -> Result<()> {
@@ -331,13 +331,13 @@ fn link_restores_playback_position(stage: &TestEnvironment<'_>) -> Result<()> {
 
     // The link also works in a page that is already open, where only the fragment changes.
     let third = stage.open_app(EmulatedScreen::PHONE, "")?;
-    third.eval(&format!("location.hash = {}; true", json!(link.split('#').nth(1))))?;
+    third.eval_js(&format!("location.hash = {}; true", json!(link.split('#').nth(1))))?;
     third.wait_for_state(&format!("!s.first && {ACTIVE_PARTITION_EXPRESSION}"))?;
     let third = state_restored_by_link(&third)?;
     ensure(here == third, || format!("here {here}\nthird {third}"))?;
 
     // An invalid link leaves the current run unchanged.
-    other.eval("location.hash = 'nonsense'; true")?;
+    other.eval_js("location.hash = 'nonsense'; true")?;
     other.wait_two_frames()?;
     let still = state_restored_by_link(&other)?;
     ensure(still == there, || format!("before {there}\nafter {still}"))
@@ -376,7 +376,7 @@ fn quick_reload_keeps_command(stage: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("Node n2")?;
     page.wait_until("location.hash.length > 1", ACTION_TIMEOUT, "a link in the address")?;
     // The page limits how often it writes the address. Stopping this clock keeps it within that limit until the reload.
-    page.eval("Date.now = () => 0; true")?;
+    page.eval_js("Date.now = () => 0; true")?;
     page.press_key("ArrowRight", SHIFT_MODIFIER)?;
     page.wait_for_state("!s.playing")?;
     page.click_on("Crash")?;
@@ -393,9 +393,9 @@ fn browser_back_restores_run(stage: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("Crash")?;
     page.wait_for_state(N2_IS_DOWN_EXPRESSION)?;
     let here = page.wait_until("history.state?.place", ACTION_TIMEOUT, "a step of the history")?;
-    page.eval("history.back(); true")?;
+    page.eval_js("history.back(); true")?;
     page.wait_for_state("s.first")?;
-    page.eval("history.forward(); true")?;
+    page.eval_js("history.forward(); true")?;
     page.wait_for_state(N2_IS_DOWN_EXPRESSION)?;
     page.wait_until(
         &format!("history.state?.place === {here}"),
@@ -405,9 +405,9 @@ fn browser_back_restores_run(stage: &TestEnvironment<'_>) -> Result<()> {
     // A link in the address is one more step, and Back brings back what it replaced. The address may already hold this
     // run's link, and setting the same hash adds no step, so an ignored option makes it differ.
     let other = "(() => { const link = JSON.parse(window.potholes.state()).link; location.hash = link + '&unknown'; return true })()";
-    page.eval(other)?;
+    page.eval_js(other)?;
     page.wait_until(&format!("history.state?.place === {here} + 1"), ACTION_TIMEOUT, "one more step")?;
-    page.eval("history.back(); true")?;
+    page.eval_js("history.back(); true")?;
     page.wait_until(&format!("history.state?.place === {here}"), ACTION_TIMEOUT, "the step before")?;
     page.wait_for_state(N2_IS_DOWN_EXPRESSION).map(drop)
 }

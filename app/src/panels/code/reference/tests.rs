@@ -97,7 +97,7 @@ fn the_reference_has_the_commands_title_and_covers_the_labs_api() {
     let text = REFERENCE_MARKDOWN.text();
     assert_eq!(text.lines().next(), Some(format!("# {}", Command::ShowRhaiReference.entry().label).as_str()));
     for (usage, _) in catalog::lab("yours").unwrap().code_words() {
-        let calls = sim::code::identifiers_and_single_word_strings(usage)
+        let calls = sim::code::identifier_like_words(usage)
             .map(|name| format!("{name}("))
             .filter(|call| usage.contains(call));
         for call in calls {

@@ -3,39 +3,39 @@
 use nix::errno::Errno;
 use nix::libc;
 
-use super::{Outcome, Syscall, host};
-use crate::linux::descriptors::{Descriptor, count_pipe_references};
-use crate::linux::streams::Output;
-use crate::linux::thread::Interest;
+use super::{Syscall, SyscallOutcome, host};
+use crate::linux::descriptors::{DescriptorKind, count_pipe_references};
+use crate::linux::streams::OutputStream;
+use crate::linux::thread::WakeCondition;
 use crate::linux::tracee::Result;
 use crate::linux::tracer::Tracer;
 
 /// The most bytes that are copied to or from the program at once.
-const CHUNK_BYTES: u64 = 1 << 20;
+const MAX_COPY_CHUNK_BYTES: u64 = 1 << 20;
 /// Enough of a path to recognise a hidden file.
-const PATH_PREFIX_BYTES: usize = 48;
+const HIDDEN_PATH_PREFIX_BYTES: usize = 48;
 
 /// The address and length of a buffer in the program's memory.
-type Buffer = (u64, u64);
+type AddressAndLength = (u64, u64);
 
 impl Tracer {
-    pub(super) fn descriptor(&mut self, call: &Syscall) -> Descriptor {
+    pub(super) fn classify_fd_argument(&mut self, call: &Syscall) -> DescriptorKind {
         self.descriptors.classify(call.process, call.tracee, call.args[0] as i32, &self.streams)
     }
 
-    pub(super) fn open(&mut self, call: &Syscall, path: u64) -> Result<Outcome> {
-        if host::is_hidden(&call.tracee.read_string(path, PATH_PREFIX_BYTES)?) {
+    pub(super) fn open(&mut self, call: &Syscall, path: u64) -> Result<SyscallOutcome> {
+        if host::is_hidden_path(&call.tracee.read_string(path, HIDDEN_PATH_PREFIX_BYTES)?) {
             return Err(Errno::ENOENT.into());
         }
-        self.thread(call.tracee)?.polls = 0;
-        Ok(Outcome::Proceed)
+        self.thread_mut(call.tracee)?.consecutive_polls = 0;
+        Ok(SyscallOutcome::PassToKernel)
     }
 
     /// Handles a call that closes `fd` or makes it refer to something else.
-    pub(super) fn close(&mut self, call: &Syscall, fd: i32) -> Result<Outcome> {
+    pub(super) fn close(&mut self, call: &Syscall, fd: i32) -> Result<SyscallOutcome> {
         match self.descriptors.forget(call.process, fd) {
-            Some(Descriptor::File) => return Ok(Outcome::Proceed),
-            Some(Descriptor::Pipe { inode }) => self.timers.retain(|timer| {
+            Some(DescriptorKind::File) => return Ok(SyscallOutcome::PassToKernel),
+            Some(DescriptorKind::Pipe { inode }) => self.timers.retain(|timer| {
                 !(timer.uses_pipe(inode)
                     && timer.owner == call.process
                     && count_pipe_references(call.tracee, inode) == 1)
@@ -45,71 +45,77 @@ impl Tracer {
         self.proceed_and_retry_io()
     }
 
-    pub(super) fn read(&mut self, call: &Syscall) -> Result<Outcome> {
-        match self.descriptor(call) {
-            Descriptor::File => {
-                self.thread(call.tracee)?.polls = 0;
-                Ok(Outcome::Proceed)
+    pub(super) fn read(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+        match self.classify_fd_argument(call) {
+            DescriptorKind::File => {
+                self.thread_mut(call.tracee)?.consecutive_polls = 0;
+                Ok(SyscallOutcome::PassToKernel)
             }
-            Descriptor::RandomDevice => self.fill_with_entropy(call, &buffers(call)?),
-            Descriptor::Stdin => Ok(self.attempt(call, call.args)?.or_wait(Interest::Stdin)),
+            DescriptorKind::RandomDevice => self.fill_with_entropy(call, &io_buffers(call)?),
+            DescriptorKind::Stdin => {
+                Ok(self.try_without_blocking(call, call.args)?.finish_or_block(WakeCondition::Stdin))
+            }
             _ => {
-                let attempt = self.attempt(call, call.args)?;
+                let attempt = self.try_without_blocking(call, call.args)?;
                 if attempt.has_succeeded() {
-                    self.retry_writers();
+                    self.retry_blocked_writes();
                 }
-                Ok(attempt.or_wait(Interest::Readable))
+                Ok(attempt.finish_or_block(WakeCondition::Readable))
             }
         }
     }
 
-    pub(super) fn write(&mut self, call: &Syscall) -> Result<Outcome> {
-        match self.descriptor(call) {
-            Descriptor::File => Ok(Outcome::Proceed),
-            Descriptor::Output(output) => self.capture_output(call, output),
+    pub(super) fn write(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+        match self.classify_fd_argument(call) {
+            DescriptorKind::File => Ok(SyscallOutcome::PassToKernel),
+            DescriptorKind::Output(output) => self.capture_output(call, output),
             _ => {
-                let attempt = self.attempt(call, call.args)?;
+                let attempt = self.try_without_blocking(call, call.args)?;
                 if attempt.has_succeeded() {
-                    self.retry_io();
+                    self.retry_blocked_io();
                 }
-                Ok(attempt.or_wait(Interest::Anything))
+                Ok(attempt.finish_or_block(WakeCondition::ReadableOrWritable))
             }
         }
     }
 
     /// Copies output straight from the program's memory, so that a write is never partial and never blocks.
-    fn capture_output(&mut self, call: &Syscall, output: Output) -> Result<Outcome> {
+    fn capture_output(&mut self, call: &Syscall, output: OutputStream) -> Result<SyscallOutcome> {
         let mut written = 0;
-        for (address, len) in buffers(call)? {
-            for offset in (0..len).step_by(CHUNK_BYTES as usize) {
-                let mut chunk = vec![0; (len - offset).min(CHUNK_BYTES) as usize];
+        for (address, len) in io_buffers(call)? {
+            for offset in (0..len).step_by(MAX_COPY_CHUNK_BYTES as usize) {
+                let mut chunk = vec![0; (len - offset).min(MAX_COPY_CHUNK_BYTES) as usize];
                 call.tracee.read(address.wrapping_add(offset), &mut chunk)?;
-                self.streams.record(output, &chunk)?;
+                self.streams.buffer_output(output, &chunk)?;
                 written += chunk.len() as i64;
             }
         }
-        self.thread(call.tracee)?.polls = 0;
-        Ok(Outcome::Preemptible(written))
+        self.thread_mut(call.tracee)?.consecutive_polls = 0;
+        Ok(SyscallOutcome::ReturnAndMaybePreempt(written))
     }
 
     /// Fills buffers with bytes that the seed determines. Like the kernel, it may fill only the start of a huge buffer.
-    pub(super) fn fill_with_entropy(&mut self, call: &Syscall, buffers: &[Buffer]) -> Result<Outcome> {
+    pub(super) fn fill_with_entropy(
+        &mut self,
+        call: &Syscall,
+        buffers: &[AddressAndLength],
+    ) -> Result<SyscallOutcome> {
         let mut filled = 0;
         for &(address, len) in buffers {
-            let count = len.min(CHUNK_BYTES - filled);
-            call.tracee.write(address, &self.entropy.bytes(count as usize))?;
+            let count = len.min(MAX_COPY_CHUNK_BYTES - filled);
+            call.tracee.write(address, &self.entropy_rng.bytes(count as usize))?;
             filled += count;
         }
-        Ok(Outcome::Return(filled as i64))
+        Ok(SyscallOutcome::Return(filled as i64))
     }
 }
 
 /// The buffers of a `read`, `write`, `readv` or `writev`.
-fn buffers(call: &Syscall) -> Result<Vec<Buffer>> {
+fn io_buffers(call: &Syscall) -> Result<Vec<AddressAndLength>> {
     let [_, address, count, ..] = call.args;
     match call.number {
         libc::SYS_read | libc::SYS_write => Ok(vec![(address, count)]),
         _ if count > libc::UIO_MAXIOV as u64 => Err(Errno::EINVAL.into()),
-        _ => (0..count).map(|index| call.tracee.read_pair(address.wrapping_add(16 * index))).collect(),
+        _ => (0..count).map(|index| call.tracee.read_word_pair(address.wrapping_add(16 * index))).collect(),
     }
 }

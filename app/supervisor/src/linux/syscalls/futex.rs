@@ -4,14 +4,14 @@ use nix::errno::Errno;
 use nix::libc;
 use nix::unistd::Pid;
 
-use super::{Outcome, Syscall, error_result};
+use super::{Syscall, SyscallOutcome, error_result};
 use crate::Error;
 use crate::linux::clock::ClockKind;
-use crate::linux::thread::{FutexWait, State};
+use crate::linux::thread::{FutexWait, ThreadState};
 use crate::linux::tracee::Result;
 use crate::linux::tracer::Tracer;
 
-const ANY_WAITER: u32 = u32::MAX;
+const FUTEX_BITSET_MATCH_ANY: u32 = u32::MAX;
 
 /// Identifies a futex. A shared one is assumed to have the same address in every process, as it does after `fork`.
 #[derive(Clone, Copy)]
@@ -22,7 +22,7 @@ struct Futex {
 }
 
 impl Tracer {
-    pub(super) fn futex(&mut self, call: &Syscall) -> Result<Outcome> {
+    pub(super) fn futex(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let [address, operation, value, timeout, second_address, last] = call.args;
         let (operation, value, last) = (operation as i32, value as u32, last as u32);
         let futex =
@@ -32,30 +32,37 @@ impl Tracer {
         let command = operation & libc::FUTEX_CMD_MASK;
         let woken = match command {
             libc::FUTEX_WAIT | libc::FUTEX_WAIT_BITSET if !holds(value)? => {
-                return Ok(Outcome::Polled(error_result(Errno::EAGAIN)));
+                return Ok(SyscallOutcome::ReturnAsPoll(error_result(Errno::EAGAIN)));
             }
             libc::FUTEX_WAIT | libc::FUTEX_WAIT_BITSET => {
                 let uses_wall_clock = operation & libc::FUTEX_CLOCK_REALTIME != 0;
                 let clock = if uses_wall_clock { ClockKind::Wall } else { ClockKind::Monotonic };
-                let (clock, bitset) =
-                    if command == libc::FUTEX_WAIT { (None, ANY_WAITER) } else { (Some(clock), last) };
+                let (clock, bitset) = if command == libc::FUTEX_WAIT {
+                    (None, FUTEX_BITSET_MATCH_ANY)
+                } else {
+                    (Some(clock), last)
+                };
                 let deadline =
                     if timeout == 0 { None } else { Some(self.read_deadline(call, clock, timeout)?) };
-                self.futex_tickets += 1;
-                let wait =
-                    FutexWait { address, bitset, is_shared: futex.is_shared, ticket: self.futex_tickets };
-                return Ok(Outcome::Wait {
-                    state: State::Futex(wait),
+                self.futex_wait_counter += 1;
+                let wait = FutexWait {
+                    address,
+                    bitset,
+                    is_shared: futex.is_shared,
+                    arrival_order: self.futex_wait_counter,
+                };
+                return Ok(SyscallOutcome::Wait {
+                    state: ThreadState::WaitingOnFutex(wait),
                     deadline,
                     result: error_result(Errno::ETIMEDOUT),
                 });
             }
-            libc::FUTEX_WAKE => self.wake_futex(futex, ANY_WAITER, value.max(1)),
+            libc::FUTEX_WAKE => self.wake_futex(futex, FUTEX_BITSET_MATCH_ANY, value.max(1)),
             libc::FUTEX_WAKE_BITSET => self.wake_futex(futex, last, value.max(1)),
             libc::FUTEX_CMP_REQUEUE if !holds(last)? => return Err(Errno::EAGAIN.into()),
             libc::FUTEX_REQUEUE | libc::FUTEX_CMP_REQUEUE => {
-                self.wake_futex(futex, ANY_WAITER, value)
-                    + self.requeue(futex, second_address, timeout as u32)
+                self.wake_futex(futex, FUTEX_BITSET_MATCH_ANY, value)
+                    + self.requeue_futex_waiters(futex, second_address, timeout as u32)
             }
             // The C library probes for priority inheritance with this command, and does without it.
             libc::FUTEX_UNLOCK_PI => return Err(Errno::ENOSYS.into()),
@@ -64,26 +71,30 @@ impl Tracer {
                 return Err(Error::UnsupportedSyscall { syscall: "futex", feature }.into());
             }
         };
-        Ok(if woken == 0 { Outcome::Return(0) } else { Outcome::Preemptible(woken as i64) })
+        Ok(if woken == 0 {
+            SyscallOutcome::Return(0)
+        } else {
+            SyscallOutcome::ReturnAndMaybePreempt(woken as i64)
+        })
     }
 
     /// Wakes the threads that are joining a thread which has exited.
     pub(in crate::linux) fn wake_joiners(&mut self, process: Pid, address: u64) {
-        self.wake_futex(Futex { process, address, is_shared: false }, ANY_WAITER, u32::MAX);
+        self.wake_futex(Futex { process, address, is_shared: false }, FUTEX_BITSET_MATCH_ANY, u32::MAX);
     }
 
     fn wake_futex(&mut self, futex: Futex, bitset: u32, max: u32) -> usize {
-        let waiters = self.waiters(futex, bitset, max);
+        let waiters = self.oldest_futex_waiters(futex, bitset, max);
         for &(_, index) in &waiters {
-            self.threads[index].wake_with(0);
+            self.threads[index].wake_with_result(0);
         }
         waiters.len()
     }
 
-    fn requeue(&mut self, futex: Futex, new_address: u64, max: u32) -> usize {
-        let waiters = self.waiters(futex, ANY_WAITER, max);
+    fn requeue_futex_waiters(&mut self, futex: Futex, new_address: u64, max: u32) -> usize {
+        let waiters = self.oldest_futex_waiters(futex, FUTEX_BITSET_MATCH_ANY, max);
         for &(_, index) in &waiters {
-            if let State::Futex(wait) = &mut self.threads[index].state {
+            if let ThreadState::WaitingOnFutex(wait) = &mut self.threads[index].state {
                 wait.address = new_address;
             }
         }
@@ -91,15 +102,15 @@ impl Tracer {
     }
 
     /// The tickets and indexes of the `max` threads that have waited longest.
-    fn waiters(&self, futex: Futex, bitset: u32, max: u32) -> Vec<(u64, usize)> {
+    fn oldest_futex_waiters(&self, futex: Futex, bitset: u32, max: u32) -> Vec<(u64, usize)> {
         let mut waiters = Vec::new();
         for (index, thread) in self.threads.iter().enumerate() {
-            if let State::Futex(wait) = &thread.state
+            if let ThreadState::WaitingOnFutex(wait) = &thread.state
                 && wait.address == futex.address
                 && wait.bitset & bitset != 0
                 && (thread.process == futex.process || (wait.is_shared && futex.is_shared))
             {
-                waiters.push((wait.ticket, index));
+                waiters.push((wait.arrival_order, index));
             }
         }
         waiters.sort_unstable();

@@ -6,21 +6,21 @@ use nix::errno::Errno;
 use nix::libc;
 
 use super::processes::clear_resource_usage;
-use super::{Outcome, Syscall};
+use super::{Syscall, SyscallOutcome};
 use crate::Error;
 use crate::linux::clock::{ClockKind, MICROSECOND, MILLISECOND, SECOND};
 use crate::linux::tracee::Result;
 use crate::linux::tracer::Tracer;
 
 /// Runtimes size their thread pools by this number. With one worker, a task that blocks it would stop all the others.
-const CPU_COUNT: u32 = 4;
-const MEMORY_BYTES: u64 = 4 << 30;
+const REPORTED_CPU_COUNT: u32 = 4;
+const REPORTED_MEMORY_BYTES: u64 = 4 << 30;
 /// The size of the kernel's `sysinfo` structure. Some C libraries declare a larger one.
 const SYSINFO_BYTES: usize = 112;
 /// What the `getpriority` system call returns for a nice value of 0.
 pub(super) const DEFAULT_PRIORITY: i64 = 20;
 /// The unit of the `times` system call.
-const CLOCK_TICK: u64 = 10 * MILLISECOND;
+const TIMES_TICK_NS: u64 = 10 * MILLISECOND;
 
 /// The beginnings of the paths that report the machine's size or load. Runtimes fall back to system calls without them.
 const HIDDEN_PATHS: &[&[u8]] = &[
@@ -35,36 +35,36 @@ const HIDDEN_PATHS: &[&[u8]] = &[
     b"/sys/fs/cgroup",
 ];
 
-pub(super) fn is_hidden(path: &[u8]) -> bool {
+pub(super) fn is_hidden_path(path: &[u8]) -> bool {
     HIDDEN_PATHS.iter().any(|prefix| path.starts_with(prefix))
 }
 
-pub(super) fn sched_getaffinity(call: &Syscall) -> Result<Outcome> {
-    let mask = ((1_u64 << CPU_COUNT) - 1).to_le_bytes();
+pub(super) fn sched_getaffinity(call: &Syscall) -> Result<SyscallOutcome> {
+    let mask = ((1_u64 << REPORTED_CPU_COUNT) - 1).to_le_bytes();
     if (call.args[1] as usize) < mask.len() {
         return Err(Errno::EINVAL.into());
     }
     call.tracee.write(call.args[2], &mask)?;
-    Ok(Outcome::Return(mask.len() as i64))
+    Ok(SyscallOutcome::Return(mask.len() as i64))
 }
 
-pub(super) fn getcpu(call: &Syscall) -> Result<Outcome> {
+pub(super) fn getcpu(call: &Syscall) -> Result<SyscallOutcome> {
     for &address in call.args[..2].iter().filter(|&&address| address != 0) {
         call.tracee.write(address, &[0; 4])?;
     }
-    Ok(Outcome::Return(0))
+    Ok(SyscallOutcome::Return(0))
 }
 
 /// Libraries create sockets just to see which kinds exist, so only using one is an error. Netlink would list the interfaces.
-pub(super) fn socket(call: &Syscall) -> Result<Outcome> {
+pub(super) fn socket(call: &Syscall) -> Result<SyscallOutcome> {
     match call.args[0] as i32 {
-        libc::AF_UNIX | libc::AF_INET | libc::AF_INET6 => Ok(Outcome::Proceed),
+        libc::AF_UNIX | libc::AF_INET | libc::AF_INET6 => Ok(SyscallOutcome::PassToKernel),
         _ => Err(Errno::EAFNOSUPPORT.into()),
     }
 }
 
 /// The C library looks for local services, such as a cache of user names, and manages without them.
-pub(super) fn connect(call: &Syscall) -> Result<Outcome> {
+pub(super) fn connect(call: &Syscall) -> Result<SyscallOutcome> {
     match i32::from(u16::from_le_bytes(call.tracee.read_array(call.args[1])?)) {
         libc::AF_UNIX => Err(Errno::ENOENT.into()),
         _ => Err(Error::UnsupportedSyscall { syscall: "connect", feature: "a network socket" }.into()),
@@ -72,30 +72,30 @@ pub(super) fn connect(call: &Syscall) -> Result<Outcome> {
 }
 
 impl Tracer {
-    pub(super) fn sysinfo(&mut self, call: &Syscall) -> Result<Outcome> {
+    pub(super) fn sysinfo(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let mut info = [0; SYSINFO_BYTES];
         for (offset, value) in [
             (offset_of!(libc::sysinfo, uptime), self.clock.read(ClockKind::Monotonic) / SECOND),
-            (offset_of!(libc::sysinfo, totalram), MEMORY_BYTES),
-            (offset_of!(libc::sysinfo, freeram), MEMORY_BYTES),
+            (offset_of!(libc::sysinfo, totalram), REPORTED_MEMORY_BYTES),
+            (offset_of!(libc::sysinfo, freeram), REPORTED_MEMORY_BYTES),
             (offset_of!(libc::sysinfo, mem_unit), 1),
         ] {
             info[offset..offset + 8].copy_from_slice(&value.to_le_bytes());
         }
         call.tracee.write(call.args[0], &info)?;
-        Ok(Outcome::Return(0))
+        Ok(SyscallOutcome::Return(0))
     }
 
-    pub(super) fn getrusage(&mut self, call: &Syscall) -> Result<Outcome> {
+    pub(super) fn getrusage(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         clear_resource_usage(call, call.args[1])?;
-        self.read_clock(call, ClockKind::CpuTime, call.args[1], MICROSECOND)
+        self.handle_clock_read(call, ClockKind::CpuTime, call.args[1], MICROSECOND)
     }
 
-    pub(super) fn times(&mut self, call: &Syscall) -> Result<Outcome> {
+    pub(super) fn times(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         if call.args[0] != 0 {
-            let user_ticks = self.clock.read(ClockKind::CpuTime) / CLOCK_TICK;
+            let user_ticks = self.clock.read(ClockKind::CpuTime) / TIMES_TICK_NS;
             call.tracee.write(call.args[0], [user_ticks, 0, 0, 0].map(u64::to_le_bytes).as_flattened())?;
         }
-        Ok(Outcome::Polled((self.clock.read(ClockKind::Monotonic) / CLOCK_TICK) as i64))
+        Ok(SyscallOutcome::ReturnAsPoll((self.clock.read(ClockKind::Monotonic) / TIMES_TICK_NS) as i64))
     }
 }

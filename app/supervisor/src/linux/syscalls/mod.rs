@@ -13,21 +13,21 @@ use nix::unistd::Pid;
 
 use super::clock::{ClockKind, MICROSECOND};
 use super::runtimes;
-use super::scheduler::Next;
-use super::thread::{Interest, State};
-use super::tracee::{Failure, Registers, Result, Tracee};
+use super::scheduler::SchedulerAction;
+use super::thread::{ThreadState, WakeCondition};
+use super::tracee::{Registers, Result, Tracee, TraceeError};
 use super::tracer::Tracer;
 use crate::Error;
-use blocking::Timeout;
+use blocking::TimeoutArgument;
 
-pub(super) type Args = [u64; 6];
+pub(super) type SyscallArgs = [u64; 6];
 
 /// A system call that a thread is about to make.
 pub(super) struct Syscall {
     pub tracee: Tracee,
     pub process: Pid,
     pub number: c_long,
-    pub args: Args,
+    pub args: SyscallArgs,
     /// The deadline of the first attempt, if the call is being retried.
     restart_deadline: Option<u64>,
     registers: Registers,
@@ -35,7 +35,7 @@ pub(super) struct Syscall {
 
 impl Syscall {
     /// Changes the call that the kernel will execute.
-    fn replace(&self, number: c_long, args: Args) -> Result<()> {
+    fn rewrite(&self, number: c_long, args: SyscallArgs) -> Result<()> {
         if number == self.number && args == self.args {
             return Ok(());
         }
@@ -53,29 +53,29 @@ impl Syscall {
     }
 
     /// The registers with which the call returns `result`. If the kernel has not executed the call yet, it skips it.
-    fn returning(&self, result: i64) -> Registers {
+    fn registers_for_return(&self, result: i64) -> Registers {
         Registers { orig_rax: u64::MAX, rax: result as u64, ..self.registers }
     }
 }
 
 /// What a handler has decided.
-pub(super) enum Outcome {
+pub(super) enum SyscallOutcome {
     /// The thread continues as it is, so the kernel executes the call if it has not yet.
-    Proceed,
-    /// Like `Proceed`, for a call that a busy-waiting thread repeats.
-    ProceedPolling,
+    PassToKernel,
+    /// Like `PassToKernel`, for a call that a busy-waiting thread repeats.
+    PassToKernelAsPoll,
     /// The call returns this result.
     Return(i64),
     /// The call returns this result, and is one that a busy-waiting thread repeats.
-    Polled(i64),
+    ReturnAsPoll(i64),
     /// The call returns this result, and another thread may run first.
-    Preemptible(i64),
+    ReturnAndMaybePreempt(i64),
     /// The call returns 0, and another thread runs first.
     Yield,
     /// The thread waits, and returns `result` unless whatever wakes it supplies another.
-    Wait { state: State, deadline: Option<u64>, result: i64 },
+    Wait { state: ThreadState, deadline: Option<u64>, result: i64 },
     /// The handler has updated the thread's state, and the scheduler picks a thread.
-    Suspended,
+    ThreadSuspended,
 }
 
 /// The result by which a system call reports an error.
@@ -84,67 +84,75 @@ pub(super) const fn error_result(errno: Errno) -> i64 {
 }
 
 impl Tracer {
-    pub(super) fn handle_syscall(&mut self, tracee: Tracee) -> Result<Next> {
+    pub(super) fn handle_syscall(&mut self, tracee: Tracee) -> Result<SchedulerAction> {
         let registers = tracee.registers()?;
-        let thread = self.thread(tracee)?;
+        let thread = self.thread_mut(tracee)?;
         let call = Syscall {
             tracee,
             process: thread.process,
             number: registers.orig_rax as c_long,
             args: [registers.rdi, registers.rsi, registers.rdx, registers.r10, registers.r8, registers.r9],
-            restart_deadline: thread.restart_deadline.take(),
+            restart_deadline: thread.io_restart_deadline.take(),
             registers,
         };
-        let outcome = match self.dispatch(&call) {
-            Err(Failure::Errno(errno)) => Outcome::Return(error_result(errno)),
+        let outcome = match self.dispatch_syscall(&call) {
+            Err(TraceeError::Errno(errno)) => SyscallOutcome::Return(error_result(errno)),
             outcome => outcome?,
         };
-        let finish = |result| tracee.set_registers(call.returning(result));
+        let finish = |result| tracee.set_registers(call.registers_for_return(result));
         match outcome {
-            Outcome::Proceed => Ok(Next::Continue),
-            Outcome::ProceedPolling => self.count_poll(tracee),
-            Outcome::Return(result) => finish(result).map(|()| Next::Continue),
-            Outcome::Polled(result) => finish(result).and_then(|()| self.count_poll(tracee)),
-            Outcome::Preemptible(result) => finish(result).map(|()| self.maybe_preempt()),
-            Outcome::Yield => {
+            SyscallOutcome::PassToKernel => Ok(SchedulerAction::Continue),
+            SyscallOutcome::PassToKernelAsPoll => self.count_poll(tracee),
+            SyscallOutcome::Return(result) => finish(result).map(|()| SchedulerAction::Continue),
+            SyscallOutcome::ReturnAsPoll(result) => finish(result).and_then(|()| self.count_poll(tracee)),
+            SyscallOutcome::ReturnAndMaybePreempt(result) => finish(result).map(|()| self.maybe_preempt()),
+            SyscallOutcome::Yield => {
                 finish(0)?;
-                Ok(if self.count_poll(tracee)? == Next::Continue { Next::Yield } else { Next::Reschedule })
+                Ok(if self.count_poll(tracee)? == SchedulerAction::Continue {
+                    SchedulerAction::Yield
+                } else {
+                    SchedulerAction::Reschedule
+                })
             }
-            Outcome::Wait { state, deadline, result } => {
-                let thread = self.thread(tracee)?;
-                let mut registers = call.returning(result);
-                if matches!(state, State::Io { .. }) {
+            SyscallOutcome::Wait { state, deadline, result } => {
+                let thread = self.thread_mut(tracee)?;
+                let mut registers = call.registers_for_return(result);
+                if matches!(state, ThreadState::BlockedOnIo { .. }) {
                     // The kernel restarts a call only if the call's number is still in place.
                     registers.orig_rax = call.number as u64;
-                    thread.restart_deadline = deadline;
+                    thread.io_restart_deadline = deadline;
                 }
-                (thread.state, thread.deadline, thread.pending_registers) =
+                (thread.state, thread.wake_deadline, thread.pending_registers) =
                     (state, deadline, Some(registers));
-                thread.polls = 0;
-                Ok(Next::Reschedule)
+                thread.consecutive_polls = 0;
+                Ok(SchedulerAction::Reschedule)
             }
-            Outcome::Suspended => Ok(Next::Reschedule),
+            SyscallOutcome::ThreadSuspended => Ok(SchedulerAction::Reschedule),
         }
     }
 
-    fn dispatch(&mut self, call: &Syscall) -> Result<Outcome> {
+    fn dispatch_syscall(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let args = call.args;
         let unsupported = |syscall, feature| Err(Error::UnsupportedSyscall { syscall, feature }.into());
         match call.number {
-            libc::SYS_clock_gettime => self.read_clock(call, ClockKind::from_id(args[0] as i32), args[1], 1),
-            libc::SYS_gettimeofday => self.read_clock(call, ClockKind::Wall, args[0], MICROSECOND),
-            libc::SYS_time => self.read_seconds(call),
-            libc::SYS_clock_getres => call.tracee.write_time(args[1], 1, 1).map(|()| Outcome::Return(0)),
-            libc::SYS_nanosleep => self.sleep(call, None, args[0], args[1]),
+            libc::SYS_clock_gettime => {
+                self.handle_clock_read(call, ClockKind::from_id(args[0] as i32), args[1], 1)
+            }
+            libc::SYS_gettimeofday => self.handle_clock_read(call, ClockKind::Wall, args[0], MICROSECOND),
+            libc::SYS_time => self.handle_time_syscall(call),
+            libc::SYS_clock_getres => {
+                call.tracee.write_time(args[1], 1, 1).map(|()| SyscallOutcome::Return(0))
+            }
+            libc::SYS_nanosleep => self.handle_sleep(call, None, args[0], args[1]),
             libc::SYS_clock_nanosleep => self.clock_nanosleep(call),
             libc::SYS_timerfd_create => self.timerfd_create(call),
             libc::SYS_timerfd_settime => self.timerfd_settime(call),
             libc::SYS_timerfd_gettime => self.timerfd_gettime(call),
             libc::SYS_alarm => self.alarm(call),
-            libc::SYS_setitimer => self.interval_timer(call, args[1], args[2]),
-            libc::SYS_getitimer => self.interval_timer(call, 0, args[1]),
+            libc::SYS_setitimer => self.get_or_set_itimer(call, args[1], args[2]),
+            libc::SYS_getitimer => self.get_or_set_itimer(call, 0, args[1]),
             libc::SYS_futex => self.futex(call),
-            libc::SYS_sched_yield => Ok(Outcome::Yield),
+            libc::SYS_sched_yield => Ok(SyscallOutcome::Yield),
 
             libc::SYS_read | libc::SYS_readv => self.read(call),
             libc::SYS_write | libc::SYS_writev => self.write(call),
@@ -158,26 +166,42 @@ impl Tracer {
             }
             libc::SYS_epoll_ctl | libc::SYS_shutdown => self.proceed_and_retry_io(),
             libc::SYS_fcntl if !matches!(args[1] as i32, libc::F_SETLKW | libc::F_OFD_SETLKW) => {
-                Ok(Outcome::Proceed)
+                Ok(SyscallOutcome::PassToKernel)
             }
 
-            libc::SYS_epoll_wait | libc::SYS_epoll_pwait => {
-                self.poll(call, Timeout::Milliseconds(3), Interest::Anything)
+            libc::SYS_epoll_wait | libc::SYS_epoll_pwait => self.handle_timed_wait(
+                call,
+                TimeoutArgument::Milliseconds(3),
+                WakeCondition::ReadableOrWritable,
+            ),
+            libc::SYS_epoll_pwait2 => {
+                self.handle_timed_wait(call, TimeoutArgument::Timespec(3), WakeCondition::ReadableOrWritable)
             }
-            libc::SYS_epoll_pwait2 => self.poll(call, Timeout::Timespec(3), Interest::Anything),
-            libc::SYS_poll => self.poll(call, Timeout::Milliseconds(2), Interest::Anything),
-            libc::SYS_ppoll => self.poll(call, Timeout::Timespec(2), Interest::Anything),
-            libc::SYS_select => self.poll(call, Timeout::Timeval(4), Interest::Anything),
-            libc::SYS_pselect6 => self.poll(call, Timeout::Timespec(4), Interest::Anything),
-            libc::SYS_rt_sigtimedwait => self.poll(call, Timeout::Timespec(2), Interest::Readable),
+            libc::SYS_poll => self.handle_timed_wait(
+                call,
+                TimeoutArgument::Milliseconds(2),
+                WakeCondition::ReadableOrWritable,
+            ),
+            libc::SYS_ppoll => {
+                self.handle_timed_wait(call, TimeoutArgument::Timespec(2), WakeCondition::ReadableOrWritable)
+            }
+            libc::SYS_select => {
+                self.handle_timed_wait(call, TimeoutArgument::Timeval(4), WakeCondition::ReadableOrWritable)
+            }
+            libc::SYS_pselect6 => {
+                self.handle_timed_wait(call, TimeoutArgument::Timespec(4), WakeCondition::ReadableOrWritable)
+            }
+            libc::SYS_rt_sigtimedwait => {
+                self.handle_timed_wait(call, TimeoutArgument::Timespec(2), WakeCondition::Readable)
+            }
 
             libc::SYS_clone | libc::SYS_fork | libc::SYS_vfork => self.clone_thread(call),
             libc::SYS_exit => self.exit_thread(call),
-            libc::SYS_getpid => Ok(Outcome::Return(self.ids.to_virtual(call.process).into())),
-            libc::SYS_gettid => Ok(Outcome::Return(self.ids.to_virtual(call.tracee.0).into())),
+            libc::SYS_getpid => Ok(SyscallOutcome::Return(self.pid_map.to_virtual(call.process).into())),
+            libc::SYS_gettid => Ok(SyscallOutcome::Return(self.pid_map.to_virtual(call.tracee.0).into())),
             libc::SYS_set_tid_address => self.set_tid_address(call),
-            libc::SYS_getppid | libc::SYS_getpgrp | libc::SYS_setsid => self.query_id(call, 0),
-            libc::SYS_getpgid | libc::SYS_getsid => self.query_id(call, 1),
+            libc::SYS_getppid | libc::SYS_getpgrp | libc::SYS_setsid => self.handle_pid_query(call, 0),
+            libc::SYS_getpgid | libc::SYS_getsid => self.handle_pid_query(call, 1),
             libc::SYS_setpgid => self.execute_with_real_ids(call, 2),
             libc::SYS_prlimit64
             | libc::SYS_sched_getparam
@@ -191,8 +215,8 @@ impl Tracer {
 
             libc::SYS_getrandom => self.fill_with_entropy(call, &[(args[0], args[1])]),
             libc::SYS_sched_getaffinity => host::sched_getaffinity(call),
-            libc::SYS_sched_setaffinity | libc::SYS_setpriority => Ok(Outcome::Return(0)),
-            libc::SYS_getpriority => Ok(Outcome::Return(host::DEFAULT_PRIORITY)),
+            libc::SYS_sched_setaffinity | libc::SYS_setpriority => Ok(SyscallOutcome::Return(0)),
+            libc::SYS_getpriority => Ok(SyscallOutcome::Return(host::DEFAULT_PRIORITY)),
             libc::SYS_getcpu => host::getcpu(call),
             libc::SYS_sysinfo => self.sysinfo(call),
             libc::SYS_getrusage => self.getrusage(call),
@@ -208,7 +232,7 @@ impl Tracer {
             }
             libc::SYS_sendmmsg => unsupported("sendmmsg", "a network socket"),
             // Some versions of Node try io_uring whatever the environment says, and manage without it.
-            libc::SYS_io_uring_setup if runtimes::is_node(&call.tracee.executable_name()) => {
+            libc::SYS_io_uring_setup if runtimes::is_nodejs(&call.tracee.executable_name()) => {
                 Err(Errno::ENOSYS.into())
             }
             libc::SYS_io_uring_setup => unsupported("io_uring_setup", "io_uring"),
@@ -220,25 +244,25 @@ impl Tracer {
             libc::SYS_mq_open => unsupported("mq_open", "a POSIX message queue"),
             libc::SYS_clock_settime => unsupported("clock_settime", "control of the system clock"),
             libc::SYS_settimeofday => unsupported("settimeofday", "control of the system clock"),
-            _ => self.other_call(call),
+            _ => self.handle_generic_syscall(call),
         }
     }
 
     /// Lets the kernel execute a call that cannot block, but may unblock others. They run only after it has finished.
-    fn proceed_and_retry_io(&mut self) -> Result<Outcome> {
-        self.retry_io();
-        Ok(Outcome::Proceed)
+    fn proceed_and_retry_io(&mut self) -> Result<SyscallOutcome> {
+        self.retry_blocked_io();
+        Ok(SyscallOutcome::PassToKernel)
     }
 
     /// Has the kernel execute a call that cannot block, with other arguments, and returns its result.
-    pub(super) fn execute(&mut self, call: &Syscall, args: Args) -> Result<i64> {
-        self.execute_as(call, call.number, args)
+    pub(super) fn execute_with_args(&mut self, call: &Syscall, args: SyscallArgs) -> Result<i64> {
+        self.execute_as_syscall(call, call.number, args)
     }
 
-    fn execute_as(&mut self, call: &Syscall, number: c_long, args: Args) -> Result<i64> {
-        call.replace(number, args)?;
+    fn execute_as_syscall(&mut self, call: &Syscall, number: c_long, args: SyscallArgs) -> Result<i64> {
+        call.rewrite(number, args)?;
         call.tracee.resume_until_syscall_exit()?;
-        self.wait_for(call.tracee)?;
+        self.wait_for_stop(call.tracee)?;
         Ok(call.tracee.registers()?.rax as i64)
     }
 }

@@ -4,65 +4,69 @@ use nix::errno::Errno;
 use nix::libc;
 use nix::unistd::Pid;
 
-use super::blocking::Attempt;
-use super::{Args, Outcome, Syscall};
-use crate::linux::thread::Interest;
+use super::blocking::NonblockingAttempt;
+use super::{Syscall, SyscallArgs, SyscallOutcome};
+use crate::linux::thread::WakeCondition;
 use crate::linux::tracee::Result;
 use crate::linux::tracer::Tracer;
 
 impl Tracer {
     /// The call's arguments, with the first `count` translated from virtual to real IDs.
-    pub(in crate::linux) fn with_real_ids(&self, call: &Syscall, count: usize) -> Result<Args> {
+    pub(in crate::linux) fn args_with_real_ids(&self, call: &Syscall, count: usize) -> Result<SyscallArgs> {
         let mut args = call.args;
         for id in &mut args[..count] {
-            *id = self.ids.to_real(*id as i32).ok_or(Errno::ESRCH)? as u64;
+            *id = self.pid_map.to_real(*id as i32).ok_or(Errno::ESRCH)? as u64;
         }
         Ok(args)
     }
 
-    pub(super) fn execute_with_real_ids(&mut self, call: &Syscall, count: usize) -> Result<Outcome> {
-        let args = self.with_real_ids(call, count)?;
-        if args == call.args { Ok(Outcome::Proceed) } else { self.execute(call, args).map(Outcome::Return) }
+    pub(super) fn execute_with_real_ids(&mut self, call: &Syscall, count: usize) -> Result<SyscallOutcome> {
+        let args = self.args_with_real_ids(call, count)?;
+        if args == call.args {
+            Ok(SyscallOutcome::PassToKernel)
+        } else {
+            self.execute_with_args(call, args).map(SyscallOutcome::Return)
+        }
     }
 
     /// Handles a call that takes `count` IDs and returns one.
-    pub(super) fn query_id(&mut self, call: &Syscall, count: usize) -> Result<Outcome> {
-        let result = self.execute(call, self.with_real_ids(call, count)?)?;
-        Ok(Outcome::Return(self.virtual_result(result)))
+    pub(super) fn handle_pid_query(&mut self, call: &Syscall, count: usize) -> Result<SyscallOutcome> {
+        let result = self.execute_with_args(call, self.args_with_real_ids(call, count)?)?;
+        Ok(SyscallOutcome::Return(self.virtualize_pid_result(result)))
     }
 
-    fn virtual_result(&self, result: i64) -> i64 {
-        if result > 0 { self.ids.to_virtual(Pid::from_raw(result as i32)).into() } else { result }
+    fn virtualize_pid_result(&self, result: i64) -> i64 {
+        if result > 0 { self.pid_map.to_virtual(Pid::from_raw(result as i32)).into() } else { result }
     }
 
-    pub(super) fn set_tid_address(&mut self, call: &Syscall) -> Result<Outcome> {
-        self.thread(call.tracee)?.exit_futex = call.args[0];
-        self.query_id(call, 0)
+    pub(super) fn set_tid_address(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+        self.thread_mut(call.tracee)?.exit_futex_address = call.args[0];
+        self.handle_pid_query(call, 0)
     }
 
-    pub(super) fn wait4(&mut self, call: &Syscall) -> Result<Outcome> {
-        let args = self.with_real_ids(call, 1).map_err(|_| Errno::ECHILD)?;
-        match self.attempt(call, args)? {
-            Attempt::Finished(0) => Ok(Outcome::Polled(0)),
-            Attempt::Finished(child @ 1..) => {
+    pub(super) fn wait4(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+        let args = self.args_with_real_ids(call, 1).map_err(|_| Errno::ECHILD)?;
+        match self.try_without_blocking(call, args)? {
+            NonblockingAttempt::Finished(0) => Ok(SyscallOutcome::ReturnAsPoll(0)),
+            NonblockingAttempt::Finished(child @ 1..) => {
                 clear_resource_usage(call, args[3])?;
-                Ok(Outcome::Return(self.virtual_result(child)))
+                Ok(SyscallOutcome::Return(self.virtualize_pid_result(child)))
             }
-            attempt => Ok(attempt.or_wait(Interest::Readable)),
+            attempt => Ok(attempt.finish_or_block(WakeCondition::Readable)),
         }
     }
 
-    pub(super) fn waitid(&mut self, call: &Syscall) -> Result<Outcome> {
+    pub(super) fn waitid(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let mut args = call.args;
         if matches!(args[0] as u32, libc::P_PID | libc::P_PGID) {
-            args[1] = self.ids.to_real(args[1] as i32).ok_or(Errno::ECHILD)? as u64;
+            args[1] = self.pid_map.to_real(args[1] as i32).ok_or(Errno::ECHILD)? as u64;
         }
-        let attempt = self.attempt(call, args)?;
+        let attempt = self.try_without_blocking(call, args)?;
         if attempt.has_succeeded() {
             self.virtualize_signal_info_at(call, args[2])?;
             clear_resource_usage(call, args[4])?;
         }
-        Ok(attempt.or_wait(Interest::Readable))
+        Ok(attempt.finish_or_block(WakeCondition::Readable))
     }
 
     /// Replaces the real values in a `siginfo_t` that the kernel has written, unless its address is null.

@@ -49,7 +49,7 @@ pub(super) trait Decider: Send {
 }
 
 /// Chooses the procedure for a history: dependency analysis if it applies, and otherwise the general search.
-pub(super) fn choose_sequential_consistency_search(
+pub(super) fn choose_sequential_search(
     model: DataModelName,
     history: &History,
     options: &ConsistencyOptions,
@@ -57,7 +57,7 @@ pub(super) fn choose_sequential_consistency_search(
     if model.is_register_like() {
         // Most sequentially consistent histories are also linearizable.
         if let Some(order) = linearize_without_search(history) {
-            return Box::new(PrecomputedOrderSearch(OrderSearchStatus::Holds(order)));
+            return Box::new(KnownResultDecider(OrderSearchStatus::Holds(order)));
         }
         let cells =
             SequentialRegisterCheck::new(history, options.memory.unwrap_or(DEFAULT_SEARCH_MEMORY_BYTES));
@@ -97,9 +97,9 @@ pub(super) fn generic_model_search(
 }
 
 /// A procedure whose answer is already known.
-struct PrecomputedOrderSearch(OrderSearchStatus);
+struct KnownResultDecider(OrderSearchStatus);
 
-impl Decider for PrecomputedOrderSearch {
+impl Decider for KnownResultDecider {
     fn answer(&self) -> &OrderSearchStatus {
         &self.0
     }

@@ -115,7 +115,7 @@ fn as_transactions(history: &History) -> Result<(TransactionHistory, Vec<u32>), 
         }
         accesses.push(RegisterAccess { op_index, key, read_value_id, written_value_id });
     }
-    let certain = find_effective_operations(operations, &accesses, &writers)?;
+    let certain = took_effect_mask(operations, &accesses, &writers)?;
     let mut builder = TransactionHistoryBuilder::new(KeyDataType::Registers, FormatConventions::jepsen());
     let mut op_indexes = Vec::new();
     let mut last: BTreeMap<u64, &Operation> = BTreeMap::new();
@@ -155,7 +155,7 @@ fn has_definite_outcome(operation: &Operation) -> bool {
 
 /// Marks the operations that definitely took effect: the completed ones and, transitively, the writes that they
 /// observed.
-fn find_effective_operations(
+fn took_effect_mask(
     operations: &[Operation],
     accesses: &[RegisterAccess],
     writers: &WritersByValue,

@@ -40,10 +40,10 @@ pub(super) struct SequentialConsistencySearch<M: Model> {
     /// The approximate memory used by the interned states and visited configurations.
     used_bytes: u64,
     /// The search gives up once it uses more memory than this.
-    max_bytes: u64,
+    max_memory_bytes: u64,
     scheduled_count_by_session: Vec<u32>,
     /// How many required operations have not been scheduled yet.
-    unscheduled_required_count: u32,
+    required_calls_left: u32,
     stack: Vec<SearchFrame>,
     /// The visited configurations: a state followed by each session's progress.
     visited_configurations: InternSet<Box<[u32]>>,
@@ -53,7 +53,7 @@ pub(super) struct SequentialConsistencySearch<M: Model> {
 
 impl<M: Model> SequentialConsistencySearch<M> {
     /// The first `initial_write_count` operations set up the initial state, so they come before all others in any order.
-    pub(super) fn new(model: M, history: &History, max_bytes: u64, initial_write_count: u32) -> Self {
+    pub(super) fn new(model: M, history: &History, max_memory_bytes: u64, initial_write_count: u32) -> Self {
         let (first, _) =
             history.operations().split_at_checked(initial_write_count as usize).unwrap_or_default();
         let calls = first.iter().filter_map(|operation| model_call_with_outcome(&model, operation));
@@ -62,9 +62,9 @@ impl<M: Model> SequentialConsistencySearch<M> {
             calls_by_session: Vec::new(),
             interned_states: InternSet::from_iter([initial]),
             used_bytes: 0,
-            max_bytes,
+            max_memory_bytes,
             scheduled_count_by_session: Vec::new(),
-            unscheduled_required_count: 0,
+            required_calls_left: 0,
             stack: vec![SearchFrame {
                 advanced_session: u32::MAX,
                 state_id: 0,
@@ -103,7 +103,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
                 self.calls_by_session.push(Vec::new());
             }
             self.has_add_only_updates &= self.model.only_adds(&call);
-            self.unscheduled_required_count += u32::from(answered);
+            self.required_calls_left += u32::from(answered);
             self.calls_by_session[session].push(SessionCall {
                 op_index: op_index as u32,
                 call,
@@ -198,7 +198,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
             return;
         }
         self.used_bytes += size;
-        self.unscheduled_required_count -= u32::from(
+        self.required_calls_left -= u32::from(
             self.calls_by_session[session][self.scheduled_count_by_session[session] as usize - 1]
                 .must_appear_in_order,
         );
@@ -219,7 +219,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
         };
         *placed -= 1;
         let step = &self.calls_by_session[node.advanced_session as usize][*placed as usize];
-        self.unscheduled_required_count += u32::from(step.must_appear_in_order);
+        self.required_calls_left += u32::from(step.must_appear_in_order);
     }
 }
 
@@ -234,13 +234,13 @@ impl<M: Model> Decider for SequentialConsistencySearch<M> {
             *budget = budget.saturating_sub(1 + self.calls_by_session.len() as u64 / 16);
             if self.has_add_only_updates {
                 // It also looks ahead at every operation that is not placed yet.
-                *budget = budget.saturating_sub(u64::from(self.unscheduled_required_count) / 256);
+                *budget = budget.saturating_sub(u64::from(self.required_calls_left) / 256);
             }
-            if self.used_bytes > self.max_bytes {
+            if self.used_bytes > self.max_memory_bytes {
                 self.status = OrderSearchStatus::LimitExceeded;
                 return;
             }
-            if self.unscheduled_required_count == 0 {
+            if self.required_calls_left == 0 {
                 self.status = OrderSearchStatus::Holds(self.scheduled_order());
                 return;
             }

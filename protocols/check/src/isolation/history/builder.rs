@@ -188,9 +188,9 @@ impl TransactionHistoryBuilder {
 
     fn intern_key(&mut self, name: &Value) -> u32 {
         let (number, is_new) = self.key_ids.insert_full(name.clone());
-        let key = number as u32;
+        let key_id = number as u32;
         if !is_new {
-            return key;
+            return key_id;
         }
         let history = &mut self.history;
         history.key_names.push(name.clone());
@@ -198,19 +198,19 @@ impl TransactionHistoryBuilder {
         let value = self.initial_value.clone();
         let initial = if history.data_type == KeyDataType::Lists {
             // This version stands for the empty list. It is not an element, so it is not interned.
-            history.version_table.push(KeyVersion { key, value });
+            history.version_table.push(KeyVersion { key_id, value });
             history.version_table.len() as u32 - 1
         } else {
-            self.intern_version(key, &value)
+            self.intern_version(key_id, &value)
         };
         self.history.initial_versions.push(initial);
-        key
+        key_id
     }
 
-    fn intern_version(&mut self, key: u32, value: &Value) -> u32 {
+    fn intern_version(&mut self, key_id: u32, value: &Value) -> u32 {
         let versions = &mut self.history.version_table;
-        *self.version_ids.entry((key, value.clone())).or_insert_with(|| {
-            versions.push(KeyVersion { key, value: value.clone() });
+        *self.version_ids.entry((key_id, value.clone())).or_insert_with(|| {
+            versions.push(KeyVersion { key_id, value: value.clone() });
             versions.len() as u32 - 1
         })
     }

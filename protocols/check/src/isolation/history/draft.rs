@@ -32,7 +32,7 @@ pub enum InitialValue {
 
 /// Which isolation levels must respect session order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum LevelsRequiringSessionOrder {
+pub enum SessionOrderScope {
     /// Only the strong session levels, and the levels that imply them, must respect session order (Adya, Elle).
     #[default]
     #[serde(rename = "WhereNamed")]
@@ -48,7 +48,7 @@ pub struct FormatConventions {
     /// The initial value of each key.
     pub initial: InitialValue,
     /// Which levels must respect session order.
-    pub sessions: LevelsRequiringSessionOrder,
+    pub sessions: SessionOrderScope,
 }
 
 impl FormatConventions {
@@ -59,20 +59,17 @@ impl FormatConventions {
 
     /// AWDIT's text format: a value that was never written is the initial one, and session order always applies.
     pub fn awdit() -> Self {
-        Self { initial: InitialValue::InferredFromReads, sessions: LevelsRequiringSessionOrder::AllLevels }
+        Self { initial: InitialValue::InferredFromReads, sessions: SessionOrderScope::AllLevels }
     }
 
     /// Plume's and PolySI's text format: every key is initially 0, and session order always applies.
     pub fn plume() -> Self {
-        Self {
-            initial: InitialValue::Written(Value::Int(0)),
-            sessions: LevelsRequiringSessionOrder::AllLevels,
-        }
+        Self { initial: InitialValue::Written(Value::Int(0)), sessions: SessionOrderScope::AllLevels }
     }
 
     /// The JSON format of dbcop: keys start empty, and session order always applies.
     pub fn dbcop() -> Self {
-        Self { initial: InitialValue::Empty, sessions: LevelsRequiringSessionOrder::AllLevels }
+        Self { initial: InitialValue::Empty, sessions: SessionOrderScope::AllLevels }
     }
 }
 

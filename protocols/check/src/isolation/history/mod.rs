@@ -30,7 +30,7 @@ use crate::value::Value;
 
 pub use builder::TransactionHistoryBuilder;
 pub use draft::{
-    EventPosition, FormatConventions, InitialValue, KeyDataType, LevelsRequiringSessionOrder, MicroOpInput,
+    EventPosition, FormatConventions, InitialValue, KeyDataType, MicroOpInput, SessionOrderScope,
     TransactionDraft, TransactionHistoryError,
 };
 
@@ -40,7 +40,7 @@ const MAX_HISTORY_ITEM_COUNT: usize = 1 << 27;
 /// A handle to a list that a transaction read. [`TransactionHistory::list_elements`] returns its elements.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReadListHandle {
-    key: u32,
+    key_id: u32,
     /// For a prefix of the spine, its length. Otherwise the offset in `divergent_list_elements` of its length, which its elements
     /// follow.
     prefix_len_or_storage_offset: u32,
@@ -111,7 +111,7 @@ pub struct Transaction {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct KeyVersion {
-    key: u32,
+    key_id: u32,
     value: Value,
 }
 
@@ -235,7 +235,7 @@ impl TransactionHistory {
     /// The elements of a list as versions of its key, oldest first.
     pub fn list_elements(&self, list: ReadListHandle) -> &[u32] {
         if list.is_prefix_of_longest_read {
-            return &self.longest_read_list_by_key[list.key as usize]
+            return &self.longest_read_list_by_key[list.key_id as usize]
                 [..list.prefix_len_or_storage_offset as usize];
         }
         let begin = list.prefix_len_or_storage_offset as usize + 1;
@@ -261,7 +261,7 @@ impl TransactionHistory {
 
     /// The key of a version.
     pub fn key_of_version(&self, version: u32) -> u32 {
-        self.version_table[version as usize].key
+        self.version_table[version as usize].key_id
     }
 
     /// The value of a version.
@@ -302,18 +302,22 @@ impl TransactionHistory {
     }
 
     /// Stores a list that consists of the first `shared_prefix_len` elements of its key's spine, followed by `rest`.
-    fn store_list(&mut self, key: u32, shared_prefix_len: usize, rest: &[u32]) -> ReadListHandle {
-        let spine = &mut self.longest_read_list_by_key[key as usize];
+    fn store_list(&mut self, key_id: u32, shared_prefix_len: usize, rest: &[u32]) -> ReadListHandle {
+        let spine = &mut self.longest_read_list_by_key[key_id as usize];
         let length = shared_prefix_len + rest.len();
         if shared_prefix_len < spine.len() && !rest.is_empty() {
             let prefix_len_or_storage_offset = self.divergent_list_elements.len() as u32;
             self.divergent_list_elements.push(length as u32);
             self.divergent_list_elements.extend_from_slice(&spine[..shared_prefix_len]);
             self.divergent_list_elements.extend_from_slice(rest);
-            return ReadListHandle { key, prefix_len_or_storage_offset, is_prefix_of_longest_read: false };
+            return ReadListHandle { key_id, prefix_len_or_storage_offset, is_prefix_of_longest_read: false };
         }
         spine.extend_from_slice(rest);
-        ReadListHandle { key, prefix_len_or_storage_offset: length as u32, is_prefix_of_longest_read: true }
+        ReadListHandle {
+            key_id,
+            prefix_len_or_storage_offset: length as u32,
+            is_prefix_of_longest_read: true,
+        }
     }
 
     /// Describes a transaction, as in `append x 3, read y [1 2]`.

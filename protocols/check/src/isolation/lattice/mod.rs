@@ -16,7 +16,7 @@ pub(crate) use descriptions::guarantee_name_in_prose;
 pub use diagram::{ImplicationEdge, ModelHierarchyDiagram, PositionedModel};
 pub use models::{Model, ModelHistoryKind, PartitionAvailability};
 
-use super::history::{FormatConventions, LevelsRequiringSessionOrder};
+use super::history::{FormatConventions, SessionOrderScope};
 
 /// A set of models.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -61,13 +61,14 @@ impl ModelSet {
     /// The models in the set that imply no other member.
     pub fn weakest(self) -> ModelSet {
         let implies_another =
-            |model: Model| self.iter().any(|other| other != model && model.is_at_least(other));
+            |model: Model| self.iter().any(|other| other != model && model.is_at_least_as_strong_as(other));
         self.iter().filter(|model| !implies_another(*model)).collect()
     }
 
     /// The models in the set that no other member implies.
     pub fn strongest(self) -> ModelSet {
-        let is_implied = |model: Model| self.iter().any(|other| other != model && other.is_at_least(model));
+        let is_implied =
+            |model: Model| self.iter().any(|other| other != model && other.is_at_least_as_strong_as(model));
         self.iter().filter(|model| !is_implied(*model)).collect()
     }
 }
@@ -95,7 +96,7 @@ impl Model {
     }
 
     /// Whether this model implies or equals `other`.
-    pub fn is_at_least(self, other: Model) -> bool {
+    pub fn is_at_least_as_strong_as(self, other: Model) -> bool {
         self.all_implied_models().contains(other)
     }
 
@@ -106,7 +107,7 @@ impl Model {
         if model == Model::Causal {
             return Some(Model::StrongSessionCausal);
         }
-        if conventions.sessions == LevelsRequiringSessionOrder::OnlyStrongSessionLevels {
+        if conventions.sessions == SessionOrderScope::OnlyStrongSessionLevels {
             return Some(model);
         }
         Some(match model {
@@ -145,14 +146,15 @@ impl Anomaly {
         models_ruled_out_by(self, |model, anomaly| {
             model.anomalies_forbidden_by_elle().contains(&anomaly)
                 || model.anomalies_forbidden_beyond_elle().contains(&anomaly)
-                || anomaly == Anomaly::NoOrder(model)
+                || anomaly == Anomaly::NoValidVersionOrder(model)
         })
     }
 
     /// The subset of Elle's 36 models that this anomaly rules out according to Elle's table alone.
-    pub fn models_elle_rules_out(self) -> ModelSet {
+    pub fn ruled_out_by_elle(self) -> ModelSet {
         models_ruled_out_by(self, |model, anomaly| {
-            model.anomalies_forbidden_by_elle().contains(&anomaly) || anomaly == Anomaly::NoOrder(model)
+            model.anomalies_forbidden_by_elle().contains(&anomaly)
+                || anomaly == Anomaly::NoValidVersionOrder(model)
         })
         .iter()
         .filter(|model| model.is_elle_model())
@@ -271,7 +273,7 @@ mod tests {
             let mut words = line.split_whitespace();
             let anomaly = Anomaly::from_name(words.next().unwrap()).unwrap();
             let count: u32 = words.next().unwrap().parse().unwrap();
-            let broken = anomaly.models_elle_rules_out();
+            let broken = anomaly.ruled_out_by_elle();
             let mut weakest: Vec<&str> = broken.weakest().iter().map(Model::name).collect();
             weakest.sort_unstable();
             assert_eq!((broken.count(), weakest), (count, words.collect()), "{anomaly}");
@@ -281,12 +283,12 @@ mod tests {
     #[test]
     fn our_table_extends_elles() {
         for anomaly in Anomaly::all() {
-            for model in anomaly.models_elle_rules_out().iter() {
+            for model in anomaly.ruled_out_by_elle().iter() {
                 assert!(anomaly.ruled_out_models().contains(model), "{anomaly} {}", model.name());
             }
         }
         assert!(Anomaly::UnwrittenRead.ruled_out_models().contains(Model::ReadCommitted));
-        let fractured = Anomaly::Fractured(ExtraOrderingEdges::SessionOrder).ruled_out_models();
+        let fractured = Anomaly::FracturedRead(ExtraOrderingEdges::SessionOrder).ruled_out_models();
         assert!(fractured.contains(Model::StrongSessionReadAtomic));
         assert!(!fractured.contains(Model::ReadAtomic));
         assert!(fractured.contains(Model::StrongSessionSnapshotIsolation));
@@ -311,7 +313,7 @@ mod tests {
     fn implication_is_acyclic() {
         for model in Model::ALL {
             for implied in model.directly_implied_models() {
-                assert!(!implied.is_at_least(model), "{} and {}", model.name(), implied.name());
+                assert!(!implied.is_at_least_as_strong_as(model), "{} and {}", model.name(), implied.name());
             }
         }
     }

@@ -38,7 +38,7 @@ impl ReadWriteIndexBuilder {
                 self.index.agreed_prefix_len_by_key[key as usize] =
                     self.index.agreed_prefix_len_by_key[key as usize].min(index);
                 if !self.index.versions_written_repeatedly.contains(version) {
-                    let reader = || find_reader_past_index(history, key, index);
+                    let reader = || find_txn_reading_past(history, key, index);
                     findings.record(Anomaly::DuplicateElements, || AnomalyProof::Duplicate {
                         reader: reader(),
                         version,
@@ -58,7 +58,7 @@ impl ReadWriteIndexBuilder {
                     let prior = self.previous_append_by_version[version as usize];
                     if prior != NO_INDEX && self.index.list_index_by_version[prior as usize] == NO_INDEX {
                         findings.record(Anomaly::IncompatibleOrder, || AnomalyProof::OutOfOrder {
-                            reader: find_reader_past_index(history, key, index),
+                            reader: find_txn_reading_past(history, key, index),
                             writer,
                             earlier: prior,
                             later: version,
@@ -74,12 +74,12 @@ impl ReadWriteIndexBuilder {
         self.longest_read_list_summaries.first_unwritten_index_by_key.push(unwritten);
         self.longest_read_list_summaries.longest_prefix_and_reader_by_key.push((0, NO_INDEX));
         if failed != NO_INDEX {
-            self.look_for_dirty_update(history, findings, key, failed);
+            self.check_dirty_update(history, findings, key, failed);
         }
     }
 
     /// Reports a dirty update if a non-aborted element follows the first aborted one, which is at index `aborted_index`.
-    fn look_for_dirty_update(
+    fn check_dirty_update(
         &self,
         history: &TransactionHistory,
         findings: &mut AnomalyFindings,
@@ -111,7 +111,7 @@ impl ReadWriteIndexBuilder {
             (self.index.unique_writer(version), self.index.unique_writer(later_version))
         {
             findings.record(Anomaly::DirtyUpdate, || AnomalyProof::DirtyUpdate {
-                reader: find_reader_past_index(history, key, later),
+                reader: find_txn_reading_past(history, key, later),
                 failed: aborted_index,
                 version,
                 by,
@@ -294,17 +294,17 @@ impl ReadWriteIndexBuilder {
         }
         // Reads beyond the agreed prefix have no usable length.
         for read in &mut self.index.external_reads {
-            if read.list_length != NO_INDEX
-                && read.list_length > self.index.agreed_prefix_len_by_key[read.key as usize]
+            if read.observed_list_len != NO_INDEX
+                && read.observed_list_len > self.index.agreed_prefix_len_by_key[read.key_id as usize]
             {
-                read.list_length = NO_INDEX;
+                read.observed_list_len = NO_INDEX;
             }
         }
     }
 }
 
 /// Finds a transaction that read the spine of `key` beyond index `index`.
-fn find_reader_past_index(history: &TransactionHistory, key: u32, index: u32) -> u32 {
+fn find_txn_reading_past(history: &TransactionHistory, key: u32, index: u32) -> u32 {
     let saw = |txn: &u32| {
         history.micro_ops(*txn).any(|mop| match mop {
             MicroOp::Read { key: read, seen: ReadResult::List(list) } => {

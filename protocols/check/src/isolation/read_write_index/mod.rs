@@ -13,7 +13,7 @@
 //!
 //! # Values written more than once
 //! A read is ambiguous if several non-aborted transactions wrote its version. Such reads yield no facts and set
-//! [`ReadWriteIndex::read_version_with_several_writers`]. Any violation found is still real, but no model can be shown to hold.
+//! [`ReadWriteIndex::ambiguous_read_version`]. Any violation found is still real, but no model can be shown to hold.
 
 mod lists;
 mod registers;
@@ -46,19 +46,19 @@ pub(crate) enum CommitStatus {
 /// An external read: a transaction read a version that it had not written itself.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ExternalRead {
-    pub(crate) key: u32,
+    pub(crate) key_id: u32,
     /// The version read. For a list, its last element, or the initial version if it is empty.
-    pub(crate) version: u32,
+    pub(crate) version_id: u32,
     /// For a list within the agreed prefix, its length. Otherwise [`NO_INDEX`].
-    pub(crate) list_length: u32,
+    pub(crate) observed_list_len: u32,
 }
 
 /// A transaction's final write to a key.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FinalWrite {
-    pub(crate) key: u32,
+    pub(crate) key_id: u32,
     /// The version that it installed.
-    pub(crate) version: u32,
+    pub(crate) version_id: u32,
 }
 
 /// The origin of a version.
@@ -93,7 +93,7 @@ pub(crate) struct ReadWriteIndex {
     /// For lists, the length of each spine's prefix that all reads agree on.
     agreed_prefix_len_by_key: Vec<u32>,
     /// A version that was read and has several writers, if there is one.
-    pub(crate) read_version_with_several_writers: Option<u32>,
+    pub(crate) ambiguous_read_version: Option<u32>,
 }
 
 impl ReadWriteIndex {
@@ -127,7 +127,7 @@ impl ReadWriteIndex {
             } else {
                 Vec::new()
             },
-            read_version_with_several_writers: None,
+            ambiguous_read_version: None,
         }
     }
 
@@ -169,8 +169,8 @@ impl ReadWriteIndex {
     /// A committed transaction's final write to `key`, if any.
     pub(crate) fn version_written_to(&self, txn: u32, key: u32) -> Option<u32> {
         let writes = self.final_writes(txn);
-        let at = writes.binary_search_by_key(&key, |write| write.key).ok()?;
-        Some(writes[at].version)
+        let at = writes.binary_search_by_key(&key, |write| write.key_id).ok()?;
+        Some(writes[at].version_id)
     }
 
     /// The external reads of the current transaction so far, latest first.
@@ -186,7 +186,7 @@ impl ReadWriteIndex {
 
     /// The writers of each key.
     pub(crate) fn writers_by_key(&self, history: &TransactionHistory) -> JaggedArray {
-        let of = |writer| self.final_writes(writer).iter().map(move |write| (write.key, writer));
+        let of = |writer| self.final_writes(writer).iter().map(move |write| (write.key_id, writer));
         JaggedArray::from_pairs(history.key_count(), (0..history.len()).flat_map(of))
     }
 
@@ -228,7 +228,7 @@ impl ReadWriteIndex {
     }
 
     fn record_ambiguous_version(&mut self, version: u32) {
-        self.read_version_with_several_writers.get_or_insert(version);
+        self.ambiguous_read_version.get_or_insert(version);
     }
 }
 
@@ -497,12 +497,12 @@ impl ReadWriteIndexBuilder {
     }
 
     /// Records an external read by the current transaction.
-    fn push_external_read(&mut self, key: u32, version: u32, list_length: u32) {
-        let state = self.key_state_mut(key);
+    fn push_external_read(&mut self, key_id: u32, version_id: u32, observed_list_len: u32) {
+        let state = self.key_state_mut(key_id);
         if state.first_external_read_version == NO_INDEX {
-            state.first_external_read_version = version;
+            state.first_external_read_version = version_id;
         }
-        self.index.external_reads.push(ExternalRead { key, version, list_length });
+        self.index.external_reads.push(ExternalRead { key_id, version_id, observed_list_len });
     }
 
     /// Marks an indeterminate writer as committed, because a committed transaction read its version.
@@ -523,17 +523,17 @@ impl ReadWriteIndexBuilder {
             return;
         }
         for mop in history.micro_ops(txn) {
-            let (key, Some(version)) = (mop.key(), mop.written_version()) else { continue };
+            let (key_id, Some(version_id)) = (mop.key(), mop.written_version()) else { continue };
             let number = self.index.final_writes.len() as u32;
-            let at = &mut self.key_state_mut(key).last_written_version;
+            let at = &mut self.key_state_mut(key_id).last_written_version;
             if *at == NO_INDEX {
                 *at = number;
-                self.index.final_writes.push(FinalWrite { key, version });
+                self.index.final_writes.push(FinalWrite { key_id, version_id });
             } else {
                 let at = *at as usize;
-                self.index.final_writes[at].version = version;
+                self.index.final_writes[at].version_id = version_id;
             }
         }
-        self.index.final_writes[start..].sort_unstable_by_key(|write| write.key);
+        self.index.final_writes[start..].sort_unstable_by_key(|write| write.key_id);
     }
 }

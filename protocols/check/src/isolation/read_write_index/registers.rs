@@ -34,7 +34,7 @@ impl ReadWriteIndexBuilder {
         let earlier = (earlier != NO_INDEX).then(|| version_read_at_step(history, txn, earlier)).flatten();
         if earlier == Some(version) {
             // This version was already checked, but the reads in between may forbid reading it again.
-            if self.index.current_txn_reads().any(|read| (read.key, read.version) == (key, version)) {
+            if self.index.current_txn_reads().any(|read| (read.key_id, read.version_id) == (key, version)) {
                 self.push_external_read(key, version, NO_INDEX);
             }
             return;

@@ -49,7 +49,7 @@ pub(crate) enum TargetIsolationLevel {
 
 impl TargetIsolationLevel {
     /// The corresponding model for `order`.
-    pub(crate) fn model(self, order: ExtraOrderingEdges) -> Model {
+    pub(crate) fn to_lattice_model(self, order: ExtraOrderingEdges) -> Model {
         match (self, order) {
             (TargetIsolationLevel::Serializable, ExtraOrderingEdges::DataDependenciesOnly) => {
                 Model::Serializable
@@ -93,19 +93,19 @@ impl TargetIsolationLevel {
 
 /// The numbering of the event graph's nodes: each transaction's events, followed by the auxiliary nodes.
 #[derive(Clone, Copy, Debug)]
-struct SnapshotCommitEventNumbering {
+struct TxnEventNumbering {
     target_level: TargetIsolationLevel,
     transaction_count: u32,
 }
 
-impl SnapshotCommitEventNumbering {
+impl TxnEventNumbering {
     /// A transaction's snapshot event.
-    fn snapshot_event(self, transaction: u32) -> u32 {
+    fn snapshot_event_of(self, transaction: u32) -> u32 {
         if self.target_level.has_snapshots() { 2 * transaction } else { transaction }
     }
 
     /// A transaction's commit event.
-    fn commit_event(self, transaction: u32) -> u32 {
+    fn commit_event_of(self, transaction: u32) -> u32 {
         if self.target_level.has_snapshots() { 2 * transaction + 1 } else { transaction }
     }
 
@@ -124,16 +124,19 @@ impl SnapshotCommitEventNumbering {
 
     /// The two events that a dependency connects.
     fn events_for_dependency(self, from: u32, kind: EdgeKind, to: u32) -> (u32, u32) {
-        let leaves =
-            if kind == EdgeKind::ReadWrite { self.snapshot_event(from) } else { self.commit_event(from) };
+        let leaves = if kind == EdgeKind::ReadWrite {
+            self.snapshot_event_of(from)
+        } else {
+            self.commit_event_of(from)
+        };
         let enters = match kind {
-            EdgeKind::ReadWrite => self.commit_event(to),
+            EdgeKind::ReadWrite => self.commit_event_of(to),
             EdgeKind::WriteWrite | EdgeKind::InferredCommitOrder
                 if self.target_level == TargetIsolationLevel::PrefixConsistency =>
             {
-                self.commit_event(to)
+                self.commit_event_of(to)
             }
-            _ => self.snapshot_event(to),
+            _ => self.snapshot_event_of(to),
         };
         (leaves, enters)
     }
@@ -161,10 +164,10 @@ impl SnapshotCommitEventNumbering {
             let (is_from, is_to) = (from < self.transaction_count, to < self.transaction_count);
             let (leaves, enters) = match (is_from, is_to) {
                 (true, true) => self.events_for_dependency(from, kind, to),
-                (true, false) if kind == EdgeKind::ReadWrite => (self.snapshot_event(from), auxiliary(to)),
-                (true, false) => (self.commit_event(from), auxiliary(to)),
-                (false, true) if from < first_real_time_node => (auxiliary(from), self.commit_event(to)),
-                (false, true) => (auxiliary(from), self.snapshot_event(to)),
+                (true, false) if kind == EdgeKind::ReadWrite => (self.snapshot_event_of(from), auxiliary(to)),
+                (true, false) => (self.commit_event_of(from), auxiliary(to)),
+                (false, true) if from < first_real_time_node => (auxiliary(from), self.commit_event_of(to)),
+                (false, true) => (auxiliary(from), self.snapshot_event_of(to)),
                 (false, false) => (auxiliary(from), auxiliary(to)),
             };
             edges.push(leaves, kind, enters);
@@ -172,9 +175,9 @@ impl SnapshotCommitEventNumbering {
         if self.target_level.has_snapshots() {
             for transaction in 0..self.transaction_count {
                 edges.push(
-                    self.snapshot_event(transaction),
+                    self.snapshot_event_of(transaction),
                     EdgeKind::ContinuesFromAuxiliaryNode,
-                    self.commit_event(transaction),
+                    self.commit_event_of(transaction),
                 );
             }
         }
@@ -188,14 +191,14 @@ struct WriteOrderChoice {
     first_writer: u32,
     second_writer: u32,
     /// A key that both wrote.
-    key: u32,
+    shared_key: u32,
 }
 
 /// A polygraph constraint: if writer `observed_writer` precedes writer `other_writer`, then so must `reader`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct PolygraphConstraint {
     reader: u32,
-    key: u32,
+    key_id: u32,
     /// The writer of the version that was read, or [`NO_INDEX`] for the initial version.
     observed_writer: u32,
     other_writer: u32,
@@ -204,7 +207,7 @@ struct PolygraphConstraint {
 /// A resumable search for a version order that satisfies one level.
 #[derive(Clone, Debug)]
 pub(crate) struct VersionOrderSearch {
-    event_numbering: SnapshotCommitEventNumbering,
+    event_numbering: TxnEventNumbering,
     solver: AcyclicitySolver,
     /// The solver's variables: pairs of writers, lower number first, each with a key that both wrote.
     shared_key_by_writer_pair: InternMap<(u32, u32), u32>,
@@ -213,9 +216,9 @@ pub(crate) struct VersionOrderSearch {
     writers_by_key: JaggedArray,
     /// The result once decided: the witness order, in which transactions appear twice if they have snapshots, or
     /// `None` if there is none.
-    decided_witness_order: Option<Option<Vec<u32>>>,
+    result_if_finished: Option<Option<Vec<u32>>>,
     /// Progress in checking the candidate order: counts the keys checked so far, and then the readers.
-    checked_key_and_reader_count: u32,
+    candidate_check_cursor: u32,
     /// The conflicts between the candidate order and the history found so far.
     conflicts: Vec<VersionOrderConflict>,
 }
@@ -229,7 +232,7 @@ enum VersionOrderConflict {
     /// A read would have returned a different version.
     WrongVersionRead(PolygraphConstraint),
     /// Two writers of a key overlap.
-    OverlappingWriters { key: u32, first_writer: u32, second_writer: u32 },
+    OverlappingWriters { key_id: u32, first_writer: u32, second_writer: u32 },
     /// For parallel snapshot isolation: a reader missed a writer that precedes it through these version-order
     /// choices.
     MissedPrecedingWriter(PolygraphConstraint, WriteOrderChoicePath),
@@ -246,7 +249,7 @@ impl VersionOrderSearch {
         target_level: TargetIsolationLevel,
         order: ExtraOrderingEdges,
     ) -> Result<Self, Vec<(EdgeKind, u32)>> {
-        let event_numbering = SnapshotCommitEventNumbering { target_level, transaction_count: history.len() };
+        let event_numbering = TxnEventNumbering { target_level, transaction_count: history.len() };
         let graph = event_numbering.build_event_graph(dependencies, first_real_time_node, order);
         let keys = initial_event_sort_keys(history, event_numbering);
         let Some(sorted) = graph.topological_order_by(|event| keys.get(event as usize).copied().unwrap_or(0))
@@ -259,8 +262,8 @@ impl VersionOrderSearch {
             shared_key_by_writer_pair: InternMap::default(),
             read_constraints: Default::default(),
             writers_by_key: facts.writers_by_key(history),
-            decided_witness_order: None,
-            checked_key_and_reader_count: 0,
+            result_if_finished: None,
+            candidate_check_cursor: 0,
             conflicts: Vec::new(),
         })
     }
@@ -271,8 +274,8 @@ impl VersionOrderSearch {
     }
 
     /// `None` while the search is running, and then the order that it found, if any.
-    pub(crate) fn decided_witness_order(&self) -> Option<&Option<Vec<u32>>> {
-        self.decided_witness_order.as_ref()
+    pub(crate) fn result_if_finished(&self) -> Option<&Option<Vec<u32>>> {
+        self.result_if_finished.as_ref()
     }
 
     /// Runs for about `steps_left` steps. Returns true once decided.
@@ -282,44 +285,43 @@ impl VersionOrderSearch {
         facts: &ReadWriteIndex,
         steps_left: &mut u64,
     ) -> bool {
-        while *steps_left > 0 && self.decided_witness_order.is_none() {
+        while *steps_left > 0 && self.result_if_finished.is_none() {
             match self.solver.step(steps_left) {
                 SolverStatus::Running => {}
-                SolverStatus::Unsatisfiable => self.decided_witness_order = Some(None),
-                SolverStatus::Satisfied if self.checked_key_and_reader_count < history.key_count() => {
+                SolverStatus::Unsatisfiable => self.result_if_finished = Some(None),
+                SolverStatus::Satisfied if self.candidate_check_cursor < history.key_count() => {
                     self.check_next_key_writers(steps_left)
                 }
                 SolverStatus::Satisfied
-                    if self.checked_key_and_reader_count < history.key_count() + history.len() =>
+                    if self.candidate_check_cursor < history.key_count() + history.len() =>
                 {
-                    let reader = self.checked_key_and_reader_count - history.key_count();
-                    self.checked_key_and_reader_count += 1;
-                    self.check_reads(facts, reader, steps_left);
+                    let reader = self.candidate_check_cursor - history.key_count();
+                    self.candidate_check_cursor += 1;
+                    self.detect_read_conflicts(facts, reader, steps_left);
                 }
-                SolverStatus::Satisfied => self.accept_or_constrain_candidate_order(steps_left),
+                SolverStatus::Satisfied => self.finish_candidate_order(steps_left),
             }
         }
-        self.decided_witness_order.is_some()
+        self.result_if_finished.is_some()
     }
 
     /// Sorts the next key's writers by the candidate order, and records any that overlap.
     fn check_next_key_writers(&mut self, steps_left: &mut u64) {
-        let Self { writers_by_key, solver, event_numbering, conflicts, checked_key_and_reader_count, .. } =
-            self;
-        let key = *checked_key_and_reader_count;
-        *checked_key_and_reader_count += 1;
+        let Self { writers_by_key, solver, event_numbering, conflicts, candidate_check_cursor, .. } = self;
+        let key_id = *candidate_check_cursor;
+        *candidate_check_cursor += 1;
         let position = |event: u32| solver.topological_order.position(event);
-        let row = writers_by_key.row_mut(key);
-        row.sort_unstable_by_key(|writer| position(event_numbering.commit_event(*writer)));
+        let row = writers_by_key.row_mut(key_id);
+        row.sort_unstable_by_key(|writer| position(event_numbering.commit_event_of(*writer)));
         *steps_left = steps_left.saturating_sub(1 + row.len() as u64);
         if event_numbering.target_level == TargetIsolationLevel::SnapshotIsolation {
             let overlap = |pair: &&[u32]| {
-                position(event_numbering.snapshot_event(pair[1]))
-                    < position(event_numbering.commit_event(pair[0]))
+                position(event_numbering.snapshot_event_of(pair[1]))
+                    < position(event_numbering.commit_event_of(pair[0]))
             };
             conflicts.extend(row.windows(2).filter(overlap).map(|pair| {
                 VersionOrderConflict::OverlappingWriters {
-                    key,
+                    key_id,
                     first_writer: pair[0],
                     second_writer: pair[1],
                 }
@@ -328,33 +330,33 @@ impl VersionOrderSearch {
     }
 
     /// Checks a transaction's reads against the candidate order.
-    fn check_reads(&mut self, facts: &ReadWriteIndex, reader: u32, steps_left: &mut u64) {
+    fn detect_read_conflicts(&mut self, facts: &ReadWriteIndex, reader: u32, steps_left: &mut u64) {
         for read in facts.external_reads(reader) {
             *steps_left = steps_left.saturating_sub(1);
-            if facts.version_source(read.key, read.version) == VersionSource::Ambiguous {
+            if facts.version_source(read.key_id, read.version_id) == VersionSource::Ambiguous {
                 continue;
             }
             let read = PolygraphConstraint {
                 reader,
-                key: read.key,
+                key_id: read.key_id,
                 observed_writer: writer_of_read(facts, read),
                 other_writer: NO_INDEX,
             };
             if self.event_numbering.target_level == TargetIsolationLevel::ParallelSnapshotIsolation {
                 self.check_parallel_snapshot_read(facts, read, steps_left);
             } else {
-                self.check_read(read);
+                self.detect_read_conflict(read);
             }
         }
     }
 
     /// Records a conflict if the read would have returned a different version in the candidate order.
-    fn check_read(&mut self, read: PolygraphConstraint) {
+    fn detect_read_conflict(&mut self, read: PolygraphConstraint) {
         let position = |event| self.solver.topological_order.position(event);
-        let snapshot = position(self.event_numbering.snapshot_event(read.reader));
-        let writers = self.writers_by_key.row(read.key);
-        let count =
-            writers.partition_point(|writer| position(self.event_numbering.commit_event(*writer)) < snapshot);
+        let snapshot = position(self.event_numbering.snapshot_event_of(read.reader));
+        let writers = self.writers_by_key.row(read.key_id);
+        let count = writers
+            .partition_point(|writer| position(self.event_numbering.commit_event_of(*writer)) < snapshot);
         let last = writers[..count].iter().rev().find(|writer| **writer != read.reader).copied();
         if let Some(other_writer) = last.filter(|last| *last != read.observed_writer) {
             self.conflicts
@@ -370,7 +372,7 @@ impl VersionOrderSearch {
         steps_left: &mut u64,
     ) {
         let position = |node| self.solver.topological_order.position(node);
-        let writers = self.writers_by_key.row(read.key);
+        let writers = self.writers_by_key.row(read.key_id);
         // The writers of the key between the observed writer and the reader.
         let from = if read.observed_writer == NO_INDEX {
             0
@@ -407,7 +409,8 @@ impl VersionOrderSearch {
         parents.insert(read.reader, (NO_INDEX, NO_INDEX));
         while let Some(node) = queue.pop_front() {
             let is_transaction = node < self.event_numbering.transaction_count;
-            if is_transaction && node != read.reader && facts.version_written_to(node, read.key).is_some() {
+            if is_transaction && node != read.reader && facts.version_written_to(node, read.key_id).is_some()
+            {
                 let mut path = Vec::new();
                 let mut at = node;
                 while at != read.reader {
@@ -422,9 +425,9 @@ impl VersionOrderSearch {
             let known = self.solver.topological_order.fixed_predecessors(node).map(|from| (from, NO_INDEX));
             let writes = if is_transaction { facts.final_writes(node) } else { &[] };
             let versions = writes.iter().filter_map(|write| {
-                let writers = self.writers_by_key.row(write.key);
+                let writers = self.writers_by_key.row(write.key_id);
                 let at = writers.partition_point(|writer| position(*writer) < position(node));
-                Some((*writers.get(at.checked_sub(1)?)?, write.key))
+                Some((*writers.get(at.checked_sub(1)?)?, write.key_id))
             });
             for (from, key) in known.chain(versions) {
                 *steps_left = steps_left.saturating_sub(1);
@@ -438,18 +441,18 @@ impl VersionOrderSearch {
     }
 
     /// Finishes checking a candidate order: accepts it, or turns its conflicts into constraints.
-    fn accept_or_constrain_candidate_order(&mut self, steps_left: &mut u64) {
-        self.checked_key_and_reader_count = 0;
+    fn finish_candidate_order(&mut self, steps_left: &mut u64) {
+        self.candidate_check_cursor = 0;
         let conflicts = std::mem::take(&mut self.conflicts);
         if conflicts.is_empty() {
-            self.decided_witness_order = Some(Some(self.witness_order()));
+            self.result_if_finished = Some(Some(self.witness_order()));
             return;
         }
         self.solver.restart();
         for one in conflicts {
             match one {
-                VersionOrderConflict::OverlappingWriters { key, first_writer, second_writer } => {
-                    self.literal_for_write_order(key, first_writer, second_writer, steps_left);
+                VersionOrderConflict::OverlappingWriters { key_id, first_writer, second_writer } => {
+                    self.literal_for_write_order(key_id, first_writer, second_writer, steps_left);
                 }
                 VersionOrderConflict::WrongVersionRead(constraint) => {
                     self.add_read_constraint(constraint, steps_left)
@@ -476,7 +479,8 @@ impl VersionOrderSearch {
         let variable = entry.index() as u32;
         if let Entry::Vacant(entry) = entry {
             entry.insert(key);
-            solver.add_variable((event_numbering.commit_event(low), event_numbering.commit_event(high)));
+            solver
+                .add_variable((event_numbering.commit_event_of(low), event_numbering.commit_event_of(high)));
             let (from, to) = event_numbering.events_for_dependency(low, EdgeKind::InferredCommitOrder, high);
             solver.add_edge(2 * variable, from, to, steps_left);
             let (from, to) = event_numbering.events_for_dependency(high, EdgeKind::InferredCommitOrder, low);
@@ -493,7 +497,7 @@ impl VersionOrderSearch {
             return;
         }
         let literal = self.literal_for_write_order(
-            constraint.key,
+            constraint.key_id,
             constraint.observed_writer,
             constraint.other_writer,
             steps_left,
@@ -519,7 +523,7 @@ impl VersionOrderSearch {
         if constraint.observed_writer != NO_INDEX {
             clause.push(
                 self.literal_for_write_order(
-                    constraint.key,
+                    constraint.key_id,
                     constraint.observed_writer,
                     constraint.other_writer,
                     steps_left,
@@ -540,7 +544,7 @@ impl VersionOrderSearch {
 }
 
 /// The sort key of each event for the first candidate order: its time, or else its index in its session.
-fn initial_event_sort_keys(history: &TransactionHistory, events: SnapshotCommitEventNumbering) -> Vec<u64> {
+fn initial_event_sort_keys(history: &TransactionHistory, events: TxnEventNumbering) -> Vec<u64> {
     let by_time = history.has_real_time();
     let mut places = vec![0_u64; history.process_count() as usize];
     let mut keys = Vec::with_capacity(events.event_count() as usize);
@@ -574,7 +578,7 @@ fn find_short_cycle(graph: &Graph) -> Vec<(EdgeKind, u32)> {
     PathFinder::shortest_cycle(graph, closing, EdgeKindSet::ALL, &mut u64::MAX.clone()).unwrap_or_default()
 }
 
-impl SnapshotCommitEventNumbering {
+impl TxnEventNumbering {
     /// Converts a cycle of events into a cycle of transactions and auxiliary nodes.
     fn to_transaction_cycle(self, path: Vec<DependencyPathStep>) -> Vec<DependencyPathStep> {
         let node = |event: u32| {
@@ -601,13 +605,13 @@ pub(crate) fn explain_event_cycle(
     target_level: TargetIsolationLevel,
     path: &[(EdgeKind, u32)],
 ) -> Vec<super::evidence::Dependency> {
-    let events = SnapshotCommitEventNumbering { target_level, transaction_count: explainer.history.len() };
+    let events = TxnEventNumbering { target_level, transaction_count: explainer.history.len() };
     explainer.explain_cycle_steps(events.to_transaction_cycle(DependencyPathStep::from_path(path)))
 }
 
 /// The writer of the version that a read returned, or [`NO_INDEX`] if it is initial or ambiguous.
 fn writer_of_read(facts: &ReadWriteIndex, read: &ExternalRead) -> u32 {
-    match facts.version_source(read.key, read.version) {
+    match facts.version_source(read.key_id, read.version_id) {
         VersionSource::WrittenBy(writer) => writer,
         VersionSource::Initial | VersionSource::Ambiguous => NO_INDEX,
     }

@@ -26,7 +26,7 @@ pub(crate) struct DynamicTopologicalOrder {
     // Scratch.
     last_visit_by_node: Vec<u32>,
     visit_generation: u32,
-    search_parent_and_literal_by_node: Vec<(u32, u32)>,
+    search_parent_by_node: Vec<(u32, u32)>,
     dfs_stack: Vec<u32>,
     reached_forward: Vec<u32>,
     reached_backward: Vec<u32>,
@@ -56,7 +56,7 @@ impl DynamicTopologicalOrder {
             conditional_edge_stack: Vec::new(),
             last_visit_by_node: vec![0; nodes],
             visit_generation: 0,
-            search_parent_and_literal_by_node: vec![(0, 0); nodes],
+            search_parent_by_node: vec![(0, 0); nodes],
             dfs_stack: Vec::new(),
             reached_forward: Vec::new(),
             reached_backward: Vec::new(),
@@ -71,7 +71,7 @@ impl DynamicTopologicalOrder {
         self.position_by_node.extend(self.position_by_node.len() as u32..node_count);
         self.conditional_edge_list_by_node.resize(node_count as usize, NO_CONDITIONAL_EDGES);
         self.last_visit_by_node.resize(node_count as usize, 0);
-        self.search_parent_and_literal_by_node.resize(node_count as usize, (0, 0));
+        self.search_parent_by_node.resize(node_count as usize, (0, 0));
     }
 
     /// The graph of fixed edges.
@@ -165,7 +165,7 @@ impl DynamicTopologicalOrder {
                     continue;
                 }
                 self.last_visit_by_node[to as usize] = self.visit_generation;
-                self.search_parent_and_literal_by_node[to as usize] = (node, literal);
+                self.search_parent_by_node[to as usize] = (node, literal);
                 if to == goal {
                     return true;
                 }
@@ -224,7 +224,7 @@ impl DynamicTopologicalOrder {
         let mut literals = vec![literal];
         let mut node = goal;
         while node != start {
-            let (before, literal) = self.search_parent_and_literal_by_node[node as usize];
+            let (before, literal) = self.search_parent_by_node[node as usize];
             if literal != FIXED_EDGE_LITERAL {
                 literals.push(literal);
             }

@@ -13,8 +13,7 @@ use super::super::graph::{EdgeKind, Graph};
 use super::super::read_write_index::NO_INDEX;
 use super::order::FIXED_EDGE_LITERAL;
 use super::{
-    PolygraphConstraint, SnapshotCommitEventNumbering, TargetIsolationLevel, VersionOrderSearch,
-    WriteOrderChoice,
+    PolygraphConstraint, TargetIsolationLevel, TxnEventNumbering, VersionOrderSearch, WriteOrderChoice,
 };
 
 /// The step budget for building a proof, and the most cycles that it may contain.
@@ -24,7 +23,7 @@ const MAX_PROOF_CYCLES: u32 = 24;
 /// The builder of a proof that no version order exists.
 #[derive(Clone, Debug)]
 pub(crate) struct RefutationBuilder {
-    event_numbering: SnapshotCommitEventNumbering,
+    event_numbering: TxnEventNumbering,
     /// The fixed edges, restricted to the events that can lie on a cycle through a choice.
     graph: Graph,
     full_graph_node_ids: Vec<u32>,
@@ -71,7 +70,7 @@ impl RefutationBuilder {
         let core = search.solver.unsatisfiable_core();
         let choice = |variable: &u32| {
             let ((first, second), key) = search.shared_key_by_writer_pair.get_index(*variable as usize)?;
-            Some(WriteOrderChoice { first_writer: *first, second_writer: *second, key: *key })
+            Some(WriteOrderChoice { first_writer: *first, second_writer: *second, shared_key: *key })
         };
         let write_order_choices: Vec<WriteOrderChoice> = core.iter().filter_map(choice).collect();
         let pairs: BTreeSet<(u32, u32)> =
@@ -93,8 +92,8 @@ impl RefutationBuilder {
             write_order_choices.iter().flat_map(|choice| [choice.first_writer, choice.second_writer]);
         for transaction in readers.chain(others).chain(writers) {
             ends.extend([
-                event_numbering.snapshot_event(transaction),
-                event_numbering.commit_event(transaction),
+                event_numbering.snapshot_event_of(transaction),
+                event_numbering.commit_event_of(transaction),
             ]);
         }
         let whole = search.solver.topological_order.fixed_graph();
@@ -229,14 +228,14 @@ impl RefutationBuilder {
         if_first: CaseRefutation,
         if_second: CaseRefutation,
     ) -> CaseRefutation {
-        let WriteOrderChoice { first_writer, second_writer, key } =
+        let WriteOrderChoice { first_writer, second_writer, shared_key } =
             self.write_order_choices[variable as usize];
         let mut assumed_literals: BTreeSet<u32> =
             if_first.assumed_literals.union(&if_second.assumed_literals).copied().collect();
         assumed_literals.remove(&(2 * variable));
         assumed_literals.remove(&(2 * variable + 1));
         let case_analysis = VersionOrderCaseAnalysis::Either {
-            key,
+            key: shared_key,
             first: first_writer,
             second: second_writer,
             if_first: Box::new(if_first.case_analysis),
@@ -397,13 +396,13 @@ impl RefutationBuilder {
                 let reason = constraint.map(|constraint| {
                     let reads = facts.external_reads(constraint.reader).iter();
                     let is_it = |read: &&super::super::read_write_index::ExternalRead| {
-                        read.key == constraint.key
+                        read.key_id == constraint.key_id
                             && super::writer_of_read(facts, read) == constraint.observed_writer
                     };
                     DependencyReason::Missed {
-                        seen: reads.clone().find(is_it).map_or(NO_INDEX, |read| read.version),
+                        seen: reads.clone().find(is_it).map_or(NO_INDEX, |read| read.version_id),
                         written: facts
-                            .version_written_to(constraint.other_writer, constraint.key)
+                            .version_written_to(constraint.other_writer, constraint.key_id)
                             .unwrap_or(NO_INDEX),
                     }
                 });

@@ -38,7 +38,7 @@ pub(super) struct AcyclicitySolver {
     /// Whether each literal is true.
     is_literal_true: Vec<bool>,
     /// Whether each literal's edges have been inserted.
-    has_inserted_edges_by_literal: Vec<bool>,
+    is_literal_in_graph: Vec<bool>,
     decision_level_by_variable: Vec<u32>,
     reason_clause_by_variable: Vec<u32>,
     trail: Vec<u32>,
@@ -64,7 +64,7 @@ impl AcyclicitySolver {
             clauses: Vec::new(),
             watch_lists: Vec::new(),
             is_literal_true: Vec::new(),
-            has_inserted_edges_by_literal: Vec::new(),
+            is_literal_in_graph: Vec::new(),
             decision_level_by_variable: Vec::new(),
             reason_clause_by_variable: Vec::new(),
             trail: Vec::new(),
@@ -102,7 +102,7 @@ impl AcyclicitySolver {
             self.edges_by_literal.push(Vec::new());
             self.watch_lists.push(Vec::new());
             self.is_literal_true.push(false);
-            self.has_inserted_edges_by_literal.push(false);
+            self.is_literal_in_graph.push(false);
         }
         self.decision_heap.push((0, variable));
         variable
@@ -141,7 +141,7 @@ impl AcyclicitySolver {
     pub(super) fn add_edge(&mut self, literal: u32, from: u32, to: u32, steps_left: &mut u64) {
         debug_assert!(self.is_at_level_zero());
         self.edges_by_literal[literal as usize].push((from, to));
-        if self.has_inserted_edges_by_literal[literal as usize]
+        if self.is_literal_in_graph[literal as usize]
             && let Err(cycle) = self.topological_order.insert_conditional_edge(from, to, literal, steps_left)
         {
             self.mark_unsatisfiable(&cycle);
@@ -245,7 +245,7 @@ impl AcyclicitySolver {
                     return Err(cycle.into_iter().map(|literal| literal ^ 1).collect());
                 }
             }
-            self.has_inserted_edges_by_literal[literal as usize] = true;
+            self.is_literal_in_graph[literal as usize] = true;
             self.propagate_false_literal(literal ^ 1, steps_left)?;
         }
         Ok(())
@@ -354,7 +354,7 @@ impl AcyclicitySolver {
         self.topological_order.truncate_conditional_edges(edges);
         for literal in self.trail.drain(trail..) {
             self.is_literal_true[literal as usize] = false;
-            self.has_inserted_edges_by_literal[literal as usize] = false;
+            self.is_literal_in_graph[literal as usize] = false;
             let variable = literal / 2;
             self.decision_heap.push((self.last_activity_bump_by_variable[variable as usize], variable));
         }

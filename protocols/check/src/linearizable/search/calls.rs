@@ -35,7 +35,7 @@ pub(super) struct CallClassProperties {
 
 /// The operations that offer or dequeue one token.
 #[derive(Clone, Debug, Default)]
-struct DependencyTokenOperations {
+struct TokenProvidersAndDequeues {
     /// Sorted invocation times of the completed operations that offer it.
     provider_invocation_times: Vec<u32>,
     /// The classes that offer it and have indeterminate operations.
@@ -54,13 +54,13 @@ struct DependencyTokenOperations {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct DequeueTimeWindow {
     /// The earliest time at which the element can be dequeued. [`NO_INDEX`] means never.
-    pub earliest_time: u32,
+    pub earliest_dequeue_time: u32,
     /// The last response of an operation that may dequeue the element. [`NO_INDEX`] means never.
-    pub latest_response_index: u32,
+    pub latest_dequeue_response: u32,
     /// Whether no other enqueued element has the same value.
     pub is_element_unique: bool,
     /// Whether the element cannot have been removed by a dequeue with an unknown result.
-    pub is_dequeue_known: bool,
+    pub has_known_dequeuer: bool,
 }
 
 /// Whether any of the sorted times in `sorted_times` is greater than `after` and at most `before`.
@@ -75,11 +75,11 @@ pub(super) struct CallClassTable<M: Model> {
     interned_calls: InternSet<M::Call>,
     /// The cached hints for each call.
     properties_by_call_class: Vec<CallClassProperties>,
-    operations_by_dependency_token: InternMap<u64, DependencyTokenOperations>,
+    operations_by_dependency_token: InternMap<u64, TokenProvidersAndDequeues>,
     /// All call classes that have indeterminate operations.
     classes_with_indeterminate_ops: Vec<u32>,
     /// The operations that may provide any token.
-    wildcard_token_operations: DependencyTokenOperations,
+    wildcard_token_operations: TokenProvidersAndDequeues,
     /// Sorted invocation times of the completed operations that are not add-only.
     non_additive_invocation_times: Vec<u32>,
     /// Response indexes of the read-only operations.
@@ -92,7 +92,7 @@ pub(super) struct CallClassTable<M: Model> {
     /// Whether any update only adds to the state.
     pub has_add_only_updates: bool,
     /// Whether the order of the add-only updates affects the state.
-    pub has_ordered_additions: bool,
+    pub is_add_order_significant: bool,
     /// Whether any update needs a token.
     pub updates_require_dependency_tokens: bool,
     /// Whether the object is a FIFO queue.
@@ -107,14 +107,14 @@ impl<M: Model> CallClassTable<M> {
             properties_by_call_class: Vec::new(),
             operations_by_dependency_token: InternMap::default(),
             classes_with_indeterminate_ops: Vec::new(),
-            wildcard_token_operations: DependencyTokenOperations::default(),
+            wildcard_token_operations: TokenProvidersAndDequeues::default(),
             non_additive_invocation_times: Vec::new(),
             read_response_indexes: Vec::new(),
             unknown_element_dequeue_count: 0,
             interned_states: InternSet::default(),
             total_interned_state_bytes: 0,
             has_add_only_updates: false,
-            has_ordered_additions: false,
+            is_add_order_significant: false,
             updates_require_dependency_tokens: false,
             is_fifo_queue: false,
         }
@@ -129,7 +129,7 @@ impl<M: Model> CallClassTable<M> {
         let classes = self.properties_by_call_class.len()
             * (size_of::<CallClassProperties>() + size_of::<M::Call>() + HASH_ENTRY_OVERHEAD_BYTES);
         self.total_interned_state_bytes
-            + (classes + self.operations_by_dependency_token.len() * size_of::<DependencyTokenOperations>())
+            + (classes + self.operations_by_dependency_token.len() * size_of::<TokenProvidersAndDequeues>())
                 as u64
     }
 
@@ -162,7 +162,7 @@ impl<M: Model> CallClassTable<M> {
         let (is_add_only, commutes_with_itself) =
             (self.model.only_adds(&call), self.model.commute(&call, &call));
         self.has_add_only_updates |= is_add_only && !is_read_only;
-        self.has_ordered_additions |= is_add_only && !is_read_only && !commutes_with_itself;
+        self.is_add_order_significant |= is_add_only && !is_read_only && !commutes_with_itself;
         self.is_fifo_queue |= dequeued_element_token != NO_INDEX;
         self.updates_require_dependency_tokens |= required_dependency_token != NO_INDEX && !is_read_only;
         let indeterminate_ops = Vec::new();
@@ -225,7 +225,7 @@ impl<M: Model> CallClassTable<M> {
     }
 
     /// Whether add-only calls could lead from `state` to a state in which the call is legal.
-    pub(super) fn can_become_legal(&self, state: u32, class: u32) -> bool {
+    pub(super) fn can_adds_make_legal(&self, state: u32, class: u32) -> bool {
         self.model.leads_to(&self.interned_states[state as usize], self.call_of_class(class))
     }
 
@@ -306,7 +306,7 @@ impl<M: Model> CallClassTable<M> {
             .any(|token| has_time_between(&token.provider_invocation_times, after, before))
     }
 
-    fn provided_token_operations_mut(&mut self, class: u32) -> Option<&mut DependencyTokenOperations> {
+    fn provided_token_operations_mut(&mut self, class: u32) -> Option<&mut TokenProvidersAndDequeues> {
         match self.properties_by_call_class[class as usize].provided_dependency_token {
             WILDCARD_DEPENDENCY_TOKEN => Some(&mut self.wildcard_token_operations),
             token => {
@@ -327,7 +327,7 @@ impl<M: Model> CallClassTable<M> {
     pub(super) fn is_thin_air_result(&self, class: u32, initial_states: &[u32]) -> bool {
         let CallClassProperties { required_dependency_token, dequeued_element_token, .. } =
             *self.class_properties(class);
-        let asked = |token: &DependencyTokenOperations| {
+        let asked = |token: &TokenProvidersAndDequeues| {
             token.invoked_provider_count + self.wildcard_token_operations.invoked_provider_count
         };
         let taken = self
@@ -356,19 +356,19 @@ impl<M: Model> CallClassTable<M> {
         let unknown = offered
             .saturating_sub(token.dequeue_response_indexes.len())
             .min(self.unknown_element_dequeue_count);
-        let earliest_time = match earlier_enqueue_count.checked_sub(unknown) {
+        let earliest_dequeue_time = match earlier_enqueue_count.checked_sub(unknown) {
             None => 0,
             Some(earlier_enqueue_count) => {
                 token.dequeue_invocation_times.get(earlier_enqueue_count).copied().unwrap_or(NO_INDEX)
             }
         };
-        let latest_response_index =
+        let latest_dequeue_response =
             token.dequeue_response_indexes.get(earlier_enqueue_count).copied().unwrap_or(NO_INDEX);
         DequeueTimeWindow {
-            earliest_time,
-            latest_response_index,
+            earliest_dequeue_time,
+            latest_dequeue_response,
             is_element_unique: offered == 1,
-            is_dequeue_known: unknown == 0,
+            has_known_dequeuer: unknown == 0,
         }
     }
 

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use smallvec::SmallVec;
 
 use super::calls::DequeueTimeWindow;
-use super::tree::{LastEnqueuedElement, SearchConfiguration, TriedSuccessors};
+use super::tree::{ExpansionState, LastEnqueuedElement, SearchConfiguration};
 use super::{CompletedOperation, LinearizabilitySearch, NO_INDEX};
 use crate::models::Model;
 
@@ -13,9 +13,9 @@ use crate::models::Model;
 const LOOKAHEAD_RESPONSE_COUNT: usize = 16;
 
 /// For this many candidates, the search always expands the furthest configuration. After that it alternates, every
-/// `STEPS_BEFORE_STRATEGY_SWITCH` candidates, with configurations that got far while using few indeterminate operations.
-const GREEDY_PHASE_STEP_LIMIT: u64 = 4_096;
-const STEPS_BEFORE_STRATEGY_SWITCH: u64 = 256;
+/// `CANDIDATES_PER_STRATEGY` candidates, with configurations that got far while using few indeterminate operations.
+const GREEDY_PHASE_CANDIDATES: u64 = 4_096;
+const CANDIDATES_PER_STRATEGY: u64 = 256;
 
 /// The penalty for using one indeterminate operation, measured in responses passed.
 const INDETERMINATE_OP_SCORE_PENALTY: i64 = 8;
@@ -57,7 +57,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             while next != NO_INDEX {
                 let list = if is_pure(next) { &mut *pending_reads } else { &mut *pending_updates };
                 list.insert(list.partition_point(|other| *other < next), next);
-                next = responses[next as usize].next_in_invocation_list;
+                next = responses[next as usize].next_same_invocation_time;
             }
             *passed_response_count += 1;
         }
@@ -107,10 +107,10 @@ impl<M: Model> LinearizabilitySearch<M> {
         }
     }
 
-    /// Expands one configuration. Returns the number of candidates tried, or `None` if the search is exhausted.
+    /// Expands one configuration. Returns the number of candidates tried, or `Unexpanded` if the search is exhausted.
     pub(super) fn expand_next_configuration(&mut self) -> Option<u64> {
-        let frugal = self.candidates_tried >= GREEDY_PHASE_STEP_LIMIT
-            && (self.candidates_tried / STEPS_BEFORE_STRATEGY_SWITCH).is_multiple_of(2);
+        let frugal = self.candidates_tried >= GREEDY_PHASE_CANDIDATES
+            && (self.candidates_tried / CANDIDATES_PER_STRATEGY).is_multiple_of(2);
         if frugal && self.frontier_by_penalized_progress.is_none() {
             let most_frugal = self
                 .frontier_by_progress
@@ -119,15 +119,16 @@ impl<M: Model> LinearizabilitySearch<M> {
             self.frontier_by_penalized_progress = Some(most_frugal.collect());
         }
         let next = self.pick_next_configuration(frugal)?;
-        let tried = self.configuration_tree.node(next).successors_tried;
-        let first = tried == TriedSuccessors::None;
-        if tried == TriedSuccessors::All || first && self.configuration_tree.is_dominated(next, next) {
-            self.configuration_tree.nodes[next as usize].successors_tried = TriedSuccessors::All;
+        let tried = self.configuration_tree.node(next).expansion_state;
+        let first = tried == ExpansionState::Unexpanded;
+        if tried == ExpansionState::FullyExpanded || first && self.configuration_tree.is_dominated(next, next)
+        {
+            self.configuration_tree.nodes[next as usize].expansion_state = ExpansionState::FullyExpanded;
             self.candidates_tried += 1;
             return Some(0);
         }
-        self.configuration_tree.nodes[next as usize].successors_tried =
-            if first { TriedSuccessors::BestOnly } else { TriedSuccessors::All };
+        self.configuration_tree.nodes[next as usize].expansion_state =
+            if first { ExpansionState::BestSuccessorTried } else { ExpansionState::FullyExpanded };
         if first && self.try_linearize_earliest_completing(next) {
             self.candidates_tried += 1;
             return Some(1);
@@ -150,7 +151,7 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// success.
     fn try_linearize_earliest_completing(&mut self, node_id: u32) -> bool {
         let node = self.configuration_tree.node(node_id);
-        let (overwrites, goal) = (node.overwritable_if_invoked_before, node.first_unlinearized_response);
+        let (overwrites, goal) = (node.overwrite_cutoff_time, node.first_unlinearized_response);
         let CompletedOperation { op_number, call_class, invoked_at, .. } = self.responses[goal as usize];
         let next = LinearizationCandidate {
             op_number,
@@ -167,7 +168,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         }
         let over = known.is_blind_write
             && invoked_at < overwrites
-            && !self.next_reads_observe_result(node_id, call_class);
+            && !self.reads_ahead_observe_call(node_id, call_class);
         self.linearize_candidate(
             node_id,
             LinearizationCandidate { is_overwritten_by_blind_write: over, ..next },
@@ -244,7 +245,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                 self.configuration_tree
                     .multiset_class_count(*call_class, node.used_indeterminate_multiset_id),
             )?;
-            let begun = self.ops[op_number as usize].invoked_at <= node.first_unlinearized_response;
+            let begun = self.invoked_ops[op_number as usize].invoked_at <= node.first_unlinearized_response;
             begun.then_some(LinearizationCandidate {
                 op_number,
                 call_class: *call_class,
@@ -271,10 +272,10 @@ impl<M: Model> LinearizabilitySearch<M> {
             |one: &&LinearizationCandidate| call_table.provides_dependency_token(one.call_class, needed);
         // A write may have been visible to its readers only until the last blind write overwrote it.
         let seen = call_table.class_properties(goal.call_class).is_read_only
-            && goal.invoked_at < node.overwritable_if_invoked_before;
+            && goal.invoked_at < node.overwrite_cutoff_time;
         for one in all.iter().filter(|one| is_goal(one) || seen && helps(one)) {
             if call_table.class_properties(one.call_class).is_blind_write
-                && self.ops[one.op_number as usize].invoked_at < node.overwritable_if_invoked_before
+                && self.invoked_ops[one.op_number as usize].invoked_at < node.overwrite_cutoff_time
             {
                 add(LinearizationCandidate { is_overwritten_by_blind_write: true, ..*one });
             }
@@ -289,7 +290,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         if call_table.is_fifo_queue {
             // Enqueue first the element that is dequeued first.
             found.sort_by_key(|one| match self.dequeue_window(one.call_class, node, linearized_ahead) {
-                Some(turn) => turn.latest_response_index,
+                Some(turn) => turn.latest_dequeue_response,
                 None if one.response_index == node.first_unlinearized_response => 0,
                 None => NO_INDEX,
             });
@@ -298,7 +299,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         if let [over, live, ..] = found.as_slice()
             && over.is_overwritten_by_blind_write
             && over.op_number == live.op_number
-            && self.next_reads_observe_result(node_id, live.call_class)
+            && self.reads_ahead_observe_call(node_id, live.call_class)
         {
             found.swap(0, 1);
         }
@@ -355,7 +356,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         candidate: &LinearizationCandidate,
         node: &SearchConfiguration,
     ) -> bool {
-        let Some(last) = self.ops.get(node.last_unobserved_op as usize) else {
+        let Some(last) = self.invoked_ops.get(node.last_unobserved_op as usize) else {
             return node.last_unobserved_op == ANY_BLIND_WRITE_SENTINEL
                 && self.call_table.class_properties(candidate.call_class).is_blind_write;
         };
@@ -370,7 +371,7 @@ impl<M: Model> LinearizabilitySearch<M> {
 
     /// Whether the upcoming reads observe the result of `class` before the current state, which means it was not
     /// overwritten.
-    fn next_reads_observe_result(&mut self, node_id: u32, class: u32) -> bool {
+    fn reads_ahead_observe_call(&mut self, node_id: u32, class: u32) -> bool {
         let SearchConfiguration { first_unlinearized_response, state_id, .. } =
             *self.configuration_tree.node(node_id);
         let after = self.call_table.apply_call(state_id, class);
@@ -398,26 +399,27 @@ impl<M: Model> LinearizabilitySearch<M> {
         false
     }
 
-    /// Linearizes one more operation. Returns the new configuration, or `None` if the step is illegal or redundant.
+    /// Linearizes one more operation. Returns the new configuration, or `Unexpanded` if the step is illegal or redundant.
     fn linearize_candidate(&mut self, node_id: u32, candidate: LinearizationCandidate) -> Option<u32> {
-        let SearchConfiguration { first_unlinearized_response, state_id: old, .. } =
-            *self.configuration_tree.node(node_id);
+        let SearchConfiguration {
+            first_unlinearized_response: blocking_response_index, state_id: old, ..
+        } = *self.configuration_tree.node(node_id);
         let LinearizationCandidate { op_number, call_class, response_index, is_overwritten_by_blind_write } =
             candidate;
         let mut node = SearchConfiguration {
             parent_node_id: node_id,
             last_linearized_op: op_number,
             is_last_op_overwritten: is_overwritten_by_blind_write,
-            successors_tried: TriedSuccessors::None,
+            expansion_state: ExpansionState::Unexpanded,
             ..self.configuration_tree.node(node_id).clone()
         };
         let after = self.call_table.apply_call(old, call_class)?;
         let before = self.configuration_tree.node(node_id);
         if is_overwritten_by_blind_write {
-            if response_index != first_unlinearized_response
+            if response_index != blocking_response_index
                 && !self
                     .call_table
-                    .is_call_legal(after, self.responses[first_unlinearized_response as usize].call_class)
+                    .is_call_legal(after, self.responses[blocking_response_index as usize].call_class)
             {
                 return None;
             }
@@ -427,11 +429,11 @@ impl<M: Model> LinearizabilitySearch<M> {
                 return None;
             }
             let (is_next, begun) =
-                (response_index == first_unlinearized_response, self.ops[op_number as usize].invoked_at);
+                (response_index == blocking_response_index, self.invoked_ops[op_number as usize].invoked_at);
             node.state_id = after;
             node.last_unobserved_op = match is_next {
                 _ if call_class.is_blind_write
-                    && (!is_next || begun < node.overwritable_if_invoked_before && after != old) =>
+                    && (!is_next || begun < node.overwrite_cutoff_time && after != old) =>
                 {
                     ANY_BLIND_WRITE_SENTINEL
                 }
@@ -439,7 +441,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                 _ => NO_INDEX,
             };
             if call_class.is_blind_write {
-                node.overwritable_if_invoked_before = first_unlinearized_response + 1;
+                node.overwrite_cutoff_time = blocking_response_index + 1;
             }
             if self.call_table.dequeues_unknown_element(candidate.call_class) {
                 // It may have dequeued the last element.
@@ -450,9 +452,9 @@ impl<M: Model> LinearizabilitySearch<M> {
                 before,
                 self.configuration_tree.early_linearized_responses(before),
             ) {
-                if turn.latest_response_index < node.earliest_dequeue_time {
+                if turn.latest_dequeue_response < node.earliest_dequeue_time {
                     self.furthest_unsatisfiable_response =
-                        self.furthest_unsatisfiable_response.max(turn.latest_response_index);
+                        self.furthest_unsatisfiable_response.max(turn.latest_dequeue_response);
                     return None;
                 }
                 if turn.is_enqueue_order_redundant(
@@ -463,18 +465,18 @@ impl<M: Model> LinearizabilitySearch<M> {
                 ) {
                     return None;
                 }
-                node.earliest_dequeue_time = node.earliest_dequeue_time.max(turn.earliest_time);
+                node.earliest_dequeue_time = node.earliest_dequeue_time.max(turn.earliest_dequeue_time);
                 let DequeueTimeWindow {
-                    latest_response_index: dequeue_response_index,
+                    latest_dequeue_response: dequeue_response_index,
                     is_element_unique,
-                    is_dequeue_known,
+                    has_known_dequeuer,
                     ..
                 } = turn;
                 node.last_enqueued = is_element_unique.then_some(LastEnqueuedElement {
                     dequeue_response_index,
-                    is_dequeue_known,
+                    has_known_dequeuer,
                     enqueue_op: op_number,
-                    first_unlinearized_response,
+                    blocking_response_index,
                 });
             }
         }
@@ -488,7 +490,7 @@ impl<M: Model> LinearizabilitySearch<M> {
     }
 
     /// Linearizes the reads that are now legal, passes all responses whose operations are linearized, and stores the
-    /// configuration. Returns `None` if it is pruned. For an overwritten write, `overwritten_state` is the state that it briefly
+    /// configuration. Returns `Unexpanded` if it is pruned. For an overwritten write, `overwritten_state` is the state that it briefly
     /// left.
     fn add_successor_configuration(
         &mut self,
@@ -510,11 +512,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         }
         if let Some(overwritten_state) = overwritten_state {
             self.seek_pending_cursor(node.first_unlinearized_response + 1);
-            self.linearize_reads(
-                overwritten_state,
-                node.overwritable_if_invoked_before,
-                &mut linearized_ahead,
-            );
+            self.linearize_reads(overwritten_state, node.overwrite_cutoff_time, &mut linearized_ahead);
         }
         let mut seen = false;
         loop {
@@ -525,7 +523,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                 .count();
             linearized_ahead.drain(..passed);
             node.first_unlinearized_response += passed as u32;
-            if node.first_unlinearized_response == self.required_response_count() {
+            if node.first_unlinearized_response == self.responses_to_linearize() {
                 break;
             }
             self.seek_pending_cursor(node.first_unlinearized_response + 1);
@@ -541,7 +539,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         {
             node.last_unobserved_op = NO_INDEX;
         }
-        let is_done = node.first_unlinearized_response == self.required_response_count();
+        let is_done = node.first_unlinearized_response == self.responses_to_linearize();
         self.furthest_blocking_response =
             self.furthest_blocking_response.max(node.first_unlinearized_response);
         let hopeless =
@@ -661,15 +659,18 @@ impl<M: Model> LinearizabilitySearch<M> {
             .back()
             .map_or(0, |last| last + 1)
             .max(node.first_unlinearized_response + LOOKAHEAD_RESPONSE_COUNT as u32)
-            .min(self.required_response_count());
-        let looks =
-            if call_table.has_ordered_additions { call_table.next_read_response_index(last) } else { None };
+            .min(self.responses_to_linearize());
+        let looks = if call_table.is_add_order_significant {
+            call_table.next_read_response_index(last)
+        } else {
+            None
+        };
         (node.first_unlinearized_response..last)
-            .chain(looks.filter(|next| *next < self.required_response_count()))
+            .chain(looks.filter(|next| *next < self.responses_to_linearize()))
             .take_while(|next| {
                 self.first_non_additive_invocation_time > *next
                     && !call_table.has_non_additive_op_between(node.first_unlinearized_response, *next)
             })
-            .find(|next| left(next) && !call_table.can_become_legal(node.state_id, class(*next)))
+            .find(|next| left(next) && !call_table.can_adds_make_legal(node.state_id, class(*next)))
     }
 }

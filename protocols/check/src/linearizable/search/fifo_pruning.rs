@@ -19,13 +19,13 @@ impl DequeueTimeWindow {
         node.last_enqueued.is_some_and(|last| {
             let is_there = last.dequeue_response_index >= node.first_unlinearized_response
                 && linearized_ahead.binary_search(&last.dequeue_response_index).is_err();
-            let is_plain = self.is_dequeue_known && last.is_dequeue_known
-                || self.latest_response_index == NO_INDEX && last.dequeue_response_index == NO_INDEX;
+            let is_plain = self.has_known_dequeuer && last.has_known_dequeuer
+                || self.latest_dequeue_response == NO_INDEX && last.dequeue_response_index == NO_INDEX;
             is_there
                 && is_plain
                 && self.is_element_unique
-                && invoked_at <= last.first_unlinearized_response
-                && (self.latest_response_index, op) < (last.dequeue_response_index, last.enqueue_op)
+                && invoked_at <= last.blocking_response_index
+                && (self.latest_dequeue_response, op) < (last.dequeue_response_index, last.enqueue_op)
         })
     }
 }
@@ -70,7 +70,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         let taken = |answer: &u32| {
             Some(
                 self.dequeue_window(self.responses[*answer as usize].call_class, node, linearized_ahead)?
-                    .latest_response_index,
+                    .latest_dequeue_response,
             )
         };
         if node.earliest_dequeue_time == 0 {

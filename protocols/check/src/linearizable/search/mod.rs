@@ -45,7 +45,7 @@ use crate::models::Model;
 
 use calls::CallClassTable;
 use explore::PendingOpsCursor;
-use tree::{ConfigurationTree, TriedSuccessors};
+use tree::{ConfigurationTree, ExpansionState};
 use violating_prefix::ViolatingPrefixSearch;
 
 const NO_INDEX: u32 = u32::MAX;
@@ -66,12 +66,12 @@ pub enum LinearizabilitySearchStatus {
 
 #[derive(Clone, Copy, Debug)]
 enum SearchInputEvent {
-    Invoke { call_class: u32 },
-    Complete { op_number: u32, position: u64, outcome: Outcome, call_class: u32 },
+    Invocation { call_class: u32 },
+    Completion { op_number: u32, position: u64, outcome: Outcome, call_class: u32 },
 }
 
 #[derive(Clone, Debug)]
-struct OperationInSearch {
+struct InvokedOperation {
     /// The class of the call as it was invoked: see [`CallClassTable`].
     invoked_call_class: u32,
     /// The class of the call once its outcome is known, or [`NO_INDEX`] if it had no effect.
@@ -91,7 +91,7 @@ struct CompletedOperation {
     /// The operation's invocation time, as the number of earlier responses.
     invoked_at: u32,
     /// The next response in the linked list of operations with the same invocation time.
-    next_in_invocation_list: u32,
+    next_same_invocation_time: u32,
     /// The index of its completion event.
     completion_event_index: u32,
 }
@@ -108,7 +108,7 @@ pub struct LinearizabilitySearch<M: Model> {
     invocation_count: u32,
     /// Position of the first completion that is not yet known to be linearizable.
     first_undecided_position: u64,
-    ops: Vec<OperationInSearch>,
+    invoked_ops: Vec<InvokedOperation>,
     responses: Vec<CompletedOperation>,
     /// For each response, the head of the linked list of operations invoked just before it.
     invocation_list_head_by_response: Vec<u32>,
@@ -123,7 +123,7 @@ pub struct LinearizabilitySearch<M: Model> {
     /// The configurations along the last linearization found.
     last_linearization_path: Vec<u32>,
     /// How many configurations of that linearization have not been revisited by backtracking.
-    unrevisited_path_len: usize,
+    unbacktracked_path_len: usize,
     /// The frontier, ordered by progress. In a long search it is also ordered by progress minus a penalty for
     /// indeterminate operations.
     frontier_by_progress: BinaryHeap<(u32, u32)>,
@@ -157,7 +157,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             linearizable_event_count: 0,
             invocation_count: 0,
             first_undecided_position: u64::MAX,
-            ops: Vec::new(),
+            invoked_ops: Vec::new(),
             responses: Vec::new(),
             invocation_list_head_by_response: vec![NO_INDEX],
             first_non_additive_invocation_time: NO_INDEX,
@@ -165,7 +165,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             pending_ops_cursor: PendingOpsCursor::default(),
             configuration_tree: ConfigurationTree::default(),
             last_linearization_path: Vec::new(),
-            unrevisited_path_len: 0,
+            unbacktracked_path_len: 0,
             frontier_by_progress: BinaryHeap::new(),
             frontier_by_penalized_progress: None,
             candidates_tried: 0,
@@ -210,16 +210,16 @@ impl<M: Model> LinearizabilitySearch<M> {
         self
     }
 
-    /// Records an invocation and returns the operation's number. Pass `None` for an operation that is irrelevant to
+    /// Records an invocation and returns the operation's number. Pass `Unexpanded` for an operation that is irrelevant to
     /// this search.
     pub fn record_invocation(&mut self, call: Option<M::Call>) -> u32 {
         let call_class = self.call_table.intern_call(call);
-        self.events.push(SearchInputEvent::Invoke { call_class });
+        self.events.push(SearchInputEvent::Invocation { call_class });
         self.invocation_count += 1;
         self.invocation_count - 1
     }
 
-    /// Records the completion of operation `op_number` at position `position`. `call` includes its result, and is `None` if it
+    /// Records the completion of operation `op_number` at position `position`. `call` includes its result, and is `Unexpanded` if it
     /// definitely did not take effect.
     pub fn record_completion(
         &mut self,
@@ -229,7 +229,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         call: Option<M::Call>,
     ) {
         let call_class = self.call_table.intern_call(call);
-        self.events.push(SearchInputEvent::Complete { op_number, position, outcome, call_class });
+        self.events.push(SearchInputEvent::Completion { op_number, position, outcome, call_class });
         self.first_undecided_position = self.first_undecided_position.min(position);
     }
 
@@ -258,16 +258,16 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// Position of the first completion after the first `event_count` events.
     fn next_completion_position(&self, event_count: u32) -> u64 {
         let completed = |event: &SearchInputEvent| match event {
-            SearchInputEvent::Complete { position, .. } => Some(*position),
-            SearchInputEvent::Invoke { .. } => None,
+            SearchInputEvent::Completion { position, .. } => Some(*position),
+            SearchInputEvent::Invocation { .. } => None,
         };
         self.events[event_count as usize..].iter().find_map(completed).unwrap_or(u64::MAX)
     }
 
     /// Approximate memory use, in bytes.
     pub fn used_bytes(&self) -> u64 {
-        let each = size_of::<OperationInSearch>() + size_of::<CompletedOperation>() + size_of::<u32>();
-        let events = self.events.len() * size_of::<SearchInputEvent>() + self.ops.len() * each;
+        let each = size_of::<InvokedOperation>() + size_of::<CompletedOperation>() + size_of::<u32>();
+        let events = self.events.len() * size_of::<SearchInputEvent>() + self.invoked_ops.len() * each;
         let exact = self.prefix_search.as_ref().map_or(0, |exact| exact.used_bytes());
         events as u64 + self.call_table.used_bytes() + self.configuration_tree.used_bytes() + exact
     }
@@ -319,7 +319,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             } else if node.last_linearized_op != NO_INDEX {
                 if self
                     .call_table
-                    .class_properties(self.ops[node.last_linearized_op as usize].outcome_call_class)
+                    .class_properties(self.invoked_ops[node.last_linearized_op as usize].outcome_call_class)
                     .is_blind_write
                 {
                     overwriting = order.len();
@@ -346,45 +346,45 @@ impl<M: Model> LinearizabilitySearch<M> {
 
     /// Processes all new events as one batch.
     fn process_new_events(&mut self) {
-        let known = self.ops.len() as u32;
+        let known = self.invoked_ops.len() as u32;
         // Configurations remain valid up to the first response at which something new could be linearized.
         let mut changed_response = NO_INDEX;
         for number in self.processed_event_count..self.events.len() as u32 {
             match self.events[number as usize] {
-                SearchInputEvent::Invoke { call_class } => {
+                SearchInputEvent::Invocation { call_class } => {
                     if call_class != NO_INDEX {
                         self.call_table.record_invocation(call_class);
                     }
-                    self.ops.push(OperationInSearch {
+                    self.invoked_ops.push(InvokedOperation {
                         invoked_call_class: call_class,
                         outcome_call_class: call_class,
                         invoked_at: self.responses.len() as u32,
                         response_index: NO_INDEX,
                     });
                 }
-                SearchInputEvent::Complete {
+                SearchInputEvent::Completion {
                     op_number,
                     outcome: Outcome::Ok | Outcome::Failed,
                     call_class,
                     ..
                 } => {
-                    let OperationInSearch { invoked_call_class, invoked_at, .. } =
-                        self.ops[op_number as usize];
+                    let InvokedOperation { invoked_call_class, invoked_at, .. } =
+                        self.invoked_ops[op_number as usize];
                     if op_number < known && invoked_call_class != NO_INDEX {
                         self.call_table.remove_indeterminate_op(invoked_call_class, op_number);
                     }
                     changed_response = changed_response.min(invoked_at);
-                    self.ops[op_number as usize].outcome_call_class = call_class;
+                    self.invoked_ops[op_number as usize].outcome_call_class = call_class;
                     if call_class != NO_INDEX {
                         self.add_response(op_number, number);
                     }
                 }
-                SearchInputEvent::Complete { .. } => {}
+                SearchInputEvent::Completion { .. } => {}
             }
         }
         self.processed_event_count = self.events.len() as u32;
-        for (op_number, OperationInSearch { outcome_call_class: call_class, response_index, .. }) in
-            self.ops.iter().enumerate().skip(known as usize)
+        for (op_number, InvokedOperation { outcome_call_class: call_class, response_index, .. }) in
+            self.invoked_ops.iter().enumerate().skip(known as usize)
         {
             if *response_index == NO_INDEX && *call_class != NO_INDEX {
                 self.call_table.add_indeterminate_op(*call_class, op_number as u32);
@@ -397,24 +397,24 @@ impl<M: Model> LinearizabilitySearch<M> {
             .filter(|call_class| !call_class.is_add_only);
         let invoked_at = non_additive
             .filter_map(|call_class| call_class.indeterminate_ops.first())
-            .map(|op_number| self.ops[*op_number as usize].invoked_at);
+            .map(|op_number| self.invoked_ops[*op_number as usize].invoked_at);
         self.first_non_additive_invocation_time = invoked_at.min().unwrap_or(NO_INDEX);
         self.resume_before_response(changed_response);
     }
 
     fn add_response(&mut self, op_number: u32, completion_event_index: u32) {
-        let OperationInSearch { outcome_call_class, invoked_at, .. } = self.ops[op_number as usize];
+        let InvokedOperation { outcome_call_class, invoked_at, .. } = self.invoked_ops[op_number as usize];
         let number = self.responses.len() as u32;
         self.rewind_pending_cursor(invoked_at);
-        let next_in_invocation_list =
+        let next_same_invocation_time =
             std::mem::replace(&mut self.invocation_list_head_by_response[invoked_at as usize], number);
-        self.ops[op_number as usize].response_index = number;
+        self.invoked_ops[op_number as usize].response_index = number;
         self.call_table.record_response(outcome_call_class, invoked_at, number);
         self.responses.push(CompletedOperation {
             op_number,
             call_class: outcome_call_class,
             invoked_at,
-            next_in_invocation_list,
+            next_same_invocation_time,
             completion_event_index,
         });
         if self.first_unexplainable_response == NO_INDEX
@@ -426,7 +426,7 @@ impl<M: Model> LinearizabilitySearch<M> {
     }
 
     /// How many responses a configuration must pass.
-    fn required_response_count(&self) -> u32 {
+    fn responses_to_linearize(&self) -> u32 {
         self.first_unexplainable_response.min(self.responses.len() as u32)
     }
 
@@ -441,12 +441,12 @@ impl<M: Model> LinearizabilitySearch<M> {
         self.configuration_tree.discard_nodes_after(last);
         self.frontier_by_progress.clear();
         (self.frontier_by_penalized_progress, self.candidates_tried) = (None, 0);
-        self.unrevisited_path_len = self.last_linearization_path.len();
+        self.unbacktracked_path_len = self.last_linearization_path.len();
         (self.furthest_blocking_response, self.furthest_unsatisfiable_response) = (0, 0);
         match last {
             Some(last)
                 if self.configuration_tree.node(last).first_unlinearized_response
-                    == self.required_response_count() =>
+                    == self.responses_to_linearize() =>
             {
                 self.accepting_configuration = Some(last)
             }
@@ -457,13 +457,13 @@ impl<M: Model> LinearizabilitySearch<M> {
 
     /// Picks the next configuration to expand. If the frontier is empty, backtracks along the last linearization.
     fn pick_next_configuration(&mut self, penalize_indeterminate: bool) -> Option<u32> {
-        while self.frontier_by_progress.is_empty() && self.unrevisited_path_len > 0 {
-            self.unrevisited_path_len -= 1;
-            let number = self.last_linearization_path[self.unrevisited_path_len];
+        while self.frontier_by_progress.is_empty() && self.unbacktracked_path_len > 0 {
+            self.unbacktracked_path_len -= 1;
+            let number = self.last_linearization_path[self.unbacktracked_path_len];
             let node = &mut self.configuration_tree.nodes[number as usize];
             // New dequeues may have been invoked in the meantime.
-            (node.successors_tried, node.earliest_dequeue_time, node.last_enqueued) =
-                (TriedSuccessors::None, 0, None);
+            (node.expansion_state, node.earliest_dequeue_time, node.last_enqueued) =
+                (ExpansionState::Unexpanded, 0, None);
             if self.configuration_tree.memoize_unless_dominated(number, &self.call_table, &self.responses) {
                 self.push_to_frontier(number);
             }
@@ -476,7 +476,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             _ => furthest,
         };
         // It stays in the frontier until all its successors have been tried.
-        if self.configuration_tree.node(next).successors_tried != TriedSuccessors::None {
+        if self.configuration_tree.node(next).expansion_state != ExpansionState::Unexpanded {
             if furthest == next {
                 self.frontier_by_progress.pop();
             }

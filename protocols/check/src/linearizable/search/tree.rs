@@ -9,11 +9,11 @@ use crate::models::Model;
 
 /// Which successors of a configuration have been tried.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum TriedSuccessors {
-    None,
+pub(super) enum ExpansionState {
+    Unexpanded,
     /// Only the most promising successor has been tried.
-    BestOnly,
-    All,
+    BestSuccessorTried,
+    FullyExpanded,
 }
 
 /// A configuration: a set of linearized operations and the resulting state.
@@ -33,7 +33,7 @@ pub(super) struct SearchConfiguration {
     /// The indeterminate operations used so far, as an index into [`ConfigurationTree::indeterminate_multisets`].
     pub used_indeterminate_multiset_id: u32,
     /// Operations invoked before this time may have been overwritten by the last blind write.
-    pub overwritable_if_invoked_before: u32,
+    pub overwrite_cutoff_time: u32,
     /// The operation linearized last, if no read has observed its effect yet. This makes some successors redundant.
     pub last_unobserved_op: u32,
     /// For a FIFO queue, the earliest time at which an element enqueued now can be dequeued.
@@ -41,7 +41,7 @@ pub(super) struct SearchConfiguration {
     /// For a FIFO queue, the element enqueued last.
     pub last_enqueued: Option<LastEnqueuedElement>,
     /// Which successors have been tried.
-    pub successors_tried: TriedSuccessors,
+    pub expansion_state: ExpansionState,
     /// The next configuration in the circular list of those with the same memo key.
     pub next_with_same_memo_key: u32,
 }
@@ -52,11 +52,11 @@ pub(super) struct LastEnqueuedElement {
     /// The response of the operation that dequeues the element.
     pub dequeue_response_index: u32,
     /// Whether no other operation can have dequeued the element.
-    pub is_dequeue_known: bool,
+    pub has_known_dequeuer: bool,
     /// The operation that enqueued the element.
     pub enqueue_op: u32,
     /// The response that was blocking the search when the element was enqueued.
-    pub first_unlinearized_response: u32,
+    pub blocking_response_index: u32,
 }
 
 /// A multiset of linearized indeterminate operations, as a linked list sorted by descending class. Operations of one
@@ -79,11 +79,11 @@ impl SearchConfiguration {
             state_id,
             early_linearized_response_range: (0, 0),
             used_indeterminate_multiset_id: NO_INDEX,
-            overwritable_if_invoked_before: 0,
+            overwrite_cutoff_time: 0,
             last_unobserved_op: NO_INDEX,
             earliest_dequeue_time: 0,
             last_enqueued: None,
-            successors_tried: TriedSuccessors::None,
+            expansion_state: ExpansionState::Unexpanded,
             next_with_same_memo_key: NO_INDEX,
         }
     }
@@ -271,11 +271,10 @@ impl ConfigurationTree {
                 && (other.last_unobserved_op == NO_INDEX
                     || other.last_unobserved_op == node.last_unobserved_op
                         && self.parent_state(other) == self.parent_state(node))
-                && other.overwritable_if_invoked_before >= node.overwritable_if_invoked_before
+                && other.overwrite_cutoff_time >= node.overwrite_cutoff_time
                 && other.last_enqueued.is_none_or(|last| {
-                    node.last_enqueued.is_some_and(|its| {
-                        last.first_unlinearized_response <= its.first_unlinearized_response
-                    })
+                    node.last_enqueued
+                        .is_some_and(|its| last.blocking_response_index <= its.blocking_response_index)
                 })
                 && self.early_linearized_responses(node).iter().all(|mine| theirs.any(|its| its == mine))
                 && self

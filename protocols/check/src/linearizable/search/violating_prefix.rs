@@ -17,7 +17,7 @@ pub(super) struct ViolatingPrefixSearch<M: Model> {
     /// How many events the next trial adds to the linearizable prefix.
     events_added_by_next_trial: u32,
     /// The running trial: its prefix length and its search.
-    trial_prefix_len_and_search: Option<(u32, LinearizabilitySearch<M>)>,
+    running_trial: Option<(u32, LinearizabilitySearch<M>)>,
 }
 
 impl<M: Model> ViolatingPrefixSearch<M> {
@@ -28,7 +28,7 @@ impl<M: Model> ViolatingPrefixSearch<M> {
 
     /// Approximate memory use, in bytes.
     pub(super) fn used_bytes(&self) -> u64 {
-        self.trial_prefix_len_and_search.as_ref().map_or(0, |(_, trial)| trial.used_bytes())
+        self.running_trial.as_ref().map_or(0, |(_, trial)| trial.used_bytes())
     }
 }
 
@@ -41,8 +41,10 @@ impl<M: Model> LinearizabilitySearch<M> {
         };
         for event in &self.events[..event_count as usize] {
             match *event {
-                SearchInputEvent::Invoke { call_class } => drop(search.record_invocation(call(call_class))),
-                SearchInputEvent::Complete { op_number, position, outcome, call_class } => {
+                SearchInputEvent::Invocation { call_class } => {
+                    drop(search.record_invocation(call(call_class)))
+                }
+                SearchInputEvent::Completion { op_number, position, outcome, call_class } => {
                     search.record_completion(op_number, position, outcome, call(call_class))
                 }
             }
@@ -66,7 +68,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                 last.map_or(self.processed_event_count, |answer| answer.completion_event_index + 1),
             ));
         } else if self.furthest_unsatisfiable_response <= self.furthest_blocking_response
-            && self.outcomes_match_invocations(linearizable_prefix_len)
+            && self.all_ops_did_as_invoked(linearizable_prefix_len)
         {
             self.violation_position = Some(self.last_completion_position(linearizable_prefix_len + 1));
         } else {
@@ -74,23 +76,24 @@ impl<M: Model> LinearizabilitySearch<M> {
                 linearizable_prefix_len,
                 violating_prefix_len: self.processed_event_count,
                 events_added_by_next_trial: 1,
-                trial_prefix_len_and_search: None,
+                running_trial: None,
             }));
         }
     }
 
     /// Whether every operation invoked by `event` did what it requested, so that the failure does not depend on
     /// hindsight. Events added after the batch are ignored, because the failed search did not see them.
-    fn outcomes_match_invocations(&self, event: u32) -> bool {
+    fn all_ops_did_as_invoked(&self, event: u32) -> bool {
         self.events[event as usize..self.processed_event_count as usize].iter().all(|event| match *event {
-            SearchInputEvent::Complete { op_number, call_class, .. } => {
-                let asked = self.ops[op_number as usize].invoked_call_class;
-                let early = self.ops[op_number as usize].invoked_at <= self.furthest_blocking_response;
+            SearchInputEvent::Completion { op_number, call_class, .. } => {
+                let asked = self.invoked_ops[op_number as usize].invoked_call_class;
+                let early =
+                    self.invoked_ops[op_number as usize].invoked_at <= self.furthest_blocking_response;
                 !early
                     || call_class == asked
                     || asked != NO_INDEX && self.call_table.class_properties(asked).is_read_only
             }
-            SearchInputEvent::Invoke { .. } => true,
+            SearchInputEvent::Invocation { .. } => true,
         })
     }
 
@@ -110,19 +113,16 @@ impl<M: Model> LinearizabilitySearch<M> {
             self.violation_position = Some(self.last_completion_position(violating_prefix_len));
             return;
         }
-        let (event_count, mut trial) =
-            prefix_search.trial_prefix_len_and_search.take().unwrap_or_else(|| {
-                let event_count = linearizable_prefix_len
-                    + events_added_by_next_trial
-                        .min((violating_prefix_len - linearizable_prefix_len) / 2)
-                        .max(1);
-                *budget = budget.saturating_sub(u64::from(event_count) / 8);
-                (event_count, self.new_search_over_prefix(event_count))
-            });
+        let (event_count, mut trial) = prefix_search.running_trial.take().unwrap_or_else(|| {
+            let event_count = linearizable_prefix_len
+                + events_added_by_next_trial.min((violating_prefix_len - linearizable_prefix_len) / 2).max(1);
+            *budget = budget.saturating_sub(u64::from(event_count) / 8);
+            (event_count, self.new_search_over_prefix(event_count))
+        });
         trial.advance_with_budget(budget);
         match trial.status() {
             LinearizabilitySearchStatus::NotDecided => {
-                prefix_search.trial_prefix_len_and_search = Some((event_count, trial))
+                prefix_search.running_trial = Some((event_count, trial))
             }
             LinearizabilitySearchStatus::Holds => {
                 (prefix_search.linearizable_prefix_len, prefix_search.events_added_by_next_trial) =
@@ -136,8 +136,8 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// Position of the last completion among the first `event_count` events.
     fn last_completion_position(&self, event_count: u32) -> u64 {
         let completed = |event: &SearchInputEvent| match event {
-            SearchInputEvent::Complete { position, .. } => Some(*position),
-            SearchInputEvent::Invoke { .. } => None,
+            SearchInputEvent::Completion { position, .. } => Some(*position),
+            SearchInputEvent::Invocation { .. } => None,
         };
         self.events[..event_count as usize].iter().rev().find_map(completed).unwrap_or(0)
     }

@@ -1,8 +1,8 @@
 //! Finds the record that a violation is about.
 
 use super::super::invariants::Invariant;
-use super::{Fact, WhiteboardInputs, produced_value};
-use crate::whiteboard_helpers::is_focused_on_violation;
+use super::{Fact, WhiteboardScene, produced_value};
+use crate::whiteboard_helpers::is_violation_focused;
 use sim::{ActorId, Time};
 
 /// How many of a log's newest records are searched for a duplicate.
@@ -27,12 +27,12 @@ pub(super) struct Anomaly {
     pub explanation: String,
 }
 
-impl WhiteboardInputs<'_> {
+impl WhiteboardScene<'_> {
     /// Finds the anomaly that caused the violation in focus. If the violation is too old to be in focus, finds any recent lost
     /// or reprocessed record.
     pub(super) fn find_anomaly(&self) -> Option<Anomaly> {
-        let is_past = self.past.violation()?.at != self.past.violation_time_or_now();
-        let is = |invariant: Invariant| is_focused_on_violation(self.past, invariant.name());
+        let is_past = self.past.violation()?.at != self.past.focus_time();
+        let is = |invariant: Invariant| is_violation_focused(self.past, invariant.name());
         if is(Invariant::NoRecordSkipped) {
             self.find_skipped_record()
         } else if is(Invariant::RecordsAppendedOnce) {
@@ -51,7 +51,7 @@ impl WhiteboardInputs<'_> {
             let end = ends.get_mut(usize::from(*partition))?;
             let is_same = |other: &Fact| matches!(other, Fact::Done { value: v, partition: p, offset: o, .. } if (v, p, o) == (value, partition, offset));
             if *offset < *end
-                && *at <= self.past.violation_time_or_now()
+                && *at <= self.past.focus_time()
                 && let Some((_, first, _)) =
                     self.recent_facts[..index].iter().rfind(|(.., other)| is_same(other))
             {
@@ -95,8 +95,8 @@ impl WhiteboardInputs<'_> {
         self.recent_facts.iter().find_map(|(_, client, fact)| {
             let Fact::Answered { text, node, learned: Some(learned), .. } = fact else { return None };
             let (partition, offset) = (learned.partition, learned.offset);
-            let leader = self.leader_of(partition).filter(|_| learned.stored)?;
-            if self.log_and_watermark(leader, partition).0.get(offset).is_some_and(|record| record.by == learned.by) {
+            let leader = self.leader_of(partition).filter(|_| learned.is_produce_ack)?;
+            if self.log_and_watermark(leader, partition).0.get(offset).is_some_and(|record| record.by == learned.producer_and_request) {
                 return None;
             }
             let explanation = format!(

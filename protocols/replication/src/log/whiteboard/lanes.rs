@@ -1,22 +1,17 @@
 //! The whiteboard's timeline: the consumer group's rebalances, or a partition's leaders.
 
 use super::super::coordinator::COORDINATOR_PARTITION;
-use super::{Actor, AnomalyKind, Fact, WhiteboardInputs, produced_value};
+use super::{Actor, AnomalyKind, Fact, WhiteboardScene, produced_value};
 use crate::whiteboard_helpers::draw_leadership_lane;
-use sim::kit::join_with_and;
-use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Lane, LaneDiagram, Panel};
+use sim::kit::join_and;
+use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Lane, Panel, Swimlanes};
 use sim::{ActorId, Span, Time};
 
 /// A bar whose end is not known yet.
-type UnfinishedTimelineBar = Option<(Time, DiagramItem)>;
+type OpenBar = Option<(Time, DiagramItem)>;
 
 /// Ends the open bar at this time, and opens the next one if there is one.
-fn replace_unfinished_bar(
-    lane: &mut Lane,
-    open_bar: &mut UnfinishedTimelineBar,
-    at: Time,
-    next: Option<DiagramItem>,
-) {
+fn replace_open_bar(lane: &mut Lane, open_bar: &mut OpenBar, at: Time, next: Option<DiagramItem>) {
     if let Some((from, item)) = std::mem::replace(open_bar, next.map(|item| (at, item))) {
         lane.add_bar(from, at, item);
     }
@@ -27,7 +22,7 @@ fn group_generation_bar(number: u64, members: &str) -> Option<DiagramItem> {
     Some(item.tooltip(&format!("The group's members are {members}.")))
 }
 
-impl WhiteboardInputs<'_> {
+impl WhiteboardScene<'_> {
     fn timeline_period(&self) -> (Time, Time) {
         let (from, to) =
             self.past.time_window(Span::secs(if self.cluster.settings.consumers == 0 { 3 } else { 2 }));
@@ -36,7 +31,7 @@ impl WhiteboardInputs<'_> {
     }
 
     pub(super) fn draw_group_timeline(&self) -> Panel {
-        let mut lanes = LaneDiagram::new(self.timeline_period());
+        let mut lanes = Swimlanes::new(self.timeline_period());
         lanes.lanes.push(self.coordinator_lane());
         lanes.lanes.extend(self.cluster.settings.consumer_ids().map(|id| self.consumer_lane(id)));
         self.past.add_partition_bars(&mut lanes);
@@ -52,15 +47,15 @@ impl WhiteboardInputs<'_> {
         for (at, _, fact) in &self.recent_facts {
             match fact {
                 Fact::Generation { generation: number, members } => {
-                    replace_unfinished_bar(
+                    replace_open_bar(
                         &mut lane,
                         &mut open_bar,
                         *at,
-                        group_generation_bar(*number, &join_with_and(members.iter())),
+                        group_generation_bar(*number, &join_and(members.iter())),
                     );
                 }
                 Fact::Silent { node } => {
-                    replace_unfinished_bar(
+                    replace_open_bar(
                         &mut lane,
                         &mut open_bar,
                         *at,
@@ -80,10 +75,10 @@ impl WhiteboardInputs<'_> {
         }
         let group = &self.coordinator_state.group;
         if open_bar.is_none() && group.generation > 0 {
-            open_bar = group_generation_bar(group.generation, &join_with_and(group.members.keys()))
+            open_bar = group_generation_bar(group.generation, &join_and(group.members.keys()))
                 .map(|item| (period.0, item));
         }
-        replace_unfinished_bar(&mut lane, &mut open_bar, self.past.now(), None);
+        replace_open_bar(&mut lane, &mut open_bar, self.past.now(), None);
         lane
     }
 
@@ -95,17 +90,15 @@ impl WhiteboardInputs<'_> {
                 Fact::Joined { share, .. } if *actor == id => {
                     let text = format!("reads {share}");
                     let owns = share.starts_with('p').then(|| DiagramItem::new(&text, ItemStyle::Leader));
-                    replace_unfinished_bar(
+                    replace_open_bar(
                         &mut lane,
                         &mut open_bar,
                         *at,
                         owns.or(Some(DiagramItem::new("idle", ItemStyle::Faint))),
                     );
                 }
-                Fact::Generation { .. } => replace_unfinished_bar(&mut lane, &mut open_bar, *at, None),
-                Fact::Silent { node } if *node == id => {
-                    replace_unfinished_bar(&mut lane, &mut open_bar, *at, None)
-                }
+                Fact::Generation { .. } => replace_open_bar(&mut lane, &mut open_bar, *at, None),
+                Fact::Silent { node } if *node == id => replace_open_bar(&mut lane, &mut open_bar, *at, None),
                 _ if !(period.0..=period.1).contains(at) => {}
                 Fact::Done { value, partition, offset, .. } if *actor == id => {
                     let item = match self.anomaly_at(*partition, *offset) {
@@ -137,21 +130,23 @@ impl WhiteboardInputs<'_> {
             && !consumer.tasks.is_empty()
             && !self.recent_facts.iter().any(|(.., fact)| is_rebalance(fact))
         {
-            let partitions = join_with_and(consumer.tasks.keys().map(|partition| format!("p{partition}")));
+            let partitions = join_and(consumer.tasks.keys().map(|partition| format!("p{partition}")));
             open_bar = Some((period.0, DiagramItem::new(&format!("reads {partitions}"), ItemStyle::Leader)));
         }
-        replace_unfinished_bar(&mut lane, &mut open_bar, self.past.now(), None);
+        replace_open_bar(&mut lane, &mut open_bar, self.past.now(), None);
         lane
     }
 
     /// Draws a timeline of the producers' acknowledgements, and of when each broker was the leader or out of sync.
     pub(super) fn draw_leaders_timeline(&self, partition: u16) -> Panel {
         let period = self.timeline_period();
-        let mut lanes = LaneDiagram::new(period);
+        let mut lanes = Swimlanes::new(period);
         let mut producers = Lane::new(DiagramItem::new("producers", ItemStyle::Plain));
         for (at, _, fact) in self.recent_facts.iter().filter(|(at, ..)| (period.0..=period.1).contains(at)) {
             let item = match fact {
-                Fact::Answered { text, learned: Some(it), .. } if it.stored && it.partition == partition => {
+                Fact::Answered { text, learned: Some(it), .. }
+                    if it.is_produce_ack && it.partition == partition =>
+                {
                     let is_lost = self.anomaly_at(partition, it.offset) == Some(AnomalyKind::AckedRecordLost);
                     let style = if is_lost { ItemStyle::Violation } else { ItemStyle::Plain };
                     DiagramItem::new(&format!("{} acked", produced_value(text)), style)
@@ -179,7 +174,7 @@ impl WhiteboardInputs<'_> {
                 {
                     let lags =
                         open_bar.is_none().then(|| DiagramItem::new("out of sync", ItemStyle::InTransition));
-                    replace_unfinished_bar(&mut lane, &mut open_bar, *at, lags);
+                    replace_open_bar(&mut lane, &mut open_bar, *at, lags);
                 }
                 Fact::Cut { partition, .. } if (*partition, *actor) == (partition_number, id) => {
                     lane.points.push((*at, DiagramItem::new("truncates", ItemStyle::InTransition)));
@@ -198,7 +193,7 @@ impl WhiteboardInputs<'_> {
                 _ => {}
             }
         }
-        replace_unfinished_bar(&mut lane, &mut open_bar, self.past.now(), None);
+        replace_open_bar(&mut lane, &mut open_bar, self.past.now(), None);
         lane
     }
 }

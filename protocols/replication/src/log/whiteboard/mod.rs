@@ -4,7 +4,7 @@
 mod anomaly;
 mod lanes;
 
-use super::coordinator::DurableCoordinatorState;
+use super::coordinator::CoordinatorSnapshot;
 use super::metadata::ClusterMetadata;
 use super::records::{PartitionLog, Record, RecordContent};
 use super::view::{coordinator_state, current_metadata};
@@ -19,11 +19,11 @@ use std::sync::Arc;
 const SHOWN_OFFSET_COUNT: u64 = 12;
 
 /// The inputs that every part of the whiteboard shares.
-struct WhiteboardInputs<'a> {
+struct WhiteboardScene<'a> {
     cluster: &'a Cluster<'a, KafkaLogLab>,
     past: &'a TraceSoFar<'a>,
     metadata: ClusterMetadata,
-    coordinator_state: Arc<DurableCoordinatorState>,
+    coordinator_state: Arc<CoordinatorSnapshot>,
     /// The recent facts, oldest first.
     recent_facts: Vec<(Time, ActorId, &'a Fact)>,
     anomaly: Option<Anomaly>,
@@ -36,7 +36,7 @@ pub(super) fn draw(cluster: &Cluster<'_, KafkaLogLab>, past: &TraceSoFar<'_>) ->
         past.facts::<Fact>(lookback_period(past)).filter(|(.., fact)| is_drawn(fact)).collect();
     let (metadata, coordinator_state) = (current_metadata(cluster), coordinator_state(cluster));
     let mut scene =
-        WhiteboardInputs { cluster, past, metadata, coordinator_state, recent_facts, anomaly: None };
+        WhiteboardScene { cluster, past, metadata, coordinator_state, recent_facts, anomaly: None };
     scene.anomaly = scene.find_anomaly();
 
     let first = scene.anomaly.as_ref().map_or(1, |anomaly| anomaly.partition);
@@ -61,7 +61,7 @@ pub(super) fn draw(cluster: &Cluster<'_, KafkaLogLab>, past: &TraceSoFar<'_>) ->
     Whiteboard { panels }
 }
 
-impl WhiteboardInputs<'_> {
+impl WhiteboardScene<'_> {
     /// A broker's log and its high watermark, or those on its disk while it is down.
     fn log_and_watermark(&self, broker: ActorId, partition: u16) -> (PartitionLog, u64) {
         if let Some(broker) = self.cluster.actor_state(broker).and_then(Actor::broker) {
@@ -132,7 +132,7 @@ impl WhiteboardInputs<'_> {
         let mut row = empty_row(DiagramItem::new("acked to producer", ItemStyle::Faint), shown_offsets);
         for (_, client, fact) in &self.recent_facts {
             if let Fact::Answered { text, learned: Some(learned), .. } = fact
-                && learned.stored
+                && learned.is_produce_ack
                 && learned.partition == partition
                 && let Some(cell) = cell_at_offset(&mut row, shown_offsets, learned.offset)
                 && cell.as_ref().is_none_or(|it| it.style != ItemStyle::Violation)
@@ -172,7 +172,7 @@ impl WhiteboardInputs<'_> {
             };
             Some(record_cell(record, style))
         };
-        let head = DiagramItem::new(&format!("broker {id}, {status}"), style).select_on_click(id);
+        let head = DiagramItem::new(&format!("broker {id}, {status}"), style).selecting(id);
         GridRow { cells: shown_offsets.clone().map(cell).collect(), ..GridRow::new(head) }
     }
 
@@ -184,7 +184,7 @@ impl WhiteboardInputs<'_> {
             _ => ("", ItemStyle::Plain),
         };
         let mut row = empty_row(
-            DiagramItem::new(&format!("consumer {id}{status}"), style).select_on_click(id),
+            DiagramItem::new(&format!("consumer {id}{status}"), style).selecting(id),
             shown_offsets,
         );
         if let Some(Actor::Consumer(consumer)) = self.cluster.actor_state(id)
