@@ -11,9 +11,7 @@
 //! | [`VectorClock`] | a happened before b. Only vector clocks can detect concurrent events |
 //! | [`HybridClock`] | b did not happen before a, and both timestamps are close to wall-clock time |
 
-use serde::Serialize;
-use sim::Time;
-use sim::kit::join_with;
+use sim::prelude::*;
 use smallvec::SmallVec;
 use std::cmp::Ordering;
 

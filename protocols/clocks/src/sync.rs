@@ -5,8 +5,7 @@
 //! clock, however the delay is split between the two messages. The midpoint is NTP's offset, and the width is
 //! the round-trip delay.
 
-use serde::Serialize;
-use sim::{Span, Time};
+use sim::prelude::*;
 use smallvec::SmallVec;
 
 /// The denominator of drift rates, which are in parts per billion (ppb).

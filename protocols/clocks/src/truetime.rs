@@ -5,8 +5,7 @@
 //! second). Each response resets it to half the round-trip delay, so over time it forms a sawtooth.
 
 use crate::sync::{ClockOffsetFilter, NtpExchange, add_signed_nanos};
-use serde::Serialize;
-use sim::{Span, Time};
+use sim::prelude::*;
 
 /// The result of `TT.now()`: an inclusive interval that contains the time server's current time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, sim::Display)]

@@ -1,14 +1,10 @@
 //! Client requests to the store: the generated workload, and the commands that a user types.
 
 use crate::store::{ABSENT_VALUE_TEXT, DEFAULT_KEY, LIST_ITEM_SEPARATOR, Operation, Response};
-use serde::Serialize;
 use sim::client::{UniqueValues, excerpt, split_target_node};
-use sim::lab::CommandSpec;
-use sim::ordered::SortedMap;
-use sim::rand::RngExt;
+use sim::prelude::*;
 use sim::random::KeyedRng;
-use sim::timeline_data::{self, OperationOutcome, ToValue, Value};
-use sim::{ActorId, Message as _};
+use sim::timeline_data::{self};
 use std::sync::Arc;
 
 /// The maximum length of a key or value, in bytes.

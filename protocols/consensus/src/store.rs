@@ -5,11 +5,7 @@
 //! response. Sessions are part of the state machine, so every node filters out the same duplicates and snapshots include them.
 //! Sessions never expire, because clients are few and never restart.
 
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::join_or;
-use sim::ordered::SortedMap;
-use sim::timeline_data::{ToValue, Value};
+use sim::prelude::*;
 use std::borrow::Cow;
 use std::sync::Arc;
 

@@ -1,6 +1,5 @@
 //! Drawing helpers that the whiteboards of this crate's labs share.
 
-use sim::kit::join_and;
 use sim::prelude::*;
 use sim::whiteboard::{DiagramItem, Grid, ItemStyle, Lane, Panel, TraceSoFar};
 use std::ops::RangeInclusive;

@@ -1,9 +1,9 @@
 //! Helpers shared by the whiteboards of the replicated stores: lanes for clients and nodes, and detection of stale reads.
 
-use sim::kit::{capitalized, join_and};
-use sim::timeline_data::{OperationOutcome, OperationRecord, RoleCategory, TimelineState, Value};
+use sim::kit::capitalized;
+use sim::prelude::*;
+use sim::timeline_data::TimelineState;
 use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Lane, Panel, Swimlanes, TraceSoFar};
-use sim::{ActorId, OperationId, Span, Time};
 
 /// How far back a whiteboard searches for an anomaly.
 const ANOMALY_LOOKBACK: Span = Span::secs(20);

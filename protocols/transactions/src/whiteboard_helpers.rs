@@ -1,11 +1,10 @@
 //! Helpers shared by the four labs' whiteboards: the time window to show, and a sequence diagram of one
 //! transaction.
 
-use sim::ordered::SortedSet;
+use sim::prelude::*;
 use sim::timeline_data::MessageOutcome;
 use sim::trace::EventKind;
 use sim::whiteboard::{DiagramItem, ItemStyle, Lane, LaneArrow, Panel, Swimlanes, TraceSoFar};
-use sim::{ActorId, Span, Time};
 
 /// How far back from its focus a picture reads.
 const MAX_DIAGRAM_LOOKBACK: Span = Span::secs(30);

@@ -4,12 +4,9 @@ use super::fact::{Fact, SharedRequest};
 use super::message::Message;
 use super::settings::Settings;
 use super::{Context, LearnerProtocol, Timer};
-use serde::Serialize;
 use serde_json::Value as Json;
-use sim::client::{Client, ClientTimers, OpenRequest, RequestPacing, Requests, excerpt};
-use sim::lab::CommandSpec;
-use sim::timeline_data::{OperationOutcome, OperationRecord, Value};
-use sim::{ActorId, OperationId, Span};
+use sim::client::{ClientTimers, RequestPacing, excerpt};
+use sim::prelude::*;
 use std::sync::Arc;
 use workload::{RequestOutcome, WorkloadRequest};
 

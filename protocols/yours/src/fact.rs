@@ -2,11 +2,9 @@
 
 use super::names::display_wording;
 use super::{errors, value_conversion};
-use serde::Serialize;
 use serde_json::Value as Json;
-use sim::ActorId;
-use sim::kit::{ordinal, pluralize};
-use sim::timeline_data::{Role, RoleCategory};
+use sim::kit::ordinal;
+use sim::prelude::*;
 use std::sync::Arc;
 use workload::WorkloadRequest;
 

@@ -6,8 +6,7 @@ use super::storage::{WriteKind, WriteRecord};
 use super::value_conversion;
 use rhai::Position;
 use serde_json::Value as Json;
-use sim::rand::RngExt;
-use sim::{ActorId, Span};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The maximum number of effects per event.

@@ -3,13 +3,10 @@
 use super::fact::{Fact, SharedRequest};
 use super::invariants::Invariant;
 use super::settings::{Settings, WorkloadKind};
-use super::value_conversion;
-use super::{Actor, LearnerProtocol, errors, names};
+use super::{Actor, LearnerProtocol, errors, names, value_conversion};
 use serde_json::Value as Json;
 use sim::kit::monitor::ClusterHealth;
-use sim::ordered::SortedMap;
-use sim::protocol::MonitorReport;
-use sim::{ActorId, Parameters, Span, Time};
+use sim::prelude::*;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use workload::{KafkaLogChecker, LeaderByTerm, LogAnomaly, SuccessfulResponse};

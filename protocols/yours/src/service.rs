@@ -7,9 +7,8 @@ use super::budgets::RunBudgets;
 use super::limits::SERVICE_CAPACITY_BYTES;
 use super::message::Message;
 use super::{Context, Event};
-use serde::Serialize;
 use serde_json::{Value as Json, json};
-use sim::ActorId;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// Copying this many bytes takes about as long as an event of a built-in lab.

@@ -2,8 +2,7 @@
 
 use super::lang::{Map, Value};
 use super::value_conversion::ProgramValue;
-use serde::Serialize;
-use sim::ordered::SortedMap;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The values that a program has written to its node's disk, by key.

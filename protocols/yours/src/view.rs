@@ -2,10 +2,8 @@
 
 use super::node::Node;
 use super::{Actor, LearnerProtocol, ServiceActor, Storage, client, value_conversion};
-use sim::ActorId;
-use sim::kit::pluralize;
-use sim::protocol::Cluster;
-use sim::view::{ActorView, StatePanel, StatePanelBody, Table, TableEntry, TableRow};
+use sim::prelude::*;
+use sim::view::{StatePanel, StatePanelBody, Table, TableEntry, TableRow};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -4,9 +4,8 @@ use super::lang::Value;
 use super::settings::WorkloadKind;
 use super::value_conversion::{describe_value, truncate_chars};
 use super::{Actor, LearnerProtocol};
-use sim::kit::pluralize;
 use sim::prelude::drawing::*;
-use sim::timeline_data::{self, OperationOutcome, OperationRecord, RoleCategory};
+use sim::timeline_data::{self};
 
 /// The maximum number of state fields shown per node.
 const MAX_SHOWN_FIELDS: usize = 9;

@@ -5,15 +5,10 @@
 //! to. Out-of-band communication between clients carries no timestamps, so no logical clock can capture a
 //! telephone call (Lamport 1978, “Anomalous Behavior”).
 
-use super::message::{ClientRequest, Message, Response};
-use super::post::{MaxSeenTimestamps, Timestamps};
-use super::settings::Settings;
-use super::{Context, Fact, MessageBoard, Timer};
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, excerpt};
-use sim::rand::RngExt;
-use sim::timeline_data::{OperationOutcome, OperationRecord, Value};
-use sim::{ActorId, Message as _, OperationId, Span};
+use super::message::{ClientRequest, Response};
+use super::{Context, Fact, MaxSeenTimestamps, Message, MessageBoard, Settings, Timer, Timestamps};
+use sim::client::excerpt;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The words used in generated posts.

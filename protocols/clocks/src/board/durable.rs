@@ -1,10 +1,9 @@
 //! The durable state. A server stores its own posts, how many of them it has published, and the outcome of
 //! each client's last post. The time server stores its last lease grant.
 
-use super::post::{Post, PostBuffer};
-use serde::Serialize;
-use sim::ActorId;
-use sim::ordered::SortedMap;
+use super::Post;
+use super::post::PostBuffer;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A log entry.

@@ -1,12 +1,10 @@
 //! The events that nodes and clients record. Monitors, timeline bands, measures and lesson conditions all
 //! read them.
 
-use super::post::{Post, PostId, PostSortOrder};
+use super::post::PostSortOrder;
+use super::{Post, PostId};
 use crate::logical::HybridClock;
-use serde::Serialize;
-use sim::kit::pluralize;
-use sim::timeline_data::{Role, RoleCategory};
-use sim::{ActorId, Span, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// How a node's wall clock was corrected.

@@ -2,19 +2,17 @@
 //! and posts are fed to the monitor and the scan, to show that a bug in each clock violates that clock's
 //! invariant.
 
-use super::Fact;
-use super::invariants::Invariant;
 use super::monitor::Monitor;
-use super::post::{Post, PostId, Timestamps};
 use super::scan::check_causal_pairs;
-use super::settings::{PostSortOrder, Settings};
+use super::settings::PostSortOrder;
+use super::{Fact, Invariant, Post, PostId, Settings, Timestamps};
 use crate::logical::{HybridClock, LamportClock, VectorClock};
 use crate::sync::{NtpExchange, max_relative_drift_ppb};
 use crate::truetime::{TimeInterval, TrueTime};
+use sim::Monitor as _;
 use sim::clock::{Clock, InherentClockError};
-use sim::ordered::SortedSet;
-use sim::protocol::{MonitorEvent, MonitorReport, Place};
-use sim::{ActorId, Monitor as _, Parameters, Span, Time};
+use sim::prelude::*;
+use sim::protocol::{MonitorEvent, Place};
 use std::sync::Arc;
 
 const N2: ActorId = ActorId::node(2);

@@ -1,7 +1,7 @@
 //! The lab's figures, which reproduce published results: TrueTime's sawtooth, commit wait, Marzullo's
 //! algorithm, and how far hybrid clocks run ahead.
 
-use super::fact::Fact;
+use super::Fact;
 use super::measure::{uncertainties_and_commit_waits, uncertainty_in_millis};
 use crate::logical::HybridClock;
 use crate::sync::{ClockOffsetBounds, marzullo_intersection};

@@ -1,6 +1,7 @@
 //! The invariants of each clock, and the coverage goals that a sweep must reach.
 
-use super::fact::{ClockCorrection, Fact};
+use super::Fact;
+use super::fact::ClockCorrection;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
 pub enum Invariant {

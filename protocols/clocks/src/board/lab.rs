@@ -1,7 +1,6 @@
 //! The lab's metadata: its description, commands, fault model, guarantees and layout.
 
-use super::invariants::Invariant;
-use super::settings::Settings;
+use super::{Invariant, Settings};
 use sim::prelude::*;
 use sim::roster;
 

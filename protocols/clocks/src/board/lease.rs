@@ -5,12 +5,9 @@
 //! grant. It also shortens the duration, because its clock may be slower than the grantor's. The lease
 //! therefore expires at the holder before it expires at the grantor.
 
-use super::message::Message;
-use super::settings::Settings;
-use super::{Context, Fact, Timer};
+use super::{Context, Fact, Message, Settings, Timer};
 use crate::sync::max_drift_nanos;
-use serde::Serialize;
-use sim::{ActorId, RecoveryInfo, Span, Time};
+use sim::prelude::*;
 
 /// A lease, as its holder records it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -1,11 +1,9 @@
 //! The messages for clock synchronisation, post replication and the lease, and those between clients and
 //! servers.
 
-use super::post::{MaxSeenTimestamps, Post, Timestamps};
+use super::{MaxSeenTimestamps, Post, Timestamps};
 use crate::sync::signed_nanos_between;
-use serde::Serialize;
-use sim::kit::join_with;
-use sim::{ActorId, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]

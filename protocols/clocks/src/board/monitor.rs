@@ -6,16 +6,13 @@
 //! timestamp reflects that. Only the monitor knows the true time of an event and the time server's reading at
 //! that moment.
 
-use super::fact::{self, Fact};
-use super::invariants::Invariant;
-use super::post::{Post, PostId, SortKey};
-use super::settings::{PostSortOrder, Settings};
-use super::{Actor, MessageBoard};
+use super::fact::{self};
+use super::post::SortKey;
+use super::settings::PostSortOrder;
+use super::{Actor, Fact, Invariant, MessageBoard, Post, PostId, Settings};
 use crate::logical::{HybridClock, LamportClock, VectorClock};
 use sim::kit::monitor::push_bounded;
-use sim::ordered::SortedMap;
-use sim::protocol::MonitorReport;
-use sim::{ActorId, Parameters, Span, Time};
+use sim::prelude::*;
 use std::cmp::Ordering;
 use std::collections::VecDeque;
 use std::fmt::Display;

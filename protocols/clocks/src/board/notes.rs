@@ -1,6 +1,7 @@
 //! Notes on settings that contradict each other or are overruled.
 
-use super::settings::{PostSortOrder, Settings};
+use super::Settings;
+use super::settings::PostSortOrder;
 use sim::Parameters;
 
 /// Returns one sentence per conflict, which says what the run does instead.

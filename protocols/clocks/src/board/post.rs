@@ -2,9 +2,8 @@
 
 use crate::logical::{HybridClock, LamportClock, VectorClock};
 use crate::truetime::TimeInterval;
-use serde::Serialize;
 use sim::kit::monitor::push_bounded;
-use sim::{ActorId, Time};
+use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
 

@@ -1,12 +1,8 @@
 //! Checks the invariants by comparing all posts. It is slow, and independent of the monitor, which is tested
 //! against it. It takes happens-before from the vector timestamps, which only the monitor can verify.
 
-use super::invariants::Invariant;
-use super::post::Post;
-use super::settings::Settings;
-use super::{Actor, MessageBoard};
-use sim::ordered::SortedMap;
-use sim::protocol::Cluster;
+use super::{Actor, Invariant, MessageBoard, Post, Settings};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// Every post held by a server that is up.

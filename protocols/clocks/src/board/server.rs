@@ -8,19 +8,20 @@
 //! - Clock synchronisation: [`Server::on_time_response`].
 //! - The lease: [`super::tenure`].
 
-use super::durable::{DurableState, LogEntry, PostRequestOutcome};
+use super::durable::PostRequestOutcome;
 use super::fact::{self, ClockCorrection};
 use super::lease::LeaseState;
-use super::message::{ClientRequest, Message, Response};
-use super::post::{MaxSeenTimestamps, Post, PostBuffer, PostId, Timestamps};
-use super::settings::{ClockCorrectionPolicy, Settings};
-use super::{Context, Event, Fact, Timer};
+use super::message::{ClientRequest, Response};
+use super::post::PostBuffer;
+use super::settings::ClockCorrectionPolicy;
+use super::{
+    Context, DurableState, Event, Fact, LogEntry, MaxSeenTimestamps, Message, Post, PostId, Settings, Timer,
+    Timestamps,
+};
 use crate::logical::{HybridClock, LamportClock, VectorClock};
 use crate::sync::{ClockCorrectionMethod, CorrectedWallClock, NtpExchange, signed_nanos_between};
 use crate::truetime::{TimeInterval, TrueTime};
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, RecoveryInfo, Span, SyncId, Time};
+use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
 

@@ -1,7 +1,7 @@
 //! The lab's settings, its injectable bugs, and the bounds derived from them.
 
-use super::invariants::Invariant;
-use super::post::{Post, SortKey};
+use super::post::SortKey;
+use super::{Invariant, Post};
 use crate::sync::{max_relative_drift_ppb, scale_by_ppb};
 use sim::clock::InherentClockError;
 use sim::random::KeyedRng;

@@ -5,11 +5,8 @@
 //! granted to another server until it has expired on this node's clock. That holds even across a restart,
 //! after which the node no longer knows when it granted the lease.
 
-use super::durable::{DurableState, LogEntry};
-use super::message::Message;
-use super::{Context, Event, Fact};
-use serde::Serialize;
-use sim::{ActorId, RecoveryInfo, Time};
+use super::{Context, DurableState, Event, Fact, LogEntry, Message};
+use sim::prelude::*;
 
 /// A lease, as the time server records it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

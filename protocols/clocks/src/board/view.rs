@@ -1,20 +1,11 @@
 //! The inspector fields of each actor, and three strips: the board with each post's timestamps, the clock
 //! offsets from true time, and the current clock readings.
 
-use super::client::BoardClient;
-use super::durable::DurableState;
 use super::fact::{self, format_nanos};
-use super::post::Post;
-use super::server::Server;
-use super::settings::Settings;
-use super::time_server::TimeServer;
-use super::{Actor, MessageBoard};
+use super::{Actor, BoardClient, DurableState, MessageBoard, Post, Server, Settings, TimeServer};
 use crate::sync::signed_nanos_between;
 use crate::truetime::TimeInterval;
-use sim::Message as _;
-use sim::client::Client;
 use sim::kit::inspector::*;
-use sim::ordered::SortedMap;
 use sim::view::{ClockOffsetChart, ClockOffsetRow, ClockReading};
 use smallvec::smallvec;
 use std::sync::Arc;

@@ -2,12 +2,9 @@
 //! server's clock error.
 
 use super::fact::format_nanos;
-use super::invariants::Invariant;
-use super::post::{Post, Timestamps};
-use super::settings::{PostSortOrder, Settings};
-use super::{Fact, MessageBoard, view};
+use super::settings::PostSortOrder;
+use super::{Fact, Invariant, MessageBoard, Post, Settings, Timestamps, view};
 use crate::sync::signed_nanos_between;
-use sim::ordered::SortedMap;
 use sim::prelude::drawing::*;
 
 /// How many posts are shown.

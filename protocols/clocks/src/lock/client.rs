@@ -7,18 +7,16 @@
 //! over. A client that does not know the outcome of its write lets the lease expire instead of releasing it,
 //! because the write may still be in flight.
 
-use super::message::{LockCredential, Message, RejectionReason, StoreRequest, StoreResponse};
+use super::message::StoreResponse;
 use super::names::modernize_wording;
-use super::settings::{LockAlgorithm, Settings};
-use super::shopping_list::{DayIndex, SHOPPING_LIST_DAYS, ShoppingList, day_name};
-use super::token::Caveat;
-use super::{Context, DistributedLock, Fact, Timer};
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, UniqueValues, excerpt};
-use sim::ordered::SortedSet;
-use sim::rand::RngExt;
-use sim::timeline_data::{OperationOutcome, ToValue, Value};
-use sim::{ActorId, OperationId, Span, Time};
+use super::shopping_list::{DayIndex, day_name};
+use super::{
+    Caveat, Context, DistributedLock, Fact, LockAlgorithm, LockCredential, Message, RejectionReason,
+    SHOPPING_LIST_DAYS, Settings, ShoppingList, StoreRequest, Timer,
+};
+use sim::client::{UniqueValues, excerpt};
+use sim::prelude::*;
+use sim::timeline_data::ToValue;
 use std::fmt;
 use std::sync::Arc;
 

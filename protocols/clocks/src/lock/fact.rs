@@ -1,11 +1,9 @@
 //! The events that nodes and clients record. Monitors, timeline bands, measures and lesson conditions all
 //! read them.
 
-use super::message::RejectionReason;
+use super::RejectionReason;
 use super::names::modernize_wording;
-use serde::Serialize;
-use sim::timeline_data::{Role, RoleCategory};
-use sim::{ActorId, Span};
+use sim::prelude::*;
 use std::sync::Arc;
 
 pub(super) const CLIENT_ROLE: Role = Role::new(RoleCategory::Client, "client", 0);

@@ -1,10 +1,8 @@
 //! The lab's figure: how many request interleavings lose a write with and without fencing, computed with the
 //! store's own code.
 
-use super::message::{LockCredential, StoreRequest};
-use super::settings::Settings;
-use super::shopping_list::{SHOPPING_LIST_DAYS, ShoppingList};
-use super::store::{Durable, FencingDecision};
+use super::store::FencingDecision;
+use super::{Durable, LockCredential, SHOPPING_LIST_DAYS, Settings, ShoppingList, StoreRequest};
 use sim::figure::{Axis, CurvePoint, FigureMethod};
 use sim::kit::Experiment;
 use sim::{ActorId, bars};

@@ -1,7 +1,6 @@
 //! The invariants, and the coverage goals that a sweep must reach.
 
-use super::fact::Fact;
-use super::message::RejectionReason;
+use super::{Fact, RejectionReason};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
 pub enum Invariant {

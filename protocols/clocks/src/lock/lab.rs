@@ -1,7 +1,6 @@
 //! The lab's metadata: its description, commands, fault model and guarantees.
 
-use super::invariants::Invariant;
-use super::settings::{LockAlgorithm, Settings, StoreTokenCheck};
+use super::{Invariant, LockAlgorithm, Settings, StoreTokenCheck};
 use sim::prelude::*;
 use sim::roster;
 

@@ -1,6 +1,6 @@
 //! The metrics computed from a run, and the plots over its duration.
 
-use super::fact::Fact;
+use super::Fact;
 use sim::count_facts;
 use sim::figure::PlottedQuantity;
 use sim::kit::ResponseStats;

@@ -1,10 +1,10 @@
 //! The messages between clients and the lock nodes, and between clients and the store.
 
+use super::ShoppingList;
 use super::names::modernize_wording;
-use super::shopping_list::{DayIndex, ShoppingList, day_name};
+use super::shopping_list::{DayIndex, day_name};
 use super::token::Macaroon;
-use serde::Serialize;
-use sim::Time;
+use sim::prelude::*;
 use std::fmt;
 use std::sync::Arc;
 

@@ -48,14 +48,15 @@ mod whiteboard;
 
 use client::LockClient;
 pub use fact::Fact;
-use message::{LockCredential, Message};
+use invariants::Invariant;
+use message::{LockCredential, Message, RejectionReason, StoreRequest};
 use redlock::RedlockNode;
-use serde::Serialize;
 use service::LockService;
-use settings::{LockAlgorithm, Settings};
-use sim::client::Client;
+use settings::{LockAlgorithm, Settings, StoreTokenCheck};
+use shopping_list::{SHOPPING_LIST_DAYS, ShoppingList};
 use sim::prelude::*;
 use store::{DiskRecord, Durable, Store};
+use token::Caveat;
 
 /// The distributed lock protocol, applied to a shared shopping list.
 #[derive(Clone, Debug)]

@@ -1,12 +1,7 @@
 //! Checks the invariants incrementally as events occur.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::settings::{Settings, StoreTokenCheck};
-use super::{Actor, DistributedLock};
-use sim::ordered::SortedMap;
-use sim::protocol::MonitorReport;
-use sim::{ActorId, Parameters, Span, Time};
+use super::{Actor, DistributedLock, Fact, Invariant, Settings, StoreTokenCheck};
+use sim::prelude::*;
 
 /// Tracks grants, clients' leases and fencing tokens in order to check the lock's invariants.
 #[derive(Clone, Debug, Default)]

@@ -1,7 +1,7 @@
 //! Notes on settings that contradict each other or are overruled.
 
 use super::names::NAMES;
-use super::settings::{LockAlgorithm, Settings, StoreTokenCheck};
+use super::{LockAlgorithm, Settings, StoreTokenCheck};
 use sim::names::{DisplayNames, NameKind};
 use sim::{Parameters, Span};
 

@@ -5,11 +5,9 @@
 //! The node has no disk. After a crash, it ignores requests until any key that it granted must have expired
 //! (“delayed restarts”). As in Redis, keys expire by the wall clock.
 
-use super::message::{LockCredential, Message};
 use super::service::read_lease_clock;
-use super::{Context, Event, Fact};
-use serde::Serialize;
-use sim::{ActorId, RecoveryInfo, Time};
+use super::{Context, Event, Fact, LockCredential, Message};
+use sim::prelude::*;
 
 #[derive(Clone, Copy, Debug, Serialize)]
 pub struct RedlockEntry {

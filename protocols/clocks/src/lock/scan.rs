@@ -1,8 +1,7 @@
 //! Checks the cluster's current state, as a reference for testing the monitor. Mutual exclusion is the only
 //! invariant that a single state can show.
 
-use super::invariants::Invariant;
-use super::{Actor, DistributedLock};
+use super::{Actor, DistributedLock, Invariant};
 use sim::protocol::Cluster;
 
 pub(super) fn find_violations(cluster: &Cluster<'_, DistributedLock>) -> Vec<(Invariant, String)> {

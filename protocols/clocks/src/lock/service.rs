@@ -6,14 +6,11 @@
 //! a restarted service does not know who holds the lock, and waits until any lease must have expired. With
 //! `durable_leases` it recovers the holder from its log and renews the lease, as etcd does.
 
-use super::message::{LockCredential, Message};
-use super::settings::StoreTokenCheck;
-use super::store::{DiskRecord, Durable};
-use super::token::{Caveat, Macaroon};
-use super::{Context, Event, Fact, Timer};
-use serde::Serialize;
-use sim::kit::UnsyncedWrites;
-use sim::{ActorId, Span, Time};
+use super::token::Macaroon;
+use super::{
+    Caveat, Context, DiskRecord, Durable, Event, Fact, LockCredential, Message, StoreTokenCheck, Timer,
+};
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 /// The current grant of the lock.

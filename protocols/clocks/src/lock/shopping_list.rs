@@ -1,8 +1,7 @@
 //! The protected data: a shopping list with one entry per day, stored as a single value. Changing an entry
 //! means reading and rewriting the whole list, which is why the lock is needed.
 
-use serde::Serialize;
-use sim::kit::{join_or, join_with};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The keys of the list.

@@ -6,15 +6,12 @@
 //! service”, OSDI 2006, section 2.4: sequencers). Clients also number their requests, so a duplicate write is
 //! applied once and an earlier write never follows a later one.
 
-use super::message::{LockCredential, Message, RejectionReason, StoreRequest, StoreResponse};
-use super::settings::{Settings, StoreTokenCheck};
-use super::shopping_list::ShoppingList;
-use super::token::Caveat;
-use super::{Context, Event, Fact};
-use serde::Serialize;
-use sim::kit::UnsyncedWrites;
-use sim::ordered::SortedMap;
-use sim::{ActorId, Message as _, Time};
+use super::message::StoreResponse;
+use super::{
+    Caveat, Context, Event, Fact, LockCredential, Message, RejectionReason, Settings, ShoppingList,
+    StoreRequest, StoreTokenCheck,
+};
+use sim::prelude::*;
 
 /// A node's durable state. The lock service uses `given` and `holder`, and the store uses `book`.
 #[derive(Clone, Debug, Default, Serialize)]

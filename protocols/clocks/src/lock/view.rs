@@ -1,16 +1,13 @@
 //! The inspector fields of each actor, and two strips: the lock holder according to each node and client, and
 //! the stored list beside the copies that clients are about to write.
 
-use super::client::{ClientPhase, LockClient};
-use super::message::LockCredential;
-use super::service::LockService;
-use super::settings::Settings;
-use super::shopping_list::{SHOPPING_LIST_DAYS, ShoppingList};
-use super::store::{Durable, StoreState};
-use super::{Actor, DistributedLock, fact};
-use sim::client::Client;
+use super::client::ClientPhase;
+use super::store::StoreState;
+use super::{
+    Actor, DistributedLock, Durable, LockClient, LockCredential, LockService, SHOPPING_LIST_DAYS, Settings,
+    ShoppingList, fact,
+};
 use sim::kit::inspector::*;
-use sim::kit::join_with;
 
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &Durable, view: &mut ActorView) {
     match state {

@@ -1,11 +1,10 @@
 //! The whiteboard: leases, pauses and fencing tokens over time (after Kleppmann 2016), beside the store's
 //! contents.
 
-use super::invariants::Invariant;
-use super::message::RejectionReason;
-use super::settings::{LockAlgorithm, Settings, StoreTokenCheck};
-use super::shopping_list::SHOPPING_LIST_DAYS;
-use super::{Actor, DistributedLock, Fact};
+use super::{
+    Actor, DistributedLock, Fact, Invariant, LockAlgorithm, RejectionReason, SHOPPING_LIST_DAYS, Settings,
+    StoreTokenCheck,
+};
 use sim::prelude::drawing::*;
 
 /// The most leases that a healthy run shows.

@@ -7,12 +7,9 @@
 //! ([`BankBranch::on_marker`]).
 
 use super::channel::{ChannelReceiver, ChannelSender};
-use super::message::{ChannelPayload, ClientRequest, Message, Response, SnapshotId};
-use super::{Context, Event, Fact, Timer};
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::pluralize;
-use sim::ordered::{SortedMap, SortedSet};
+use super::message::{ChannelPayload, ClientRequest, Response};
+use super::{Context, Event, Fact, Message, SnapshotId, Timer};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The local state and channel states that a node is recording for one snapshot.

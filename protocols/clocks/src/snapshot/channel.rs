@@ -2,8 +2,7 @@
 //! sequence numbers, acknowledgements and retransmission.
 
 use super::message::ChannelPayload;
-use serde::Serialize;
-use sim::ordered::SortedSet;
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 /// The maximum number of messages retransmitted at once.

@@ -1,13 +1,9 @@
 //! The client workload: transfers between nodes, and snapshots. A retry goes to the same node.
 
-use super::message::{ClientRequest, Message, Response};
-use super::settings::Settings;
-use super::{ChandyLamport, Context, Fact, Timer};
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, excerpt, parse_node, random_among};
-use sim::rand::RngExt;
-use sim::timeline_data::{OperationOutcome, OperationRecord, Value};
-use sim::{ActorId, Message as _, OperationId, Span};
+use super::message::{ClientRequest, Response};
+use super::{ChandyLamport, Context, Fact, Message, Settings, Timer};
+use sim::client::{excerpt, parse_node, random_among};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The largest amount in a generated transfer.

@@ -1,12 +1,9 @@
 //! The events that nodes and clients record. Monitors, timeline bands, measures and lesson conditions all
 //! read them.
 
-use super::message::SnapshotId;
+use super::SnapshotId;
 use super::names::modernize_wording;
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::pluralize;
-use sim::timeline_data::{Role, RoleCategory};
+use sim::prelude::*;
 use std::sync::Arc;
 
 pub(super) const BANK_BRANCH_ROLE: Role = Role::new(RoleCategory::Follower, "branch", 0);

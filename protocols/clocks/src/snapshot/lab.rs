@@ -1,7 +1,6 @@
 //! The lab's metadata: its description, commands, fault model and guarantees.
 
-use super::invariants::Invariant;
-use super::settings::Settings;
+use super::{Invariant, Settings};
 use sim::prelude::*;
 use sim::roster;
 

@@ -1,10 +1,10 @@
 //! The metrics computed from a run, and the plots over its duration.
 
-use super::fact::Fact;
+use super::Fact;
 use sim::figure::PlottedQuantity;
 use sim::kit::{ResponseStats, Samples};
-use sim::ordered::SortedMap;
-use sim::{Trace, sample_facts};
+use sim::prelude::*;
+use sim::sample_facts;
 
 sim::measures! {
     |trace, end|

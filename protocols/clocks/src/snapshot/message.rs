@@ -1,9 +1,7 @@
 //! The messages on the channels between nodes, and between clients and nodes.
 
 use super::names::modernize_wording;
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::{join_or, pluralize};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A snapshot ID: the initiator and its sequence number, starting at 1.

@@ -47,10 +47,9 @@ mod whiteboard;
 use branch::BankBranch;
 use client::BankClient;
 pub use fact::Fact;
-use message::Message;
-use serde::Serialize;
+use invariants::Invariant;
+use message::{Message, SnapshotId};
 use settings::Settings;
-use sim::client::Client;
 use sim::prelude::*;
 
 /// The Chandy-Lamport protocol, applied to money that moves between bank branches.

@@ -3,16 +3,9 @@
 //! [`Monitor`] totals the money sent and received on every channel. The totals at the moments when the sender
 //! and receiver recorded their states determine the only correct state of that channel.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::message::SnapshotId;
-use super::settings::Settings;
-use super::{Actor, ChandyLamport};
+use super::{Actor, ChandyLamport, Fact, Invariant, Settings, SnapshotId};
 use sim::kit::monitor::push_bounded;
-use sim::kit::pluralize;
-use sim::ordered::SortedMap;
-use sim::protocol::MonitorReport;
-use sim::{ActorId, Parameters, Time};
+use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
 

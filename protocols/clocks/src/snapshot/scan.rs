@@ -1,7 +1,6 @@
 //! Checks conservation by totalling each node's latest snapshot. It is independent of the monitor.
 
-use super::invariants::Invariant;
-use super::{Actor, ChandyLamport};
+use super::{Actor, ChandyLamport, Invariant};
 use sim::protocol::Cluster;
 
 /// Returns the invariants that are violated now.

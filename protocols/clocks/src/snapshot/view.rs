@@ -1,11 +1,9 @@
 //! The inspector fields of each actor, and two strips: the latest snapshots beside the current balances, and
 //! the total money.
 
-use super::branch::{BankBranch, GlobalSnapshot};
-use super::{Actor, ChandyLamport, fact};
-use sim::Message as _;
+use super::branch::GlobalSnapshot;
+use super::{Actor, BankBranch, ChandyLamport, fact};
 use sim::kit::inspector::*;
-use sim::kit::{join_with, pluralize};
 use sim::view::Gauge;
 use std::fmt::Write;
 

@@ -1,9 +1,7 @@
 //! The whiteboard: the latest snapshot as a cut through a space-time diagram, beside the state that it
 //! recorded.
 
-use super::message::SnapshotId;
-use super::{ChandyLamport, Fact};
-use sim::kit::pluralize;
+use super::{ChandyLamport, Fact, SnapshotId};
 use sim::prelude::drawing::*;
 
 /// How far back to look for a snapshot.

@@ -1,11 +1,9 @@
 //! Blocks and a node's block tree, which consists of its main chain and the side branches that it has received (Nakamoto 2008,
 //! sections 3 to 5).
 
-use super::payment::{Coin, Payment};
-use serde::Serialize;
-use sim::ordered::SortedMap;
+use super::{Coin, Payment};
+use sim::prelude::*;
 use sim::random::{finalize_hash, mix_word};
-use sim::{ActorId, ChunkedVec, Time};
 use std::sync::Arc;
 
 /// The initial difficulty: the work that one block represents before any adjustment.

@@ -1,16 +1,9 @@
 //! The picture of the blockchain: every block that any node holds, as a tree whose top row is the shop's chain.
 
-use super::block::{Block, BlockId};
-use super::miner::Miner;
-use super::payment::{Coin, Payment};
-use super::settings::Settings;
-use super::{Actor, Fact, PaymentLedger};
+use super::{Actor, Block, BlockId, Coin, Fact, Miner, Payment, PaymentLedger, Settings};
 use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED};
-use sim::kit::{join_and, join_with, pluralize};
-use sim::ordered::SortedSet;
-use sim::protocol::Cluster;
+use sim::prelude::*;
 use sim::whiteboard::{Diagram, DiagramItem, Graph, GraphCard, GraphLayout, ItemStyle, Panel, TraceSoFar};
-use sim::{ActorId, ChunkedVec, Time};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 

@@ -7,9 +7,8 @@
 //!   fills them with Sybil identities, so that miners hear from no one else (Heilman and others, “Eclipse Attacks”, 2015).
 //! - `split-view`: the log operator shows its victims a different log. See [`super::reader`].
 
-use super::miner::{Miner, PEER_TABLE_SLOTS};
-use super::payment::{Coin, Payment};
-use super::{Context, Fact, message::Message};
+use super::miner::PEER_TABLE_SLOTS;
+use super::{Coin, Context, Fact, Message, Miner, Payment};
 use serde::Serialize;
 use std::sync::Arc;
 

@@ -1,11 +1,7 @@
 //! The buyer: a client that sends the shop an order with a payment, and waits for the goods.
 
-use super::message::Message;
-use super::payment::{Coin, Payment};
-use super::settings::Settings;
-use super::{Context, Fact, PaymentLedger, Timer, message::OrderOutcome};
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, UniqueValues};
+use super::{Coin, Context, Fact, Message, OrderOutcome, Payment, PaymentLedger, Settings, Timer};
+use sim::client::UniqueValues;
 use sim::prelude::*;
 use std::sync::Arc;
 

@@ -3,10 +3,8 @@
 //! Blocks come at random and can be full, so the deadline is not a time. Once the network has been healthy for long enough
 //! to carry the payment to every miner, the next block with spare room must contain it.
 
-use super::block::BlockTree;
-use super::payment::Coin;
-use sim::ordered::SortedMap;
-use sim::{Span, Time};
+use super::{BlockTree, Coin};
+use sim::prelude::*;
 
 #[derive(Clone, Copy, Debug)]
 enum ReinclusionDeadline {

@@ -1,12 +1,9 @@
 //! The events that nodes and clients report. Monitors, timeline bands, measures and lesson conditions read them.
 
+use super::Payment;
 use super::names::NAMES;
-use super::payment::Payment;
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::pluralize;
 use sim::names::{DisplayNames, NameKind};
-use sim::timeline_data::{Role, RoleCategory};
+use sim::prelude::*;
 use std::sync::Arc;
 
 pub(super) const MINER_ROLE: Role = Role::new(RoleCategory::Follower, "miner", 0);

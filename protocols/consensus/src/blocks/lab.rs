@@ -1,7 +1,6 @@
 //! The lab's description, its commands, and the guarantees that it claims.
 
-use super::invariants::Invariant;
-use super::settings::{LedgerKind, Settings};
+use super::{Invariant, LedgerKind, Settings};
 use sim::prelude::*;
 
 pub(super) const ABOUT: LabDescription = LabDescription {

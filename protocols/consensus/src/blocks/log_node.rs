@@ -4,17 +4,12 @@
 //! each version that the reader sees extends the previous one, but not that all readers see the same log. To check that, the
 //! shop asks the witnesses before it delivers.
 
-use super::merkle_log::{PaymentLog, SignedTreeHead};
-use super::message::{Message, OrderOutcome};
-use super::payment::{Coin, Payment};
-use super::settings::LOG_OPERATOR;
-use super::shop::Shop;
-use super::{Context, DiskRecord, Durable, Event, Fact, Timer, fact};
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::UnsyncedWrites;
-use sim::ordered::SortedMap;
-use sim::timeline_data::Role;
+use super::merkle_log::PaymentLog;
+use super::{
+    Coin, Context, DiskRecord, Durable, Event, Fact, LOG_OPERATOR, Message, OrderOutcome, Payment, Shop,
+    SignedTreeHead, Timer, fact,
+};
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, Serialize)]

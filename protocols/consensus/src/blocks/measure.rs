@@ -1,9 +1,10 @@
 //! The measures computed from a run, and the plots over time.
 
-use super::fact::Fact;
+use super::Fact;
 use sim::figure::PlottedQuantity;
-use sim::kit::{ResponseStats, percent};
-use sim::{ActorId, Trace, count_facts, sample_facts};
+use sim::kit::ResponseStats;
+use sim::prelude::*;
+use sim::{count_facts, sample_facts};
 
 sim::measures! {
     |trace, end|

@@ -1,11 +1,9 @@
 //! The append-only log, summarised by a Merkle root, and the tree heads that the operator signs (RFC 6962, section 2.1).
 
-use super::payment::{Coin, Payment};
+use super::{Coin, Payment};
 use ed25519_dalek::{Signature, Signer, SigningKey};
-use serde::Serialize;
 use sha2::{Digest as _, Sha256};
-use sim::ChunkedVec;
-use sim::ordered::SortedMap;
+use sim::prelude::*;
 use std::fmt;
 use std::sync::{Arc, LazyLock};
 

@@ -1,9 +1,7 @@
 //! The messages: payments and blocks between miners, and log entries and signed tree heads between the operator and its
 //! readers.
 
-use super::block::{Block, BlockId};
-use super::merkle_log::SignedTreeHead;
-use super::payment::Payment;
+use super::{Block, BlockId, Payment, SignedTreeHead};
 use serde::Serialize;
 use std::sync::Arc;
 

@@ -3,18 +3,13 @@
 //! No proof of work is computed. The time to mine a block is sampled from an exponential distribution, as if from many
 //! independent attempts. That distribution is memoryless, so a miner loses nothing by starting over on a new tip.
 
-use super::block::{Block, BlockId, BlockTree, INITIAL_DIFFICULTY};
+use super::block::INITIAL_DIFFICULTY;
 use super::byzantine::{MiningStrategy, WithheldBranchState};
-use super::message::{Message, OrderOutcome};
-use super::payment::{Coin, Payment};
-use super::settings::Settings;
-use super::shop::Shop;
-use super::{Context, DiskRecord, Durable, Event, Fact, Timer, fact};
-use serde::Serialize;
-use sim::kit::{UnsyncedWrites, pluralize};
-use sim::ordered::SortedMap;
-use sim::timeline_data::Role;
-use sim::{ActorId, Span, Time};
+use super::{
+    Block, BlockId, BlockTree, Coin, Context, DiskRecord, Durable, Event, Fact, Message, OrderOutcome,
+    Payment, Settings, Shop, Timer, fact,
+};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The maximum number of payments in a block.

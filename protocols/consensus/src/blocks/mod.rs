@@ -50,19 +50,17 @@ pub mod shop;
 mod view;
 mod whiteboard;
 
-use block::Block;
+use block::{Block, BlockId, BlockTree};
 use client::Buyer;
 pub use fact::Fact;
+use invariants::Invariant;
 use log_node::SignedLogNode;
 use merkle_log::SignedTreeHead;
-use message::Message;
+use message::{Message, OrderOutcome};
 use miner::Miner;
 use payment::{Coin, Payment};
-use serde::Serialize;
-use settings::{LedgerKind, Settings};
-use sim::ChunkedVec;
-use sim::client::Client;
-use sim::ordered::SortedSet;
+use settings::{LOG_OPERATOR, LedgerKind, Settings};
+use shop::Shop;
 use sim::prelude::*;
 use std::sync::Arc;
 

@@ -1,16 +1,11 @@
 //! Checks the invariants incrementally as a run proceeds.
 
 use super::confirmation::ReinclusionTracker;
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::miner::{MAX_PAYMENTS_PER_BLOCK, Miner};
-use super::payment::{Coin, Payment};
-use super::settings::Settings;
-use super::{Actor, PaymentLedger};
+use super::miner::MAX_PAYMENTS_PER_BLOCK;
+use super::{Actor, Coin, Fact, Invariant, Miner, Payment, PaymentLedger, Settings};
 use sim::kit::monitor::DeadlineQueue;
-use sim::ordered::SortedMap;
-use sim::protocol::{MonitorEvent, MonitorReport};
-use sim::{ActorId, ChunkedVec, Parameters, Time};
+use sim::prelude::*;
+use sim::protocol::MonitorEvent;
 use std::sync::Arc;
 
 #[derive(Clone, Debug)]

@@ -1,7 +1,7 @@
 //! Notes on settings that other settings override, or that the chosen ledger ignores.
 
 use super::names::NAMES;
-use super::settings::{LedgerKind, Settings};
+use super::{LedgerKind, Settings};
 use crate::overrides::{format_enabled_potholes, format_if_changed, format_on_off, overrides_note};
 use sim::Parameters;
 use sim::names::DisplayNames;

@@ -1,7 +1,6 @@
 //! Checks the shop's deliveries against its current chain, independently of the monitor.
 
-use super::invariants::Invariant;
-use super::{Actor, PaymentLedger};
+use super::{Actor, Invariant, PaymentLedger};
 use sim::protocol::Cluster;
 
 /// The invariants that the current state violates, each with an explanation.

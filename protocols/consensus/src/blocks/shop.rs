@@ -1,14 +1,8 @@
 //! The shop's orders and deliveries. Both ledger types use this code.
 
-use super::message::{Message, OrderOutcome};
-use super::payment::{Coin, Payment};
-use super::settings::LedgerKind;
-use super::{Context, DiskRecord, Fact};
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::UnsyncedWrites;
+use super::{Coin, Context, DiskRecord, Fact, LedgerKind, Message, OrderOutcome, Payment};
 use sim::kit::monitor::push_bounded;
-use sim::ordered::{SortedMap, SortedSet};
+use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
 

@@ -1,17 +1,12 @@
 //! The lab's views: each node's chain or log in the inspector, and strips under the canvas for all ledgers and the shop's
 //! orders.
 
-use super::block::{BlockId, BlockTree};
-use super::log_node::SignedLogNode;
-use super::miner::Miner;
-use super::payment::Payment;
-use super::settings::{LOG_OPERATOR, LedgerKind, Settings};
-use super::shop::Shop;
-use super::{Actor, Durable, PaymentLedger, fact};
+use super::{
+    Actor, BlockId, BlockTree, Durable, LOG_OPERATOR, LedgerKind, Miner, Payment, PaymentLedger, Settings,
+    Shop, SignedLogNode, fact,
+};
 use crate::whiteboard_helpers;
 use sim::kit::inspector::*;
-use sim::kit::{join_or, pluralize};
-use sim::roster::{ActorIcon, Roster, client_ids, node_ids};
 use std::sync::Arc;
 
 /// The maximum number of cells in a row. The newest are shown.

@@ -1,12 +1,11 @@
 //! The lab's picture: the block tree, or each node's copy of the transparency log beside its tree head.
 
-use super::log_node::SignedLogNode;
 use super::merkle_log::PaymentLog;
-use super::payment::Payment;
-use super::settings::{LOG_OPERATOR, LedgerKind, Settings};
-use super::{Actor, PaymentLedger, block_tree_diagram, view};
+use super::{
+    Actor, LOG_OPERATOR, LedgerKind, Payment, PaymentLedger, Settings, SignedLogNode, block_tree_diagram,
+    view,
+};
 use crate::whiteboard_helpers;
-use sim::ChunkedVec;
 use sim::prelude::drawing::*;
 
 /// The most entries shown of each copy.

@@ -1,13 +1,8 @@
 //! The acceptor, which makes promises and accepts only proposals that respect them (PMS 2.2). Its rules ensure that no slot
 //! gets two values.
 
-use super::Context;
-use super::fact::Fact;
-use super::log::{Ballot, DiskRecord, Slot, SlotValue};
-use super::message::{Message, SlotVotes};
-use super::node::PaxosNode;
-use sim::ActorId;
-use sim::kit::pluralize;
+use super::{Ballot, Context, DiskRecord, Fact, Message, PaxosNode, Slot, SlotValue, SlotVotes};
+use sim::prelude::*;
 
 impl PaxosNode {
     /// Phase 1b. A repeated prepare request is answered again, because the first response may have been lost.

@@ -1,14 +1,10 @@
 //! The Paxos client. It may send a request to any node, and tries the next node after a timeout.
 
-use super::fact::Fact;
-use super::message::Message;
-use super::settings::Settings;
-use super::{Context, PaxosStore, Timer};
+use super::{Context, Fact, Message, PaxosStore, Settings, Timer};
 use crate::requests::{self, StoreRequest, WorkloadGenerator};
 use crate::store::Response;
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, next_node};
-use sim::{ActorId, OperationId, Span};
+use sim::client::next_node;
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, Serialize)]

@@ -1,12 +1,10 @@
 //! The events that nodes and clients report. Monitors, timeline bands, measures and lesson conditions read them.
 
-use super::log::{Ballot, Slot, SlotValue};
 use super::names::NAMES;
-use serde::Serialize;
-use sim::ActorId;
+use super::{Ballot, Slot, SlotValue};
 use sim::kit::quote_result;
 use sim::names::DisplayNames;
-use sim::timeline_data::{Role, RoleCategory};
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]

@@ -2,10 +2,10 @@
 //!
 //! In these runs, messages take no time and an fsync takes 10 ms, so a client's latency consists only of disk writes.
 
+use sim::bars;
 use sim::figure::{Axis, CurvePoint, FigureMethod};
 use sim::kit::Experiment;
-use sim::timeline_data::OperationRecord;
-use sim::{Span, bars};
+use sim::prelude::*;
 
 const FSYNC_COUNT_CURVE_NAME: &str = "forced writes";
 

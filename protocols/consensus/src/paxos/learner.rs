@@ -1,10 +1,9 @@
 //! The learner and the client interface: it receives requests, learns chosen values, applies them in slot order and responds.
 
-use super::fact::Fact;
-use super::log::{Ballot, DiskRecord, Slot, SlotValue};
-use super::message::{Message, SlotVotes};
-use super::node::{PaxosNode, PendingRequest, ProposerRole};
-use super::{Context, Timer};
+use super::node::PendingRequest;
+use super::{
+    Ballot, Context, DiskRecord, Fact, Message, PaxosNode, ProposerRole, Slot, SlotValue, SlotVotes, Timer,
+};
 use crate::store::ClientCommand;
 use sim::ActorId;
 use std::sync::Arc;

@@ -1,9 +1,8 @@
 //! Ballots, slots, and a node's persistent state, which is built by applying a sequence of typed writes.
 
 use crate::store::{ClientCommand, DEFAULT_KEY, Operation};
-use serde::Serialize;
-use sim::timeline_data::{ToValue, Value};
-use sim::{ActorId, ChunkedVec, Message as _};
+use sim::prelude::*;
+use sim::timeline_data::ToValue;
 use std::sync::Arc;
 
 /// A ballot number, where 0 means none. Each node owns a disjoint set (PMS 2.5): with five nodes, n1 has 1, 6, 11 and so on.

@@ -1,6 +1,6 @@
 //! The measures computed from a run.
 
-use super::fact::Fact;
+use super::Fact;
 use sim::count_facts;
 use sim::kit::ResponseStats;
 

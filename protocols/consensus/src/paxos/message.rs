@@ -1,6 +1,6 @@
 //! The messages: the four of a ballot (PMS 2.2), heartbeats and catch-up, and client requests.
 
-use super::log::{AcceptedValue, Ballot, Slot, SlotValue};
+use super::{AcceptedValue, Ballot, Slot, SlotValue};
 use crate::store::{ClientCommand, Operation, Response};
 use serde::Serialize;
 use std::sync::Arc;

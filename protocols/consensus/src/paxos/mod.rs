@@ -51,14 +51,12 @@ mod whiteboard;
 
 use client::PaxosClient;
 use fact::Fact;
-use log::{DiskRecord, Durable};
-use message::Message;
-use node::PaxosNode;
-use serde::Serialize;
+use invariants::Invariant;
+use log::{AcceptedValue, Ballot, DiskRecord, Durable, Slot, SlotValue};
+use message::{Message, SlotVotes};
+use node::{PaxosNode, ProposerRole};
 use settings::Settings;
-use sim::client::Client;
 use sim::prelude::*;
-use sim::roster::node_ids;
 
 /// The protocol of this lab: a key-value store replicated with Multi-Paxos.
 #[derive(Clone, Debug)]

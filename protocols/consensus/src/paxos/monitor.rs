@@ -1,14 +1,8 @@
 //! Checks the invariants incrementally, from the facts that nodes report and from their disks after a restart.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::log::{Ballot, Slot, SlotValue};
-use super::settings::Settings;
 use super::tally::AcceptorVoteTally;
-use super::{Actor, PaxosStore};
-use sim::ordered::{SortedMap, SortedSet};
-use sim::protocol::MonitorReport;
-use sim::{ActorId, ChunkedVec, Parameters, Time};
+use super::{Actor, Ballot, Fact, Invariant, PaxosStore, Settings, Slot, SlotValue};
+use sim::prelude::*;
 
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {

@@ -1,15 +1,9 @@
 //! A node's state, roles and event dispatch. Every node is an acceptor and a learner, and becomes a proposer when it has client
 //! requests.
 
-use super::fact::Fact;
-use super::log::{Ballot, DiskRecord, Durable, Slot, SlotValue};
-use super::message::Message;
-use super::{Context, Event, Timer};
+use super::{Ballot, Context, DiskRecord, Durable, Event, Fact, Message, Slot, SlotValue, Timer};
 use crate::store::{ClientCommand, KeyValueStore};
-use serde::Serialize;
-use sim::kit::UnsyncedWrites;
-use sim::ordered::{SortedMap, SortedSet};
-use sim::{ActorId, RecoveryInfo, SyncId, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The node's role as a proposer, with the state that only that role needs. It accepts and learns in every role.

@@ -1,14 +1,12 @@
 //! The proposer: when a node starts a ballot, and which values it may propose in it (PMS 2.2, 2.4, 3).
 
-use super::fact::Fact;
-use super::log::{AcceptedValue, Ballot, DiskRecord, Slot, SlotValue};
-use super::message::{Message, SlotVotes};
-use super::node::{LeaderState, OpenProposal, PaxosNode, PendingRequest, PrepareState, ProposerRole};
-use super::{Context, Timer};
+use super::node::{LeaderState, OpenProposal, PendingRequest, PrepareState};
+use super::{
+    AcceptedValue, Ballot, Context, DiskRecord, Fact, Message, PaxosNode, ProposerRole, Slot, SlotValue,
+    SlotVotes, Timer,
+};
 use crate::store::ClientCommand;
-use sim::kit::join_and;
-use sim::ordered::{SortedMap, SortedSet};
-use sim::{ActorId, Span};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// After this many failed attempts, a node stops forwarding requests, because the leader may be able to send but not receive.

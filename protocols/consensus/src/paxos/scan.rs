@@ -1,9 +1,6 @@
 //! Compares the values that nodes have learned. This is slow, and independent of the monitor.
 
-use super::invariants::Invariant;
-use super::log::Slot;
-use super::node::PaxosNode;
-use super::{Actor, PaxosStore};
+use super::{Actor, Invariant, PaxosNode, PaxosStore, Slot};
 use sim::kit::monitor::unordered_pairs;
 use sim::prelude::*;
 

@@ -1,6 +1,6 @@
 //! The lab's settings and potholes, and the values derived from them.
 
-use super::invariants::Invariant;
+use super::Invariant;
 use crate::requests::WorkloadMix;
 use sim::{ActorId, Parameters, Span};
 

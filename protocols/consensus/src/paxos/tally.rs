@@ -1,9 +1,8 @@
 //! The monitor's own count of votes. A value is chosen once a majority has accepted it in one ballot, whether or not any
 //! node learns of that.
 
-use super::log::{Ballot, Slot, SlotValue};
-use sim::ordered::SortedMap;
-use sim::{ActorId, ChunkedVec};
+use super::{Ballot, Slot, SlotValue};
+use sim::prelude::*;
 use smallvec::SmallVec;
 
 /// A value proposed in one ballot, and the acceptors that accepted it.

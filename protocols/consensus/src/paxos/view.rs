@@ -6,12 +6,9 @@
 //! `queue`.
 
 use super::fact::{LEADER_LABEL, PROPOSER_LABEL, acceptor_role};
-use super::log::{AcceptedValue, Ballot, Durable, Slot};
-use super::node::{LeaderState, PaxosNode, PrepareState, ProposerRole};
-use super::{Actor, PaxosStore};
-use sim::Message as _;
+use super::node::{LeaderState, PrepareState};
+use super::{AcceptedValue, Actor, Ballot, Durable, PaxosNode, PaxosStore, ProposerRole, Slot};
 use sim::kit::inspector::*;
-use sim::kit::{join_with, pluralize};
 use sim::timeline_data::Role as ShownRole;
 
 /// The maximum number of cells in a row. The newest are shown.

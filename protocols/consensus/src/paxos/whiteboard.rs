@@ -1,10 +1,6 @@
 //! The picture of Paxos: the votes of each ballot for one slot, beside the slots that each acceptor holds.
 
-use super::fact::Fact;
-use super::log::{Ballot, Slot, SlotValue};
-use super::node::{PaxosNode, ProposerRole};
-use super::settings::Settings;
-use super::{Actor, PaxosStore};
+use super::{Actor, Ballot, Fact, PaxosNode, PaxosStore, ProposerRole, Settings, Slot, SlotValue};
 use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED};
 use sim::prelude::drawing::*;
 

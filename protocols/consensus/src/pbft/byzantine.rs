@@ -21,12 +21,13 @@
 //!
 //! PBFT tolerates an attacker with a quantum computer only if no replica accepts Ed25519 (see [`untolerated_behaviours`]).
 
-use super::keys::{Digest, Signature, SignatureScheme, SignedStatement, sign_uncached};
-use super::message::{Message, ResentSlot};
-use super::settings::Settings;
+use super::keys::{SignatureScheme, sign_uncached};
+use super::message::ResentSlot;
 use super::signature_schemes::KeyPair;
-use super::signed_messages::{
-    NewView, PreparedCertificate, Reply, SequenceNumber, Snapshot, View, ViewChange, Vote, VotePhase,
+use super::signed_messages::ViewChange;
+use super::{
+    Digest, Message, NewView, PreparedCertificate, Reply, SequenceNumber, Settings, Signature,
+    SignedStatement, Snapshot, View, Vote, VotePhase,
 };
 use crate::store::{ClientCommand, DEFAULT_KEY, KeyValueStore, Operation, Response};
 use sim::ActorId;

@@ -5,16 +5,12 @@
 //! Because every message is signed, any replica can relay another's votes. A single replica that holds 2f+1 commits can
 //! therefore bring another up to date, whichever view that replica is in.
 
-use super::durable::DiskRecord;
-use super::fact::RejectionReason;
-use super::keys::Digest;
-use super::message::{Message, ReplicaStatus, ResentSlot};
-use super::replica::Replica;
-use super::signed_messages::{Request, SequenceNumber, Vote, VotePhase};
-use super::{Context, Timer};
-use sim::ActorId;
-use sim::kit::pluralize;
-use sim::ordered::SortedSet;
+use super::message::{ReplicaStatus, ResentSlot};
+use super::{
+    Context, Digest, DiskRecord, Message, RejectionReason, Replica, Request, SequenceNumber, Timer, Vote,
+    VotePhase,
+};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The maximum number of sequence numbers in one relay message.

@@ -4,13 +4,10 @@
 //! stable: f+1 honest replicas then have that state on disk, so the log before it can be discarded. A replica that needs
 //! discarded requests fetches the state instead. It can fetch from any replica, because the 2f+1 messages fix the digest.
 
-use super::Context;
-use super::durable::DiskRecord;
-use super::fact::{Fact, RejectionReason};
-use super::keys::Digest;
-use super::message::Message;
-use super::replica::{Replica, Role};
-use super::signed_messages::{SequenceNumber, Snapshot, Vote, VotePhase};
+use super::{
+    Context, Digest, DiskRecord, Fact, Message, RejectionReason, Replica, Role, SequenceNumber, Snapshot,
+    Vote, VotePhase,
+};
 use sim::ActorId;
 use std::sync::Arc;
 

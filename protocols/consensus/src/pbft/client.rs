@@ -1,18 +1,11 @@
 //! The PBFT client (section 4.1). It signs each request, sends it to the primary, and accepts a result once f+1 replicas report
 //! it, because at least one of them is honest. After a timeout, it resends the request to all replicas.
 
-use super::fact::Fact;
-use super::message::Message;
-use super::settings::Settings;
-use super::signed_messages::{self, Reply, View};
-use super::{Context, Pbft, Timer, keys};
+use super::signed_messages::{self};
+use super::{Context, Fact, Message, Pbft, Reply, Settings, Timer, View, keys};
 use crate::requests::{self, StoreRequest, WorkloadGenerator};
 use crate::store::Response;
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests};
-use sim::kit::pluralize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, OperationId, Span};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A client's state, including the replies to its outstanding request.

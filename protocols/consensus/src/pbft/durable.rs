@@ -8,10 +8,8 @@
 //! again from the last checkpoint. Only with direct reads must a replica persist how far it has executed, because a client may
 //! have relied on that and must not later see an older state.
 
-use super::keys::Digest;
-use super::signed_messages::{NewView, PreparedCertificate, Request, SequenceNumber, Snapshot, View, Vote};
-use serde::Serialize;
-use sim::ordered::SortedMap;
+use super::{Digest, NewView, PreparedCertificate, Request, SequenceNumber, Snapshot, View, Vote};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// One write to the disk.

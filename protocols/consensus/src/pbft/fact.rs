@@ -1,12 +1,9 @@
 //! The events that replicas and clients report. Monitors, timeline bands, measures and lesson conditions read them.
 
-use super::keys::Digest;
-use super::signed_messages::{SequenceNumber, View};
+use super::{Digest, SequenceNumber, View};
 use crate::store::Response;
-use serde::Serialize;
 use sim::kit::quote_result;
-use sim::timeline_data::{Role, RoleCategory};
-use sim::{ActorId, Message as _};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// Why a replica starts a view change.

@@ -2,16 +2,13 @@
 //! comparison with Raft under a Byzantine leader. The paper's timings (tables 1 and 2) depend on its hardware and are not
 //! reproduced.
 
-use super::fact::Fact;
-use super::replica::Replica;
-use super::signed_messages::SequenceNumber;
-use super::{Actor, Pbft, raft_comparison};
+use super::{Actor, Fact, Pbft, Replica, SequenceNumber, raft_comparison};
 use sim::figure::{Axis, CurvePoint, FigureMethod, PlottedQuantity, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::lab::Running;
-use sim::ordered::SortedMap;
+use sim::prelude::*;
 use sim::trace::TraceRecorder;
-use sim::{ActorId, RunPosition, Span, Time, Trace, World, bars, count_facts};
+use sim::{RunPosition, World, bars, count_facts};
 
 sim::plots! {
     /// The view that each replica is in. Each step up is a view change.

@@ -1,7 +1,7 @@
 //! The lab's invariants (section 4.5), and the coverage goals that a sweep must reach.
 
-use super::fact::{ExecutionResult, Fact, RejectionReason, ViewChangeReason};
-use super::signed_messages::View;
+use super::fact::ViewChangeReason;
+use super::{ExecutionResult, Fact, RejectionReason, View};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
 pub enum Invariant {

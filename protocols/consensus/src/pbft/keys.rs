@@ -16,10 +16,8 @@
 use super::Context;
 use super::signature_schemes::{KeyPair, keyed_hash};
 pub use super::signature_schemes::{Signature, SignatureScheme};
-use serde::Serialize;
 use sha2::{Digest as _, Sha512};
-use sim::ActorId;
-use sim::ordered::SortedMap;
+use sim::prelude::*;
 use smallvec::SmallVec;
 use std::fmt;
 use std::sync::{Arc, Mutex, PoisonError};

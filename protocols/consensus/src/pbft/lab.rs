@@ -1,6 +1,7 @@
 //! The lab's description, its commands, and the guarantees that it claims.
 
-use super::settings::{MAX_CLOCK_DRIFT_PPB, Settings};
+use super::Settings;
+use super::settings::MAX_CLOCK_DRIFT_PPB;
 use crate::requests::{APPEND_COMMAND, CAS_COMMAND, GET_COMMAND};
 use sim::prelude::*;
 

@@ -1,6 +1,6 @@
 //! The measures computed from a run.
 
-use super::fact::Fact;
+use super::Fact;
 use sim::kit::{IntervalTracker, ResponseStats};
 use sim::{Trace, count_facts, sample_facts};
 

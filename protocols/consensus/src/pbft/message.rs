@@ -1,6 +1,7 @@
 //! The messages, each with a short label for its pill and a full description for its tooltip.
 
-use super::signed_messages::{NewView, Reply, Request, SequenceNumber, Snapshot, View, ViewChange, Vote};
+use super::signed_messages::ViewChange;
+use super::{NewView, Reply, Request, SequenceNumber, Snapshot, View, Vote};
 use serde::Serialize;
 use std::sync::Arc;
 

@@ -57,15 +57,17 @@ mod whiteboard;
 
 use client::PbftClient;
 use durable::{DiskRecord, Durable};
-use fact::Fact;
+use fact::{ExecutionResult, Fact, RejectionReason};
+use invariants::Invariant;
+use keys::{Digest, Keyring, Signature, SignedStatement};
 use message::Message;
 use replica::{Replica, Role};
-use serde::Serialize;
 use settings::Settings;
-use sim::client::Client;
+use signed_messages::{
+    NewView, PreparedCertificate, Reply, Request, SequenceNumber, Snapshot, View, Vote, VotePhase,
+};
 use sim::network::Network;
 use sim::prelude::*;
-use sim::roster::node_ids;
 use std::sync::Arc;
 
 /// The protocol of this lab: a key-value store replicated with PBFT.

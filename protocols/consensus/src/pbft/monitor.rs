@@ -6,19 +6,15 @@
 //! [`Monitor`] remembers the first request executed at each sequence number, recent prepared requests and state digests, and
 //! the results of each client's latest requests.
 
-use super::fact::{ExecutionResult, Fact, describe_request, quote_request};
-use super::invariants::Invariant;
-use super::keys::{Digest, Keyring};
-use super::replica::Replica;
-use super::settings::Settings;
-use super::signed_messages::{SequenceNumber, View, Vote};
-use super::{Actor, Pbft};
+use super::fact::{describe_request, quote_request};
+use super::{
+    Actor, Digest, ExecutionResult, Fact, Invariant, Keyring, Pbft, Replica, SequenceNumber, Settings, View,
+    Vote,
+};
 use crate::store::{Operation, Response};
 use sim::kit::monitor::keep_highest_keys;
 use sim::kit::quote_result;
-use sim::ordered::{SortedMap, SortedSet};
-use sim::protocol::MonitorReport;
-use sim::{ActorId, ChunkedVec, Message as _, Parameters, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// How many prepared requests, and how many state digests, the monitor remembers.

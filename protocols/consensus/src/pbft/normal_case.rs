@@ -5,16 +5,14 @@
 //! once 2f+1 replicas have prepared a request, every quorum that starts a later view includes an honest replica that remembers
 //! it.
 
-use super::durable::DiskRecord;
-use super::fact::{ExecutionResult, Fact, RejectionReason};
-use super::keys::{self, Digest, Signature};
-use super::message::Message;
-use super::replica::{PendingRequest, Replica, Role};
-use super::signed_messages::{PreparedCertificate, Reply, Request, SequenceNumber, View, Vote, VotePhase};
-use super::{Context, Timer};
+use super::keys::{self};
+use super::replica::PendingRequest;
+use super::{
+    Context, Digest, DiskRecord, ExecutionResult, Fact, Message, PreparedCertificate, RejectionReason,
+    Replica, Reply, Request, Role, SequenceNumber, Signature, Timer, View, Vote, VotePhase,
+};
 use crate::store::{ClientCommand, Response};
-use sim::ActorId;
-use sim::kit::pluralize;
+use sim::prelude::*;
 use std::sync::Arc;
 
 impl Replica {

@@ -4,12 +4,12 @@
 //! the same sequence number). Raft guarantees nothing against a Byzantine node, so its result is measured here. Raft runs with
 //! five nodes and PBFT with four, with the same clients, links and disks.
 
-use super::invariants::Invariant;
+use super::Invariant;
 use crate::raft::invariants::Invariant as RaftInvariant;
+use sim::Lab;
 use sim::figure::CurvePoint;
-use sim::kit::{Experiment, percent};
-use sim::timeline_data::OperationOutcome;
-use sim::{Lab, Span, Time};
+use sim::kit::Experiment;
+use sim::prelude::*;
 
 /// Each leader behaviour, with the IDs of the corresponding lie in Raft and in PBFT.
 const BYZANTINE_LEADER_BEHAVIOURS: [(&str, Option<(&str, &str)>); 5] = [

@@ -1,16 +1,15 @@
 //! A replica's state, roles and event dispatch. A replica signs its votes and sends them only once the state behind them is
 //! durable.
 
-use super::durable::{DiskRecord, Durable};
-use super::fact::{Fact, RejectionReason};
-use super::keys::{self, Digest};
-use super::message::{Message, ReplicaStatus};
-use super::signed_messages::{Request, SequenceNumber, View, ViewChange, Vote, VotePhase};
-use super::{Context, Event, Timer};
+use super::keys::{self};
+use super::message::ReplicaStatus;
+use super::signed_messages::ViewChange;
+use super::{
+    Context, Digest, DiskRecord, Durable, Event, Fact, Message, RejectionReason, Request, SequenceNumber,
+    Timer, View, Vote, VotePhase,
+};
 use crate::store::KeyValueStore;
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, RecoveryInfo, Span, SyncId};
+use sim::prelude::*;
 use smallvec::SmallVec;
 use std::collections::VecDeque;
 use std::sync::Arc;

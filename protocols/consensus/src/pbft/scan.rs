@@ -1,9 +1,7 @@
 //! Checks the invariants by examining the entire cluster state. This is slow, and independent of the monitor, which is tested
 //! against it: the monitor must already have reported any violation that a scan finds.
 
-use super::invariants::Invariant;
-use super::replica::Replica;
-use super::{Actor, Pbft};
+use super::{Actor, Invariant, Pbft, Replica};
 use sim::kit::monitor::unordered_pairs;
 use sim::prelude::*;
 

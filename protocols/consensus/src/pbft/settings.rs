@@ -1,12 +1,10 @@
 //! The lab's settings and potholes, and the values derived from them, such as quorum sizes.
 
-use super::invariants::Invariant;
-use super::keys::{Keyring, SignatureScheme};
+use super::keys::SignatureScheme;
 use super::message::UNSIGNED_VOTE_BYTES;
-use super::signed_messages::{SequenceNumber, View, Vote};
+use super::{Invariant, Keyring, SequenceNumber, View, Vote};
 use crate::requests::WorkloadMix;
-use sim::ordered::SortedSet;
-use sim::{ActorId, Parameters, Span};
+use sim::prelude::*;
 
 /// The maximum tolerated clock drift, in parts per billion. PBFT uses clocks only for timeouts.
 pub const MAX_CLOCK_DRIFT_PPB: i64 = 100_000_000;

@@ -11,13 +11,14 @@
 //! bytes, because SLH-DSA takes a second per signature in a browser and only the size matters to the protocol. Keys are derived
 //! from actor IDs and signing is deterministic (FIPS 204: rnd = 0), so that runs are reproducible.
 
-use super::keys::{Digest, DigestBuilder, SignedStatement, bytes_to_words};
+use super::keys::{DigestBuilder, bytes_to_words};
+use super::{Digest, SignedStatement};
 use ed25519_dalek::hazmat::{ExpandedSecretKey, raw_sign};
 use ed25519_dalek::{Signature as Ed25519, Signer, SigningKey};
 use ml_dsa::{Keypair, MlDsa44};
-use serde::{Serialize, Serializer};
+use serde::Serializer;
 use sha2::{Digest as _, Sha512};
-use sim::ActorId;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The signature scheme with which actors sign their messages.

@@ -3,10 +3,10 @@
 //! Only the signature matters, not which node sent the message over the network. Any replica can therefore relay another's
 //! message ([`super::message::Message::Relay`], and the certificates in [`ViewChange`] and [`NewView`]), but none can forge it.
 
-use super::keys::{Digest, DigestBuilder, Keyring, Signature, SignedStatement};
+use super::keys::DigestBuilder;
+use super::{Digest, Keyring, Signature, SignedStatement};
 use crate::store::{KeyValueStore, Operation, Response};
-use serde::Serialize;
-use sim::{ActorId, Message as _};
+use sim::prelude::*;
 use std::fmt;
 use std::sync::Arc;
 

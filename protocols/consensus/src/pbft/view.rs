@@ -5,17 +5,8 @@
 //! view-change timeout), `asks` (during a view change, the view that each replica has requested) and `values`. A client has
 //! `asks`, `replies`, `queue` and `believes` (the last known view).
 
-use super::client::PbftClient;
-use super::durable::Durable;
-use super::keys::Digest;
-use super::replica::{Replica, Role};
-use super::signed_messages::SequenceNumber;
-use super::{Actor, Pbft};
-use sim::Message as _;
-use sim::client::Client;
+use super::{Actor, Digest, Durable, Pbft, PbftClient, Replica, Role, SequenceNumber};
 use sim::kit::inspector::*;
-use sim::kit::join_or;
-use sim::ordered::{SortedMap, SortedSet};
 use sim::timeline_data::Role as ShownRole;
 use sim::view::{Bar, BarChart};
 use smallvec::smallvec;

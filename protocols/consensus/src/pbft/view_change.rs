@@ -10,19 +10,14 @@
 //! messages for exactly the same view, because it assumes that no message is lost. Here a replica may move on before its
 //! VIEW-CHANGE arrives, so its later message counts for the earlier view too.
 
-use super::durable::DiskRecord;
-use super::fact::{Fact, RejectionReason, ViewChangeReason};
-use super::keys::{self, Digest};
-use super::message::Message;
-use super::replica::{Replica, Role};
-use super::settings::Settings;
-use super::signed_messages::{
-    NewView, PreparedCertificate, SequenceNumber, View, ViewChange, Vote, VotePhase,
+use super::fact::ViewChangeReason;
+use super::keys::{self};
+use super::signed_messages::ViewChange;
+use super::{
+    Context, Digest, DiskRecord, Fact, Message, NewView, PreparedCertificate, RejectionReason, Replica, Role,
+    SequenceNumber, Settings, Timer, View, Vote, VotePhase,
 };
-use super::{Context, Timer};
-use sim::ActorId;
-use sim::kit::join_and;
-use sim::ordered::{SortedMap, SortedSet};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// Computes a new view's starting point from 2f+1 VIEW-CHANGE messages. Returns the latest stable checkpoint (min-s) and a

@@ -1,16 +1,12 @@
 //! PBFT's picture: the phases of the latest request (figure 1 of the paper) or view change, beside the order of requests
 //! at each replica.
 
-use super::Pbft;
-use super::fact::Fact;
-use super::keys::Digest;
-use super::settings::Settings;
-use super::signed_messages::{SequenceNumber, View};
+use super::{Digest, Fact, Pbft, SequenceNumber, Settings, View};
 use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED};
 use sim::command::{ActorSelector, Command, parse_timed_command};
 use sim::ids::EventId;
 use sim::prelude::drawing::*;
-use sim::timeline_data::{MessageOutcome, RoleCategory, TimelineState};
+use sim::timeline_data::{MessageOutcome, TimelineState};
 use sim::trace::EventKind;
 
 /// The maximum number of sequence numbers shown.

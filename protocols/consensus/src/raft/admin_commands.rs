@@ -4,14 +4,13 @@
 //! own term (Ongaro's 2015 fix). Otherwise two successive leaders could each change the same old configuration, and the
 //! majorities of the two new configurations might not overlap.
 
-use super::configuration::Configuration;
-use super::fact::{Fact, FollowerReason, describe_refusal};
-use super::log::{EntryPayload, LogIndex};
-use super::message::{AdminCommand, MessageBody};
-use super::node::{JoiningServer, LeadershipTransfer, RaftNode, Role};
-use super::{Context, Timer};
-use sim::ActorId;
-use sim::kit::join_and;
+use super::fact::describe_refusal;
+use super::message::AdminCommand;
+use super::node::{JoiningServer, LeadershipTransfer, Role};
+use super::{
+    Configuration, Context, EntryPayload, Fact, FollowerReason, LogIndex, MessageBody, RaftNode, Timer,
+};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The maximum number of catch-up rounds before the leader gives up on a new server.

@@ -12,8 +12,7 @@
 //! | `higher-term` | claims a term far above its real one |
 //! | `silent` | sends nothing |
 
-use super::log::{Entry, EntryPayload, Term};
-use super::message::{Message, MessageBody};
+use super::{Entry, EntryPayload, Message, MessageBody, Term};
 use crate::store::{ClientCommand, Operation};
 use sim::ActorId;
 use std::sync::Arc;

@@ -1,15 +1,11 @@
 //! The Raft client. It remembers the leader, follows redirects, and tries the nodes in turn after a timeout.
 
-use super::fact::Fact;
-use super::message::{AdminCommand, ClientResponse, Message, MessageBody};
-use super::settings::Settings;
-use super::{Context, RaftStore, Timer};
+use super::message::AdminCommand;
+use super::{ClientResponse, Context, Fact, Message, MessageBody, RaftStore, Settings, Timer};
 use crate::requests::{self, StoreRequest, WorkloadGenerator};
 use crate::store::{Response, format_optional_value};
-use serde::Serialize;
-use sim::client::{Client, LeaderSearch, OpenRequest, Requests, random_node};
-use sim::rand::RngExt;
-use sim::{ActorId, OperationId, Span};
+use sim::client::{LeaderSearch, random_node};
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, Default, Serialize)]

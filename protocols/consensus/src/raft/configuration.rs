@@ -5,10 +5,7 @@
 //! applies again. [`super::change`] implements the fix from 2015 (Ongaro, raft-dev, 10 July): a leader must first commit an
 //! entry of its own term.
 
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::join_with;
-use sim::ordered::SortedSet;
+use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 

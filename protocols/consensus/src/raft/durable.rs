@@ -3,11 +3,9 @@
 //! A node applies each write both to its disk and to its in-memory [`Durable`] with the same function, so the two cannot
 //! diverge.
 
-use super::configuration::Configuration;
-use super::log::{Entry, EntryId, EntryPayload, Log, LogIndex, Term};
+use super::{Configuration, Entry, EntryId, EntryPayload, Log, LogIndex, Term};
 use crate::store::KeyValueStore;
-use serde::Serialize;
-use sim::ActorId;
+use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 

@@ -1,15 +1,9 @@
 //! Leader election (§5.2, §5.4.1), pre-vote (Ongaro 2014, §9.6) and leader stickiness (§6).
 
-use super::durable::DiskRecord;
-use super::fact::Fact;
-use super::log::{EntryId, Term};
-use super::message::MessageBody;
-use super::node::{RaftNode, Role};
+use super::node::Role;
 use super::phrases::describe_log_end;
-use super::settings::ReadMode;
-use super::{Context, Timer};
-use sim::kit::join_and;
-use sim::{ActorId, Span};
+use super::{Context, DiskRecord, EntryId, Fact, MessageBody, RaftNode, ReadMode, Term, Timer};
+use sim::prelude::*;
 
 impl RaftNode {
     /// Restarts the election timer with a new random timeout, so that split votes rarely repeat (§5.2). A leader, or a node

@@ -1,14 +1,11 @@
 //! The events that nodes and clients report. Monitors, timeline bands, measures and lesson conditions read them.
 
-use super::configuration::Configuration;
-use super::log::{EntryId, LogIndex, Term};
 use super::names::NAMES;
 use super::phrases::describe_entry_range;
-use serde::Serialize;
-use sim::ActorId;
+use super::{Configuration, EntryId, LogIndex, Term};
 use sim::kit::quote_result;
 use sim::names::DisplayNames;
-use sim::timeline_data::{Role, RoleCategory};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// Why a node became a follower.

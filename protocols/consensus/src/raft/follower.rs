@@ -1,11 +1,8 @@
 //! The follower's handling of AppendEntries and InstallSnapshot (§5.3, §7).
 
-use super::Context;
-use super::durable::{DiskRecord, Snapshot};
-use super::fact::Fact;
-use super::log::{Entry, EntryId, EntryPayload, LogIndex};
-use super::message::MessageBody;
-use super::node::RaftNode;
+use super::{
+    Context, DiskRecord, Entry, EntryId, EntryPayload, Fact, LogIndex, MessageBody, RaftNode, Snapshot,
+};
 use sim::ActorId;
 use std::sync::Arc;
 

@@ -1,6 +1,6 @@
 //! The lab's invariants (figure 3, and what a client relies on), and the coverage goals that a sweep must reach.
 
-use super::fact::{Fact, FollowerReason};
+use super::{Fact, FollowerReason};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
 pub enum Invariant {

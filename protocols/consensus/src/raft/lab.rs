@@ -1,6 +1,6 @@
 //! The lab's description, its commands, and the guarantees that it claims.
 
-use super::settings::Settings;
+use super::Settings;
 use crate::requests::{APPEND_COMMAND, CAS_COMMAND, GET_COMMAND, PUSH_COMMAND, PUT_COMMAND};
 use sim::prelude::*;
 

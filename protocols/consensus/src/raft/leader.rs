@@ -1,18 +1,13 @@
 //! The leader's work: proposing, replicating and committing entries (§5.3, §5.4.2). Also applying and compacting the log (§7).
 
-use super::durable::{DiskRecord, Snapshot};
-use super::fact::{Fact, FollowerReason};
-use super::log::{Entry, EntryId, EntryPayload, LogIndex, Term};
-use super::message::{ClientResponse, Message, MessageBody};
-use super::node::{
-    ClockReadings, FollowerProgress, LeaderState, RaftNode, ReplicationMode, Role, WaitingClient,
-};
+use super::node::{ClockReadings, FollowerProgress, ReplicationMode, Role, WaitingClient};
 use super::phrases::describe_entry;
-use super::settings::ReadMode;
-use super::{Context, Timer};
+use super::{
+    ClientResponse, Context, DiskRecord, Entry, EntryId, EntryPayload, Fact, FollowerReason, LeaderState,
+    LogIndex, Message, MessageBody, RaftNode, ReadMode, Snapshot, Term, Timer,
+};
 use crate::store::{ClientCommand, Operation, Response};
-use sim::kit::pluralize;
-use sim::{ActorId, Time};
+use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 

@@ -3,10 +3,9 @@
 //! An [`EntryId`] identifies an entry by index and term, and is printed as `2@1`. IDs are ordered by term and then by index, so
 //! comparing the last IDs of two logs with `<` says which is more up to date (§5.4.1).
 
-use super::configuration::Configuration;
+use super::Configuration;
 use crate::store::ClientCommand;
-use serde::Serialize;
-use sim::ChunkedVec;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A term, Raft's logical clock (§5.1). Each term has at most one leader.

@@ -1,10 +1,11 @@
 //! The measures computed from a run.
 
-use super::fact::Fact;
+use super::Fact;
 use sim::kit::ResponseStats;
-use sim::timeline_data::{RoleCategory, TimelineState};
+use sim::prelude::*;
+use sim::timeline_data::TimelineState;
 use sim::trace::FactRecord;
-use sim::{Trace, count_facts, sample_facts};
+use sim::{count_facts, sample_facts};
 
 sim::measures! {
     |trace, end|

@@ -1,11 +1,9 @@
 //! The messages between nodes (figures 2 and 13; PreVote and TimeoutNow from Ongaro 2014), and between clients and nodes.
 
-use super::durable::Snapshot;
-use super::log::{Entry, EntryId, LogIndex, Term};
 use super::phrases::{describe_entry, describe_entry_range, describe_log_end};
+use super::{Entry, EntryId, LogIndex, Snapshot, Term};
 use crate::store::{Operation, Response};
-use serde::Serialize;
-use sim::ActorId;
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, Serialize)]

@@ -65,15 +65,15 @@ mod view;
 mod whiteboard;
 
 use client::RaftClient;
-use durable::{DiskRecord, Durable};
-use fact::Fact;
-use message::Message;
-use node::RaftNode;
-use serde::Serialize;
-use settings::Settings;
-use sim::client::Client;
+use configuration::Configuration;
+use durable::{DiskRecord, Durable, Snapshot};
+use fact::{Fact, FollowerReason};
+use invariants::Invariant;
+use log::{Entry, EntryId, EntryPayload, Log, LogIndex, Term};
+use message::{ClientResponse, Message, MessageBody};
+use node::{LeaderState, RaftNode};
+use settings::{ReadMode, Settings};
 use sim::prelude::*;
-use sim::roster::node_ids;
 use std::sync::Arc;
 
 /// The protocol of this lab: a key-value store replicated with Raft.

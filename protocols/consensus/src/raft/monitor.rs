@@ -4,15 +4,9 @@
 //! acknowledged to a client, and the term in which it was committed. Each node's log is thus one bit per entry, and each fact
 //! is checked only against what it changed. Clones of the monitor share their data.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::log::{Entry, EntryId, EntryPayload, Log, LogIndex, Term};
 use super::phrases::describe_entry;
-use super::settings::Settings;
-use super::{Actor, RaftStore};
-use sim::ordered::{SortedMap, SortedSet};
-use sim::protocol::MonitorReport;
-use sim::{ActorId, ChunkedVec, Message as _, Parameters, Time};
+use super::{Actor, Entry, EntryId, EntryPayload, Fact, Invariant, Log, LogIndex, RaftStore, Settings, Term};
+use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 

@@ -1,16 +1,12 @@
 //! A server's state, roles and event dispatch.
 
-use super::configuration::Configuration;
-use super::durable::{DiskRecord, Durable};
-use super::fact::{Fact, FollowerReason};
-use super::log::{Entry, EntryId, EntryPayload, LogIndex, Term};
-use super::message::{Message, MessageBody};
 use super::reads::PendingRead;
-use super::{Context, Event, Timer};
+use super::{
+    Configuration, Context, DiskRecord, Durable, Entry, EntryId, EntryPayload, Event, Fact, FollowerReason,
+    LogIndex, Message, MessageBody, Term, Timer,
+};
 use crate::store::KeyValueStore;
-use serde::Serialize;
-use sim::ordered::{SortedMap, SortedSet};
-use sim::{ActorId, RecoveryInfo, Span, SyncId, Time};
+use sim::prelude::*;
 use std::cmp::Ordering::{Equal, Greater, Less};
 use std::collections::VecDeque;
 

@@ -1,6 +1,6 @@
 //! Notes on settings that other settings override.
 
-use super::settings::{ReadMode, Settings};
+use super::{ReadMode, Settings};
 use crate::overrides::{
     format_enabled_potholes, format_if_changed, format_on_off, format_span_if_changed, overrides_note,
 };

@@ -3,13 +3,11 @@
 //!
 //! The test message replaces a vote request that is held on the link, so that it arrives like any other message.
 
-use super::configuration::Configuration;
-use super::durable::Snapshot;
-use super::log::{Entry, EntryId, EntryPayload, LogIndex, Term};
-use super::message::{Message, MessageBody};
-use super::node::{RaftNode, Role};
-use super::settings::Settings;
-use super::{Actor, RaftStore};
+use super::node::Role;
+use super::{
+    Actor, Configuration, Entry, EntryId, EntryPayload, LogIndex, Message, MessageBody, RaftNode, RaftStore,
+    Settings, Snapshot, Term,
+};
 use crate::store::KeyValueStore;
 use sim::chaos::ChaosLevel;
 use sim::lab::{RunSetup, Running};

@@ -1,6 +1,6 @@
 //! Phrases for log entries, shared by facts, messages, notes and the monitor.
 
-use super::log::EntryId;
+use super::EntryId;
 
 /// Names one entry: "entry 2 of term 1".
 pub(super) fn describe_entry(id: EntryId) -> String {

@@ -5,15 +5,11 @@
 //! shows that no other leader can have been elected. It must also have committed an entry of its own term, or it may not know
 //! what its predecessors committed.
 
-use super::Context;
-use super::fact::{Fact, ReadConfirmation};
-use super::log::LogIndex;
-use super::message::ClientResponse;
-use super::node::{LeaderState, RaftNode, Role};
-use super::settings::ReadMode;
+use super::fact::ReadConfirmation;
+use super::node::Role;
+use super::{ClientResponse, Context, Fact, LeaderState, LogIndex, RaftNode, ReadMode};
 use crate::store::{Operation, Response, format_optional_value};
-use serde::Serialize;
-use sim::{ActorId, Message as _};
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, Serialize)]

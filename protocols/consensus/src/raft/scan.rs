@@ -1,11 +1,8 @@
 //! Checks the invariants by examining the entire cluster state. This is slow, and independent of the monitor, which is tested
 //! against it: the monitor must already have reported any violation that a scan finds.
 
-use super::invariants::Invariant;
-use super::log::EntryId;
-use super::node::RaftNode;
 use super::phrases::describe_entry;
-use super::{Actor, RaftStore};
+use super::{Actor, EntryId, Invariant, RaftNode, RaftStore};
 use sim::kit::monitor::unordered_pairs;
 use sim::prelude::*;
 

@@ -5,15 +5,10 @@
 //! also has `heard` (when a majority last responded), `is_leader` (why it has not stepped down), `matched`, `reads` and, if it has
 //! one, `lease`. A client has `asks`, `waits`, `queue` and `believes` (the last known leader).
 
-use super::client::RaftClient;
-use super::durable::Durable;
-use super::log::{EntryId, Log, LogIndex};
-use super::node::{LeaderState, RaftNode, Role};
-use super::{Actor, RaftStore};
-use sim::Message as _;
-use sim::client::Client;
+use super::node::Role;
+use super::{Actor, Durable, EntryId, LeaderState, Log, LogIndex, RaftClient, RaftNode, RaftStore};
+use sim::kit::capitalized;
 use sim::kit::inspector::*;
-use sim::kit::{capitalized, join_with};
 use sim::timeline_data::Role as ShownRole;
 
 /// The maximum number of cells in a row. The newest are shown.

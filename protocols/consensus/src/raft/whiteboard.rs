@@ -1,12 +1,10 @@
 //! Raft's picture: the servers' logs (figures 6 to 8 of the paper) beside their terms over time (figure 5).
 
-use super::fact::Fact;
-use super::log::{EntryId, EntryPayload, Log, LogIndex};
-use super::node::{RaftNode, Role};
-use super::{Actor, RaftStore};
+use super::node::Role;
+use super::{Actor, EntryId, EntryPayload, Fact, Log, LogIndex, RaftNode, RaftStore};
 use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED};
 use sim::prelude::drawing::*;
-use sim::timeline_data::{RoleCategory, TimelineState};
+use sim::timeline_data::TimelineState;
 
 /// The maximum number of log entries shown for each server.
 const MAX_SHOWN_ENTRIES: u64 = 12;

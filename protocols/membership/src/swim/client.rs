@@ -1,10 +1,7 @@
 //! The client, which sends jobs to members. It picks a member from the list of live members in the last response.
 
-use super::message::Message;
-use super::settings::Settings;
-use super::{Context, Fact, Swim, Timer};
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, parse_node, random_among};
+use super::{Context, Fact, Message, Settings, Swim, Timer};
+use sim::client::{parse_node, random_among};
 use sim::prelude::*;
 use std::sync::Arc;
 

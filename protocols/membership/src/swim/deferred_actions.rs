@@ -1,9 +1,7 @@
 //! Actions that a member defers until a disk write has completed.
 
-use super::member::{DeferredAction, Member};
-use super::member_status::MemberStatus;
-use super::message::Message;
-use super::{Context, DiskRecord, Fact};
+use super::member::DeferredAction;
+use super::{Context, DiskRecord, Fact, Member, MemberStatus, Message};
 
 impl Member {
     /// Runs an action once a disk write is durable. Replies and heartbeats wait only with `check_disk`, or while they would

@@ -1,8 +1,6 @@
 //! The events that members and clients report. Monitors, timeline bands, measures and lesson conditions read them.
 
-use serde::Serialize;
-use sim::timeline_data::{Role, RoleCategory};
-use sim::{ActorId, Span};
+use sim::prelude::*;
 
 pub(super) fn member_role(incarnation: u64) -> Role {
     Role::new(RoleCategory::Follower, "member", incarnation)

@@ -1,9 +1,7 @@
 //! Gossip: which updates are piggybacked on messages, and how a member applies those that it receives.
 
-use super::member::Member;
-use super::member_status::{MemberStatus, MembershipUpdate, MembershipUpdateEffect};
-use super::settings::FailureDetector;
-use super::{Context, Fact};
+use super::member_status::MembershipUpdateEffect;
+use super::{Context, Fact, FailureDetector, Member, MemberStatus, MembershipUpdate};
 use sim::ActorId;
 use std::sync::Arc;
 

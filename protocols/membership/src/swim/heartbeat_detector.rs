@@ -1,9 +1,8 @@
 //! The heartbeat detectors, which declare a member dead after a fixed timeout or when φ reaches a threshold.
 
-use super::settings::{FailureDetector, Settings};
-use serde::Serialize;
+use super::{FailureDetector, Settings};
 use sim::kit::monitor::push_bounded;
-use sim::{Span, Time};
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 /// The number of recent intervals between heartbeats that φ is computed from.

@@ -1,9 +1,7 @@
 //! The lab's description, its commands, and the guarantees that it claims.
 
-use super::invariants::Invariant;
-use super::settings::{FailureDetector, Settings};
+use super::{FailureDetector, Invariant, Settings};
 use sim::prelude::*;
-use sim::roster::node_ids;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "swim",

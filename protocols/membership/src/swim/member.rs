@@ -1,14 +1,10 @@
 //! A member's state and event dispatch. A member probes others, gossips the results, refutes suspicions and runs clients' jobs.
 
 use super::heartbeat_detector::HeartbeatHistory;
-use super::member_status::{MemberStatus, MembershipEntry};
-use super::message::{Message, ProbeId};
-use super::{Context, Durable, Event, Fact, Timer};
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::protocol::RecoveryInfo;
-use sim::rand::RngExt;
-use sim::{ActorId, Span, SyncId, Time};
+use super::member_status::MembershipEntry;
+use super::message::ProbeId;
+use super::{Context, Durable, Event, Fact, MemberStatus, Message, Timer};
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 /// The probe of the current protocol period.

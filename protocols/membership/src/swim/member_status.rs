@@ -1,9 +1,7 @@
 //! A member's view of another member's status, and the rules that decide which update takes precedence.
 
-use super::settings::Settings;
-use serde::Serialize;
-use sim::ActorId;
-use sim::ordered::SortedSet;
+use super::Settings;
+use sim::prelude::*;
 
 /// A member's status. At the same incarnation number, a later variant overrides an earlier one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]

@@ -1,9 +1,7 @@
 //! The messages between members, and between clients and members.
 
-use super::member_status::{MemberStatus, MembershipUpdate};
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::join_with;
+use super::{MemberStatus, MembershipUpdate};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// Identifies a probe by the member that started it and a serial number.

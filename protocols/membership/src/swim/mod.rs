@@ -56,11 +56,11 @@ mod whiteboard;
 
 use client::JobClient;
 pub use fact::Fact;
+use invariants::Invariant;
 use member::Member;
+use member_status::{MemberStatus, MembershipUpdate};
 use message::Message;
-use serde::Serialize;
-use settings::Settings;
-use sim::client::Client;
+use settings::{FailureDetector, Settings};
 use sim::prelude::*;
 
 /// The protocol of this lab: members that detect each other's failures.

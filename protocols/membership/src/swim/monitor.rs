@@ -1,13 +1,8 @@
 //! Checks the invariants incrementally from the facts that actors report.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::settings::{FailureDetector, Settings};
-use super::{Actor, Swim};
+use super::{Actor, Fact, FailureDetector, Invariant, Settings, Swim};
 use sim::kit::monitor::ClusterHealth;
-use sim::ordered::{SortedMap, SortedSet};
-use sim::protocol::MonitorReport;
-use sim::{ActorId, Parameters, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// One member's belief about another, reconstructed from its facts.

@@ -1,7 +1,7 @@
 //! Notes on settings that other settings override, or that the chosen detector ignores.
 
 use super::names::NAMES;
-use super::settings::{FailureDetector, Settings};
+use super::{FailureDetector, Settings};
 use sim::Parameters;
 use sim::names::{DisplayNames, NameKind};
 

@@ -1,13 +1,10 @@
 //! Probing. In each protocol period, a member pings one target, directly and then indirectly. It also occasionally tries to
 //! reconnect to a dead member.
 
-use super::member::{DeferredAction, Member, ProbeAttempt};
-use super::member_status::MemberStatus;
-use super::message::{Message, ProbeId};
-use super::settings::FailureDetector;
-use super::{Context, Fact, Timer};
-use sim::kit::join_and;
-use sim::{ActorId, Span};
+use super::member::{DeferredAction, ProbeAttempt};
+use super::message::ProbeId;
+use super::{Context, Fact, FailureDetector, Member, MemberStatus, Message, Timer};
+use sim::prelude::*;
 
 impl Member {
     pub(super) fn set_period_timer(&mut self, after: Span, context: &mut Context<'_>) {

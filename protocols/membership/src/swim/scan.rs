@@ -1,9 +1,6 @@
 //! Checks the members' current beliefs, independently of the monitor.
 
-use super::invariants::Invariant;
-use super::member_status::MemberStatus;
-use super::settings::FailureDetector;
-use super::{Actor, Swim};
+use super::{Actor, FailureDetector, Invariant, MemberStatus, Swim};
 use sim::protocol::Cluster;
 
 /// The invariants that the current state violates, each with an explanation.

@@ -1,12 +1,10 @@
 //! The end of a protocol period: an unresponsive member becomes suspected, and a member whose suspicion expires is declared
 //! dead.
 
-use super::member::{Member, ProbeAttempt};
-use super::member_status::{MemberStatus, MembershipEntry, MembershipUpdate, MembershipUpdateEffect};
-use super::settings::{FailureDetector, Settings};
-use super::{Context, Fact};
-use sim::kit::pluralize;
-use sim::{ActorId, Span};
+use super::member::ProbeAttempt;
+use super::member_status::{MembershipEntry, MembershipUpdateEffect};
+use super::{Context, Fact, FailureDetector, Member, MemberStatus, MembershipUpdate, Settings};
+use sim::prelude::*;
 
 /// The maximum number of missed periods that the `judge_after_pause` pothole replays.
 const MAX_MISSED_PERIODS: u64 = 1_000;

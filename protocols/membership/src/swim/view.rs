@@ -3,11 +3,8 @@
 //! Conditions refer to the fields by ID. A member has `live_members`, `suspects`, `dead`, `number` (its incarnation), `awaited_probe_target` and
 //! `phi`. A client has `asks`, `waits`, `queue` and `live_members`.
 
-use super::member::Member;
-use super::member_status::MemberStatus;
-use super::{Actor, Durable, Swim, fact};
+use super::{Actor, Durable, Member, MemberStatus, Swim, fact};
 use sim::kit::inspector::*;
-use sim::kit::{join_and, join_with};
 
 pub(super) fn describe_actor(actor: ActorId, state: Option<&Actor>, durable: &Durable, view: &mut ActorView) {
     match state {

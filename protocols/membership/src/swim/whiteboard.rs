@@ -1,10 +1,6 @@
 //! The lab's picture: a matrix of who believes what, beside the probes or the verdicts that led to it.
 
-use super::invariants::Invariant;
-use super::member_status::MemberStatus;
-use super::settings::FailureDetector;
-use super::{Actor, Fact, Swim};
-use sim::kit::{join_and, pluralize};
+use super::{Actor, Fact, FailureDetector, Invariant, MemberStatus, Swim};
 use sim::prelude::drawing::*;
 use sim::timeline_data::TimelineState;
 

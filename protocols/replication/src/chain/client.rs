@@ -1,15 +1,11 @@
 //! The client workload. Clients send writes to the head or primary and reads to any replica, and follow redirects.
 
-use super::message::{ClientOperation, ClientResponse, Message};
-use super::settings::{DEFAULT_KEY, ReadPolicy, Settings};
-use super::write_log::WriteId;
-use super::{ChainLab, Context, Fact, Timer};
+use super::message::ClientOperation;
+use super::settings::{DEFAULT_KEY, ReadPolicy};
+use super::{ChainLab, ClientResponse, Context, Fact, Message, Settings, Timer, WriteId};
 use crate::arguments::{parse_key_value, require_non_empty, split_off_target_node};
-use serde::Serialize;
-use sim::client::{Client, LeaderSearch, OpenRequest, Requests, UniqueValues, next_node, random_node};
-use sim::rand::RngExt;
-use sim::timeline_data::{OperationOutcome, ToValue};
-use sim::{ActorId, Message as _, OperationId, Span};
+use sim::client::{LeaderSearch, UniqueValues, next_node, random_node};
+use sim::prelude::*;
 use std::sync::Arc;
 
 pub(crate) use sim::client::key_value_operation_to_command as to_user_command;

@@ -1,9 +1,6 @@
 //! The configuration: which servers are replicas, and in which order. The manager decides it and the servers follow it.
 
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::join_with;
-use sim::timeline_data::{Role, RoleCategory};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A replica configuration. Each new configuration gets the next number.

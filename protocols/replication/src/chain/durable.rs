@@ -1,7 +1,6 @@
 //! Durable state: a server's log and configuration, or the manager's configuration.
 
-use super::config::ChainConfig;
-use super::write_log::{LogEntry, WriteLog};
+use super::{ChainConfig, LogEntry, WriteLog};
 use serde::Serialize;
 use std::sync::Arc;
 

@@ -1,12 +1,9 @@
 //! Facts that servers, the manager and clients report. They feed monitors, timeline bands, measures and lesson conditions.
 
-use super::config::{ChainConfig, ReplicaRole};
-use super::write_log::WriteId;
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::{join_and, quote_result};
+use super::{ChainConfig, ReplicaRole, WriteId};
+use sim::kit::quote_result;
 use sim::names::DisplayNames;
-use sim::timeline_data::{Role, RoleCategory};
+use sim::prelude::*;
 use std::sync::Arc;
 
 pub(super) fn manager_role(config_number: u64) -> Role {

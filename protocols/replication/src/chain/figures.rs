@@ -1,6 +1,6 @@
 //! Reproduces figures from the chain replication and CRAQ papers by simulation.
 
-use super::fact::Fact;
+use super::Fact;
 use super::measure::measure;
 use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;

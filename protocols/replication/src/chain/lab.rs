@@ -1,10 +1,8 @@
 //! The lab's metadata: its description, commands, cast and claimed guarantees.
 
-use super::invariants::Invariant;
-use super::settings::{Settings, StandbyAckPolicy, Topology};
+use super::{Invariant, Settings, StandbyAckPolicy, Topology};
 use crate::notes::SettingNotes;
 use sim::prelude::*;
-use sim::roster::{client_ids, node_ids};
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "chain",

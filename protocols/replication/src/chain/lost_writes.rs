@@ -1,8 +1,7 @@
 //! Detects lost writes: acknowledged writes that a later leader (head or primary) does not have.
 
-use super::write_log::WriteId;
-use sim::ActorId;
-use sim::ordered::SortedMap;
+use super::WriteId;
+use sim::prelude::*;
 use std::cmp::Ordering;
 
 /// The maximum number of writes, and of configurations, that are tracked. The lab never loses more than this at once.

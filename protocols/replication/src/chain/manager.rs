@@ -4,16 +4,9 @@
 //! The papers assume a manager that never fails, replicated by consensus (van Renesse and Schneider 2004, section 3). Here it is
 //! a single node with a disk, and no server is removed while it is down.
 
-use super::config::ChainConfig;
-use super::durable::{DiskRecord, Durable};
-use super::fact::Fact;
-use super::message::Message;
-use super::settings::{PromotionPolicy, Topology};
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::kit::UnsyncedWrites;
-use sim::ordered::SortedMap;
-use sim::{ActorId, Time};
+use super::settings::PromotionPolicy;
+use super::{ChainConfig, Context, DiskRecord, Durable, Event, Fact, Message, Timer, Topology};
+use sim::prelude::*;
 
 /// A server's latest heartbeat.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -1,11 +1,10 @@
 //! The lab's measures and time-series plots.
 
-use super::fact::Fact;
+use super::Fact;
 use super::lost_writes::LostWriteDetector;
-use sim::Trace;
 use sim::figure::PlottedQuantity;
 use sim::kit::{ResponseStats, Samples};
-use sim::ordered::SortedMap;
+use sim::prelude::*;
 
 sim::measures! {
     |trace, end|

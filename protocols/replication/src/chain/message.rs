@@ -1,9 +1,7 @@
 //! Messages between clients and servers, between replicas, and between servers and the manager.
 
-use super::config::ChainConfig;
-use super::write_log::{LogEntry, WriteId, WriteLog};
-use serde::Serialize;
-use sim::{ActorId, Time};
+use super::{ChainConfig, LogEntry, WriteId, WriteLog};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The operation that a client requests.

@@ -67,16 +67,17 @@ mod whiteboard;
 pub mod write_log;
 
 use client::ClientState;
+use config::{ChainConfig, ReplicaRole};
 use durable::{DiskRecord, Durable};
 pub use fact::Fact;
+use invariants::Invariant;
 use manager::ConfigManager;
-use message::Message;
-use serde::Serialize;
+use message::{ClientResponse, Message};
 use server::Server;
-use settings::Settings;
-use sim::client::{Client, Requests};
+use settings::{Settings, StandbyAckPolicy, Topology};
 use sim::prelude::*;
 use std::sync::Arc;
+use write_log::{LogEntry, WriteId, WriteLog};
 
 /// The chain and primary-backup protocol: a key-value store whose replicas apply writes in one order.
 #[derive(Clone, Debug)]

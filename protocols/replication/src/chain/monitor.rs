@@ -1,15 +1,9 @@
 //! Checks the invariants during a run, using only reported facts.
 
-use super::config::{ChainConfig, ReplicaRole};
-use super::fact::{Fact, format_write_count};
-use super::invariants::Invariant;
+use super::fact::format_write_count;
 use super::lost_writes::LostWriteDetector;
-use super::settings::{Settings, Topology};
-use super::{Actor, ChainLab};
-use sim::kit::pluralize;
-use sim::ordered::SortedMap;
-use sim::protocol::MonitorReport;
-use sim::{ActorId, Parameters, Time};
+use super::{Actor, ChainConfig, ChainLab, Fact, Invariant, ReplicaRole, Settings, Topology};
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Debug)]

@@ -1,13 +1,10 @@
 //! CRAQ reads from any replica (Terrace and Freedman 2009, section 2.3). A replica returns its newest version if that is
 //! committed. Otherwise it asks the tail or primary for the commit position and returns the newest committed version.
 
-use super::message::{ClientResponse, Message};
-use super::server::Server;
 use super::settings::ReadPolicy;
-use super::{Context, Fact};
+use super::{ClientResponse, Context, Fact, Message, Server};
 use crate::caller::Caller;
-use serde::Serialize;
-use sim::ActorId;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A read that is waiting for the response to a version query.

@@ -1,12 +1,7 @@
 //! Checks the invariants against the servers' current state, independently of the monitor.
 
-use super::config::ChainConfig;
-use super::invariants::Invariant;
-use super::server::Server;
-use super::settings::Topology;
-use super::{Actor, ChainLab};
-use sim::ActorId;
-use sim::protocol::Cluster;
+use super::{Actor, ChainConfig, ChainLab, Invariant, Server, Topology};
+use sim::prelude::*;
 
 /// Returns the invariants that the current state violates.
 pub(super) fn find_violations(cluster: &Cluster<'_, ChainLab>) -> Vec<(Invariant, String)> {

@@ -8,20 +8,15 @@
 //! At the start of each configuration, followers report their log positions. A follower whose log matches continues from there,
 //! and any other follower receives a snapshot.
 
-use super::config::{ChainConfig, ReplicaRole};
-use super::durable::{DiskRecord, Durable};
-use super::fact::Fact;
-use super::message::{ClientOperation, ClientResponse, Message};
+use super::message::ClientOperation;
 use super::reads::PendingRead;
-use super::settings::{StandbyAckPolicy, Topology};
-use super::write_log::{LogEntry, MAX_RETAINED_LOG_ENTRIES, WriteId, WriteLog};
-use super::{Context, Event, Timer};
+use super::write_log::MAX_RETAINED_LOG_ENTRIES;
+use super::{
+    ChainConfig, ClientResponse, Context, DiskRecord, Durable, Event, Fact, LogEntry, Message, ReplicaRole,
+    StandbyAckPolicy, Timer, Topology, WriteId, WriteLog,
+};
 use crate::caller::Caller;
-use serde::Serialize;
-use sim::kit::UnsyncedWrites;
-use sim::ordered::SortedMap;
-use sim::protocol::RecoveryInfo;
-use sim::{ActorId, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A follower's replication progress, as seen by its upstream server.

@@ -1,7 +1,6 @@
 //! The lab's settings and potholes (injected bugs), and the node IDs and time bounds derived from them.
 
-use super::config::ChainConfig;
-use super::invariants::Invariant;
+use super::{ChainConfig, Invariant};
 use sim::{ActorId, Span};
 
 pub use super::config::Topology;

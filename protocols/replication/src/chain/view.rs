@@ -3,15 +3,8 @@
 //! Conditions can refer to these fields: `role`, `config`, `has`, `commit_position` and `asking` on a server; `config`, `members` and
 //! `reported_log_positions` on the manager; `asks`, `waits`, `queue` and `wrote` on a client.
 
-use super::config::{ChainConfig, ReplicaRole};
-use super::durable::Durable;
-use super::manager::ConfigManager;
-use super::server::Server;
-use super::write_log::WriteLog;
-use super::{Actor, ChainLab, fact};
-use sim::Message as _;
+use super::{Actor, ChainConfig, ChainLab, ConfigManager, Durable, ReplicaRole, Server, WriteLog, fact};
 use sim::kit::inspector::*;
-use sim::kit::join_with;
 
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Durable, view: &mut ActorView) {
     match state {

@@ -1,11 +1,8 @@
 //! The lab's whiteboard: the chain, or the primary and its standbys, with each replica's latest writes, next to the clients'
 //! requests and the leader changes.
 
-use super::config::{ChainConfig, ReplicaRole};
-use super::settings::{StandbyAckPolicy, Topology};
 use super::view::{log_and_commit, newest_config};
-use super::write_log::{WriteId, WriteLog};
-use super::{Actor, ChainLab, Fact};
+use super::{Actor, ChainConfig, ChainLab, Fact, ReplicaRole, StandbyAckPolicy, Topology, WriteId, WriteLog};
 use crate::whiteboard_helpers::{RequestTimeline, draw_leadership_lane, lookback_period};
 use sim::prelude::drawing::*;
 

@@ -1,9 +1,7 @@
 //! A replica's log of writes, in the order assigned by the head or primary. Old committed writes are compacted (*folded*) into a
 //! key-value map; uncommitted and recent writes remain as log entries.
 
-use serde::Serialize;
-use sim::ActorId;
-use sim::ordered::SortedMap;
+use sim::prelude::*;
 use sim::view::{LogCell, LogCellState, LogRow};
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -1,14 +1,11 @@
 //! The AI assistant. It finds the document that matches a question by vector search, quotes it, and caches the answer.
 
-use super::document::{DocumentId, VersionedRow, subject_embedding};
-use super::fact::{Fact, ServiceKind};
-use super::index::SearchIndex;
-use super::message::Message;
-use super::store::{DiskRecord, DurableState};
-use super::{Context, Event, Timer, lab};
-use serde::Serialize;
-use sim::ActorId;
-use sim::ordered::SortedMap;
+use super::document::subject_embedding;
+use super::{
+    Context, DiskRecord, DocumentId, DurableState, Event, Fact, Message, SearchIndex, ServiceKind, Timer,
+    VersionedRow, lab,
+};
+use sim::prelude::*;
 
 /// A vector index: each document's embedding under one model.
 #[derive(Clone, Debug, Serialize)]

@@ -1,15 +1,10 @@
 //! The look-aside cache. A change invalidates an entry, and the client that misses it fills it under a lease (Nishtala et al.
 //! 2013, section 3.2.1).
 
-use super::document::{DocumentId, VersionedRow};
-use super::fact::{Fact, ServiceKind};
 use super::follower::ChangeLogFollower;
-use super::message::Message;
-use super::{Context, Event, Timer};
-use serde::Serialize;
+use super::{Context, DocumentId, Event, Fact, Message, ServiceKind, Timer, VersionedRow};
 use sim::kit::strip_incarnation;
-use sim::ordered::SortedMap;
-use sim::{ActorId, RecoveryInfo, Time};
+use sim::prelude::*;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Cache {

@@ -1,17 +1,14 @@
 //! The client workload. Clients write and delete documents at the store, and read them through the cache, the search index or the
 //! assistant. They fall back to the store if a copy does not respond or is too stale.
 
-use super::document::{DocumentId, VersionedRow, parse_subject_index, subject_name};
-use super::fact::{Fact, ServiceKind, StoreReadReason};
-use super::message::Message;
-use super::settings::{CACHE_RETRY_INTERVAL, Freshness, MAX_LOOKUP_RETRIES, Settings, node_id_of};
-use super::{Context, DerivedDataLab, Timer};
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, excerpt, unique_value};
-use sim::ordered::SortedMap;
-use sim::rand::RngExt;
-use sim::timeline_data::{OperationOutcome, OperationRecord, ToValue, Value};
-use sim::{ActorId, OperationId, Span};
+use super::document::{parse_subject_index, subject_name};
+use super::fact::StoreReadReason;
+use super::settings::{CACHE_RETRY_INTERVAL, MAX_LOOKUP_RETRIES, node_id_of};
+use super::{
+    Context, DerivedDataLab, DocumentId, Fact, Freshness, Message, ServiceKind, Settings, Timer, VersionedRow,
+};
+use sim::client::{excerpt, unique_value};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The maximum length of a document's text, in bytes.

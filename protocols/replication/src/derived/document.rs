@@ -1,8 +1,8 @@
 //! The data model: each tenant has one document per subject.
 
-use serde::Serialize;
 use sim::client::excerpt;
-use sim::timeline_data::{ToValue, Value};
+use sim::prelude::*;
+use sim::timeline_data::ToValue;
 use std::fmt;
 use std::sync::Arc;
 

@@ -1,11 +1,9 @@
 //! Facts that the store, the derived copies and the clients report. They feed monitors, timeline bands, measures and lesson
 //! conditions.
 
-use super::document::DocumentId;
-use serde::Serialize;
+use super::DocumentId;
 use sim::kit::quote_result;
-use sim::timeline_data::{Role, RoleCategory};
-use sim::{ActorId, Span};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A node's role. The variants are in the order of the node IDs.

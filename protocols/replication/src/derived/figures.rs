@@ -1,6 +1,6 @@
 //! The thundering herd after a cache invalidation: measured in runs and compared with our own calculation.
 
-use super::fact::Fact;
+use super::Fact;
 use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::{Span, count_facts};

@@ -1,12 +1,9 @@
 //! Change data capture by polling. A derived copy requests the changes after its log position, and uses the send time of its
 //! latest answered poll to bound its staleness.
 
-use super::fact::{Fact, ServiceKind};
-use super::message::Message;
-use super::settings::{Freshness, Settings, node_id_of};
-use super::{Context, Timer};
-use serde::Serialize;
-use sim::{ActorId, Span, Time};
+use super::settings::node_id_of;
+use super::{Context, Fact, Freshness, Message, ServiceKind, Settings, Timer};
+use sim::prelude::*;
 
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 pub struct ChangeLogFollower {

@@ -1,13 +1,9 @@
 //! The search index, which holds a copy of every document. It keeps tombstones so that a late update cannot resurrect a deleted
 //! document.
 
-use super::document::{DocumentId, VersionedRow};
-use super::fact::{Fact, ServiceKind};
 use super::follower::ChangeLogFollower;
-use super::message::Message;
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::ordered::SortedMap;
+use super::{Context, DocumentId, Event, Fact, Message, ServiceKind, Timer, VersionedRow};
+use sim::prelude::*;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct SearchIndex {

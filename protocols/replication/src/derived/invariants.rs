@@ -1,6 +1,7 @@
 //! The lab's invariants and coverage goals. Staleness is checked separately, from the clients' history.
 
-use super::fact::{Fact, StoreReadReason};
+use super::Fact;
+use super::fact::StoreReadReason;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
 pub enum Invariant {

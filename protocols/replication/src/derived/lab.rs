@@ -1,11 +1,9 @@
 //! The lab's metadata: its description, commands, cast and claimed guarantees.
 
-use super::fact::ServiceKind;
-use super::invariants::Invariant;
-use super::settings::{Freshness, Potholes, Settings, node_id_of};
+use super::settings::{Potholes, node_id_of};
+use super::{Freshness, Invariant, ServiceKind, Settings};
 use crate::notes::SettingNotes;
 use sim::prelude::*;
-use sim::roster::client_ids;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "derived",

@@ -1,11 +1,11 @@
 //! The lab's measures and time-series plots.
 
-use super::fact::{Fact, ServiceKind};
 use super::settings::node_id_of;
+use super::{Fact, ServiceKind};
 use sim::count_facts;
 use sim::figure::PlottedQuantity;
-use sim::kit::{ResponseStats, percent};
-use sim::timeline_data::OperationRecord;
+use sim::kit::ResponseStats;
+use sim::prelude::*;
 
 sim::measures! {
     |trace, end|

@@ -1,9 +1,8 @@
 //! Messages between the clients, the store and the derived copies.
 
-use super::document::{DocumentId, VersionedRow};
-use serde::Serialize;
-use sim::Time;
-use sim::kit::{join_with, strip_incarnation};
+use super::{DocumentId, VersionedRow};
+use sim::kit::strip_incarnation;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A message. `number` is a client's request ID, which retries reuse and responses echo.

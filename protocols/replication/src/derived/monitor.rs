@@ -1,12 +1,7 @@
 //! Checks the invariants during a run, using only reported facts.
 
-use super::document::DocumentId;
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::settings::Settings;
-use super::{Actor, DerivedDataLab};
-use sim::protocol::MonitorReport;
-use sim::{ActorId, Parameters, Time};
+use super::{Actor, DerivedDataLab, DocumentId, Fact, Invariant, Settings};
+use sim::prelude::*;
 
 #[derive(Clone, Debug)]
 pub struct Monitor;

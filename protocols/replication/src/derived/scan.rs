@@ -1,8 +1,7 @@
 //! Checks the invariants against each client's record of its last response. The check shares no logic with the monitor, and takes
 //! a client's tenant from the settings instead of from its request.
 
-use super::invariants::Invariant;
-use super::{Actor, DerivedDataLab};
+use super::{Actor, DerivedDataLab, Invariant};
 use sim::protocol::Cluster;
 
 pub(super) fn find_violations(cluster: &Cluster<'_, DerivedDataLab>) -> Vec<(Invariant, String)> {

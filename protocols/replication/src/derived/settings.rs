@@ -1,6 +1,6 @@
 //! The lab's settings and potholes (injected bugs), and the time bounds derived from them.
 
-use super::invariants::Invariant;
+use super::Invariant;
 use sim::{ActorId, Span};
 
 pub use super::fact::node_id_of;

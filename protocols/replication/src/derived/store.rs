@@ -1,14 +1,8 @@
 //! The primary store, which is the source of truth. It updates a document, its version and the change log in one atomic write.
 
-use super::document::{DocumentId, VersionedRow};
-use super::fact::{Fact, ServiceKind};
-use super::message::Message;
 use super::settings::node_id_of;
-use super::{Context, Event};
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::{UnsyncedWrites, pluralize};
-use sim::ordered::SortedMap;
+use super::{Context, DocumentId, Event, Fact, Message, ServiceKind, VersionedRow};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// Durable state: the store's documents, or the assistant's embedding model.

@@ -4,14 +4,13 @@
 //! Conditions can refer to these fields: `applied_change_log_position` on the store and the copies; `model` and `next` on the assistant; `asks`,
 //! `waits` and `queue` on a client.
 
-use super::assistant::RetrievalAugmentedAssistant;
-use super::document::{DocumentId, SUBJECT_NAMES, VersionedRow};
-use super::fact::ServiceKind;
-use super::settings::{Settings, node_id_of};
-use super::store::DurableState;
-use super::{Actor, DerivedDataLab};
+use super::document::SUBJECT_NAMES;
+use super::settings::node_id_of;
+use super::{
+    Actor, DerivedDataLab, DocumentId, DurableState, RetrievalAugmentedAssistant, ServiceKind, Settings,
+    VersionedRow,
+};
 use sim::kit::inspector::*;
-use sim::kit::pluralize;
 
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &DurableState, view: &mut ActorView) {
     let kind = ServiceKind::of_node(view.id);

@@ -1,9 +1,7 @@
 //! The lab's whiteboard: the primary store above its derived copies, next to the history of one document.
 
-use super::document::DocumentId;
-use super::fact::ServiceKind;
 use super::settings::node_id_of;
-use super::{Actor, DerivedDataLab, Fact, view};
+use super::{Actor, DerivedDataLab, DocumentId, Fact, ServiceKind, view};
 use sim::prelude::drawing::*;
 
 /// How much of the run the history covers.

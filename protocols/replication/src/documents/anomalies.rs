@@ -1,12 +1,9 @@
 //! Finds the anomalies in each device's document after a violation, so that the whiteboard can highlight them.
 
-use super::change::{Change, ChangeId, Edit, MAX_DEVICES};
-use super::invariants::Invariant;
-use super::replica::Replica;
-use super::{DocumentsLab, Fact, view};
-use sim::protocol::Cluster;
+use super::change::MAX_DEVICES;
+use super::{Change, ChangeId, DocumentsLab, Edit, Fact, Invariant, Replica, view};
+use sim::prelude::*;
 use sim::whiteboard::TraceSoFar;
-use sim::{ActorId, Time};
 
 /// How many of the latest changes are compared with the documents.
 const MAX_EXAMINED_CHANGES: usize = 200;

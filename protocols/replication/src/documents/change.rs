@@ -1,7 +1,6 @@
 //! Changes to the document, their IDs, and version vectors.
 
-use serde::Serialize;
-use sim::{ActorId, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The maximum number of devices that can share a document.

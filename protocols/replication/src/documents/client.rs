@@ -1,13 +1,9 @@
 //! The client workload. Each client is a user who edits the document on their own device.
 
-use super::message::{DeviceResponse, InsertPosition, Message, UserRequest};
-use super::settings::Settings;
-use super::{Context, DocumentsLab, Fact, Timer};
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, UniqueValues, excerpt};
-use sim::rand::RngExt;
-use sim::timeline_data::{OperationOutcome, OperationRecord, ToValue, Value};
-use sim::{ActorId, Message as _, OperationId, Span};
+use super::message::{InsertPosition, UserRequest};
+use super::{Context, DeviceResponse, DocumentsLab, Fact, Message, Settings, Timer};
+use sim::client::{UniqueValues, excerpt};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The maximum length of an item, key or value, in bytes.

@@ -1,14 +1,12 @@
 //! A device. It applies its user's edits immediately, even while offline, and syncs with the other devices when it can.
 
-use super::change::{Change, ChangeId, ChildSide, Edit, TreePosition, VersionVector};
-use super::message::{DeviceResponse, InsertPosition, Message, UserRequest};
-use super::replica::{DiskRecord, DocumentSnapshot, MergeStrategy, Replica};
-use super::settings::Settings;
-use super::{Context, Event, Fact, Timer, explain};
-use serde::Serialize;
-use sim::kit::{UnsyncedWrites, pluralize};
-use sim::ordered::SortedMap;
-use sim::{ActorId, Time};
+use super::message::{InsertPosition, UserRequest};
+use super::replica::{DocumentSnapshot, MergeStrategy};
+use super::{
+    Change, ChangeId, ChildSide, Context, DeviceResponse, DiskRecord, Edit, Event, Fact, Message, Replica,
+    Settings, Timer, TreePosition, VersionVector, explain,
+};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The maximum number of list items, including tombstones.

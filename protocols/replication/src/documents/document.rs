@@ -1,11 +1,8 @@
 //! The document: a list, key-value registers, a set of tags and a counter. Each is a separate CRDT (Shapiro et al., RR-7506).
 
-use super::change::{Change, ChangeId, Edit, VersionVector};
-use super::list::{ListCrdt, ListItem};
-use serde::Serialize;
-use sim::kit::join_with;
-use sim::ordered::SortedMap;
-use sim::{ActorId, Time};
+use super::list::ListItem;
+use super::{Change, ChangeId, Edit, ListCrdt, VersionVector};
+use sim::prelude::*;
 use std::fmt::Write;
 use std::sync::Arc;
 

@@ -2,12 +2,8 @@
 //!
 //! This is a specification in terms of what each author had seen. It does not use the document's merge rules.
 
-use super::change::{Change, ChangeId, Edit, VersionVector};
-use super::document::Document;
-use super::invariants::Invariant;
-use sim::ordered::SortedMap;
-use sim::protocol::MonitorReport;
-use sim::{ActorId, ChunkedVec};
+use super::{Change, ChangeId, Document, Edit, Invariant, VersionVector};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// Changes of one kind, per author and in the order in which they were made.

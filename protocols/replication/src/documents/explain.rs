@@ -1,8 +1,6 @@
 //! Records which rules of the lab's card apply to a change, with the values that they compare.
 
-use super::Context;
-use super::change::{Change, ChildSide, Edit, VersionVector};
-use super::document::Document;
+use super::{Change, ChildSide, Context, Document, Edit, VersionVector};
 use sim::kit::pluralize;
 
 /// Explains why a device that has the changes in `applied` applies another device's change, or buffers it.

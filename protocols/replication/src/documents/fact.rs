@@ -1,10 +1,9 @@
 //! Facts that devices and users report. They feed monitors, measures and lesson conditions.
 
-use super::change::Change;
+use super::Change;
 use super::names::current_wording;
-use serde::Serialize;
-use sim::ActorId;
 use sim::kit::quote_result;
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]

@@ -1,7 +1,7 @@
 //! A figure of how two words typed concurrently at the same position interleave, computed with the lab's list CRDT.
 
-use super::change::{ChangeId, ChildSide, TreePosition, VersionVector};
-use super::list::{ListCrdt, ListItem};
+use super::list::ListItem;
+use super::{ChangeId, ChildSide, ListCrdt, TreePosition, VersionVector};
 use sim::figure::{Axis, CurvePoint, FigureMethod};
 use sim::{ActorId, bars};
 

@@ -1,13 +1,11 @@
 //! The lab's metadata: its description, commands, cast and claimed guarantees.
 
-use super::invariants::Invariant;
 use super::invariants::Invariant::{
     CausalDelivery, DeletedStaysDeleted, LaterWriteWins, NoInterleaving, NoLostEdits, StrongConvergence,
 };
-use super::settings::Settings;
+use super::{Invariant, Settings};
 use crate::notes::SettingNotes;
 use sim::prelude::*;
-use sim::roster::{client_ids, node_ids};
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "documents",

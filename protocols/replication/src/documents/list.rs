@@ -4,9 +4,8 @@
 //! Each item is a child of an item that existed when it was inserted. Two users who type at the same position therefore build
 //! separate subtrees, and their insertions do not interleave.
 
-use super::change::{ChangeId, ChildSide, TreePosition, VersionVector};
-use serde::Serialize;
-use sim::ordered::SortedMap;
+use super::{ChangeId, ChildSide, TreePosition, VersionVector};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A list item, which is also a node of the Fugue tree.

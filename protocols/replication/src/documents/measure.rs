@@ -1,10 +1,10 @@
 //! The lab's measures and time-series plots.
 
-use super::fact::Fact;
+use super::Fact;
+use sim::count_facts;
 use sim::figure::PlottedQuantity;
 use sim::kit::{ResponseStats, Samples};
-use sim::ordered::SortedMap;
-use sim::{Trace, count_facts};
+use sim::prelude::*;
 
 sim::measures! {
     |trace, end|

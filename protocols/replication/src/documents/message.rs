@@ -1,11 +1,9 @@
 //! Messages between a user and their device, and between devices.
 
-use super::change::{Change, VersionVector};
 use super::document::format_list;
 use super::replica::DocumentSnapshot;
-use serde::Serialize;
-use sim::Message as _;
-use sim::kit::pluralize;
+use super::{Change, VersionVector};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The position at which to add a list item.

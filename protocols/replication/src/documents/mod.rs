@@ -59,14 +59,16 @@ pub mod settings;
 mod view;
 mod whiteboard;
 
+use change::{Change, ChangeId, ChildSide, Edit, TreePosition, VersionVector};
 use client::UserState;
 use device::Device;
+use document::Document;
 pub use fact::Fact;
-use message::Message;
+use invariants::Invariant;
+use list::ListCrdt;
+use message::{DeviceResponse, Message};
 use replica::{DiskRecord, Replica};
-use serde::Serialize;
 use settings::Settings;
-use sim::client::Client;
 use sim::prelude::*;
 
 /// The CRDT protocol: one document replicated on several devices.

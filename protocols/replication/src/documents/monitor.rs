@@ -1,18 +1,13 @@
 //! Checks the invariants during a run. It tracks every item that was inserted or deleted, and the changes that each device has
 //! received.
 
-use super::change::{Change, ChangeId, Edit, VersionVector};
-use super::device::Device;
 use super::expected_contents::ExpectedDocumentContents;
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::message::DeviceResponse;
-use super::settings::Settings;
-use super::{Actor, DocumentsLab};
+use super::{
+    Actor, Change, ChangeId, Device, DeviceResponse, DocumentsLab, Edit, Fact, Invariant, Settings,
+    VersionVector,
+};
 use sim::kit::monitor::DeadlineQueue;
-use sim::ordered::SortedMap;
-use sim::protocol::MonitorReport;
-use sim::{ActorId, ChunkedVec, Message as _, Parameters, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// An inserted list item, and the changes that deleted it.

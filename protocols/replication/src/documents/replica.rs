@@ -1,7 +1,6 @@
 //! A device's durable state: the document, its version vector, and a log of the changes that other devices may still need.
 
-use super::change::{Change, ChangeId, Edit, VersionVector};
-use super::document::Document;
+use super::{Change, ChangeId, Document, Edit, VersionVector};
 use serde::Serialize;
 use std::sync::Arc;
 

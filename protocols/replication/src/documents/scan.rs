@@ -1,11 +1,7 @@
 //! Checks the invariants against the devices' current documents, independently of the monitor.
 
-use super::invariants::Invariant;
-use super::list::ListCrdt;
-use super::replica::Replica;
-use super::{Actor, DocumentsLab};
-use sim::ActorId;
-use sim::protocol::Cluster;
+use super::{Actor, DocumentsLab, Invariant, ListCrdt, Replica};
+use sim::prelude::*;
 
 /// Returns the invariants that the current state violates.
 pub(super) fn find_violations(cluster: &Cluster<'_, DocumentsLab>) -> Vec<(Invariant, String)> {

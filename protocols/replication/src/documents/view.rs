@@ -3,15 +3,9 @@
 //! Conditions can refer to these fields: `list`, `changes`, `only`, `buffered_change_count` and `first_deleting_change` on a device; `asks`, `waits` and
 //! `queue` on a user.
 
-use super::device::Device;
 use super::document::format_list;
-use super::replica::Replica;
-use super::settings::Settings;
-use super::{Actor, DocumentsLab};
+use super::{Actor, Device, DocumentsLab, Replica, Settings};
 use sim::kit::inspector::*;
-use sim::kit::join_with;
-use sim::lab::ClusterLayout;
-use sim::ordered::SortedSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 

@@ -1,10 +1,7 @@
 //! The lab's whiteboard: each device's document, which the user can edit, next to the history of edits and syncs.
 
 use super::anomalies::{self, Anomaly, AnomalyLocation};
-use super::change::{Change, ChangeId};
-use super::replica::Replica;
-use super::{Actor, DocumentsLab, Fact, view};
-use sim::kit::pluralize;
+use super::{Actor, Change, ChangeId, DocumentsLab, Fact, Replica, view};
 use sim::prelude::drawing::*;
 
 /// How much of the run the history covers.

@@ -8,23 +8,17 @@
 //! assigns the write's ID, and two versions with the same ID are one version. The paper has no way to tell a retried put from a
 //! new one.
 
-use super::clock::{Dot, VectorClock};
-use super::fact::{Fact, QuorumGuarantees, ResponseVersion};
-use super::members::MembershipView;
-use super::message::{self, ClientResponse, KeyOperation, Message};
+use super::message::{self, KeyOperation};
 use super::node::ring_from_members;
 use super::ring::key_ring_position;
-use super::settings::{Settings, Workload};
-use super::store::Key;
-use super::version::ConflictResolution;
-use super::{Context, DynamoLab, Timer};
+use super::settings::Workload;
+use super::{
+    ClientResponse, ConflictResolution, Context, Dot, DynamoLab, Fact, Key, MembershipView, Message,
+    QuorumGuarantees, ResponseVersion, Settings, Timer, VectorClock,
+};
 use crate::arguments::{parse_key_value, require_non_empty, split_off_target_node};
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, UniqueValues, next_node, random_among};
-use sim::ordered::SortedMap;
-use sim::rand::RngExt;
-use sim::timeline_data::{OperationOutcome, Value};
-use sim::{ActorId, Message as _, OperationId, Span};
+use sim::client::{UniqueValues, next_node, random_among};
+use sim::prelude::*;
 use std::sync::Arc;
 
 pub use super::store::DEFAULT_KEY;

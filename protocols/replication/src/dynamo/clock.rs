@@ -12,10 +12,8 @@
 //! Vectors”, 2010). The other keeps the gaps that a plain vector cannot express: a reader that saw a coordinator's third write
 //! but not its second has the clock `n1:1,3`. A client's own writes leave no gaps, because it knows them all.
 
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::{join_or, join_with};
-use sim::timeline_data::{ToValue, Value};
+use sim::prelude::*;
+use sim::timeline_data::ToValue;
 use smallvec::SmallVec;
 use std::fmt;
 

@@ -5,18 +5,14 @@
 //! owner that does not respond is replaced by the next node in the preference list, which stores the version as a hint for that
 //! owner. A sloppy quorum counts such a fallback's response and a strict quorum does not ([`Node::counts_towards_quorum`]).
 
-use super::clock::Dot;
-use super::fact::Fact;
-use super::message::{ClientResponse, KeyOperation, KeyRequest, Message, StoreReason, format_read_values};
-use super::node::{DeferredAction, Node};
+use super::message::{KeyOperation, KeyRequest, StoreReason, format_read_values};
+use super::node::DeferredAction;
 use super::replica::StoreOptions;
 use super::ring::key_ring_position;
 use super::settings::{CoordinatorSelection, ReadRepair};
-use super::store::{DiskRecord, Key};
-use super::version::{TOMBSTONE_TEXT, Version, VersionSet};
-use super::{Context, Timer};
-use sim::ActorId;
-use sim::kit::join_and;
+use super::version::TOMBSTONE_TEXT;
+use super::{ClientResponse, Context, DiskRecord, Dot, Fact, Key, Message, Node, Timer, Version, VersionSet};
+use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 

@@ -1,12 +1,9 @@
 //! Facts that nodes and clients report. They feed monitors, timeline bands, measures and lesson conditions.
 
-use super::clock::{Dot, VectorClock};
-use super::store::Key;
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::{join_and, pluralize, quote_result};
+use super::{Dot, Key, VectorClock};
+use sim::kit::quote_result;
 use sim::names::DisplayNames;
-use sim::timeline_data::{Role, RoleCategory};
+use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 

@@ -1,12 +1,7 @@
 //! What a node remembers about the work that it has started: the requests that it coordinates, and its handoffs.
 
-use super::clock::Dot;
-use super::message::ClientResponse;
-use super::store::Key;
-use super::version::VersionSet;
-use serde::Serialize;
-use sim::ActorId;
-use sim::ordered::SortedSet;
+use super::{ClientResponse, Dot, Key, VersionSet};
+use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 

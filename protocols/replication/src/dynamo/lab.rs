@@ -1,11 +1,10 @@
 //! The lab's metadata: its description, commands, cast and claimed guarantees.
 
-use super::invariants::Invariant;
-use super::settings::{LatencyDistribution, Potholes, Settings, Workload};
+use super::settings::{LatencyDistribution, Potholes, Workload};
+use super::{Invariant, Settings};
 use crate::notes::SettingNotes;
 use sim::figure::{Plot, PlotSeries, PlottedQuantity};
 use sim::prelude::*;
-use sim::roster::node_ids;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "dynamo",

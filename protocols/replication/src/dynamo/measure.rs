@@ -1,12 +1,9 @@
 //! The lab's measures.
 
-use super::clock::VectorClock;
-use super::fact::Fact;
-use super::store::Key;
-use sim::kit::{ResponseStats, percent};
-use sim::ordered::SortedMap;
-use sim::timeline_data::{OperationRecord, Value};
-use sim::{ActorId, Trace, count_facts};
+use super::{Fact, Key, VectorClock};
+use sim::count_facts;
+use sim::kit::ResponseStats;
+use sim::prelude::*;
 
 sim::measures! {
     |trace, end|

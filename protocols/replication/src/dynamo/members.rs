@@ -3,10 +3,7 @@
 //! For every node that it knows of, a node records the number of membership changes and whether that node has left. Two views are
 //! merged by taking the later change for each node. If a join and a leave are concurrent, the leave wins.
 
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::join_with;
-use sim::ordered::SortedMap;
+use sim::prelude::*;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct MembershipStatus {

@@ -5,11 +5,9 @@
 //! hashes differ, then exchange the keys under the differing leaves. If two nodes agree, that takes one message however much data
 //! they hold.
 
-use super::ring::{RingRange, key_ring_position};
-use super::store::Key;
-use super::version::{Version, VersionSet};
-use serde::Serialize;
-use sim::ordered::SortedMap;
+use super::ring::key_ring_position;
+use super::{Key, RingRange, Version, VersionSet};
+use sim::prelude::*;
 use sim::random::{finalize_hash, mix_word};
 use std::sync::Arc;
 

@@ -1,15 +1,10 @@
 //! Messages between clients and nodes, between coordinators and replicas, and for gossip and anti-entropy.
 
-use super::clock::{Dot, VectorClock};
 use super::fact::describe_causal_context;
-use super::members::MembershipView;
 use super::merkle_tree::MerkleNode;
-use super::ring::RingRange;
-use super::store::{DEFAULT_KEY, Key};
-use super::version::VersionSet;
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::{join_or, pluralize};
+use super::store::DEFAULT_KEY;
+use super::{Dot, Key, MembershipView, RingRange, VectorClock, VersionSet};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A client operation (§4.1): `get(key)` or `put(key, context, object)`.

@@ -70,16 +70,19 @@ mod view;
 mod whiteboard;
 
 use client::ClientState;
-use fact::Fact;
-use message::Message;
+use clock::{Dot, VectorClock};
+use fact::{Fact, QuorumGuarantees, ResponseVersion};
+use invariants::Invariant;
+use members::MembershipView;
+use message::{ClientResponse, Message};
 use node::Node;
-use serde::Serialize;
+use ring::{Ring, RingRange};
 use settings::Settings;
-use sim::client::{Client, Requests};
 use sim::network::Network;
 use sim::prelude::*;
 use std::sync::Arc;
-use store::{DiskRecord, Durable};
+use store::{DiskRecord, Durable, Key};
+use version::{ConflictResolution, Version, VersionSet};
 
 /// The Dynamo protocol, as the simulator runs it.
 #[derive(Clone, Debug)]

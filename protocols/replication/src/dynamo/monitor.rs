@@ -5,20 +5,15 @@
 //! every write that any node has. A read is fresh if its clock covers the writes acknowledged before it began. Only IDs are
 //! compared, never values, so retries and equal values cause no confusion. Clones of the monitor share unchanged state.
 
-use super::clock::{Dot, VectorClock};
-use super::fact::{Fact, QuorumGuarantees, ResponseVersion};
-use super::invariants::Invariant;
-use super::members::MembershipView;
-use super::node::{Node, ring_from_members};
+use super::node::ring_from_members;
 use super::replaced_values::{ReplacedValueTracker, ReplacingWrite};
-use super::ring::{Ring, key_ring_position};
-use super::settings::Settings;
-use super::store::Key;
-use super::version::{ConflictResolution, Version, VersionSet};
-use super::{Actor, DynamoLab};
-use sim::ordered::SortedMap;
-use sim::protocol::{MonitorEvent, MonitorReport};
-use sim::{ActorId, Parameters, Span, Time};
+use super::ring::key_ring_position;
+use super::{
+    Actor, ConflictResolution, Dot, DynamoLab, Fact, Invariant, Key, MembershipView, Node, QuorumGuarantees,
+    ResponseVersion, Ring, Settings, VectorClock, Version, VersionSet,
+};
+use sim::prelude::*;
+use sim::protocol::MonitorEvent;
 use smallvec::SmallVec;
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -3,16 +3,10 @@
 //! All nodes have the same role. Any node coordinates any request ([`super::coordinate`]), stores the keys that the ring assigns
 //! to it ([`super::replica`]) and synchronises with the other replicas ([`super::send_read_repairs`]).
 
-use super::fact::Fact;
 use super::in_flight::{CoordinatedRequest, Handoff, LatestRequest};
-use super::members::MembershipView;
-use super::message::Message;
-use super::ring::{Ring, key_ring_position};
-use super::store::{DiskRecord, Durable, Key};
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::ordered::{SortedMap, SortedSet};
-use sim::{ActorId, RecoveryInfo, Span, SyncId};
+use super::ring::key_ring_position;
+use super::{Context, DiskRecord, Durable, Event, Fact, Key, MembershipView, Message, Ring, Timer};
+use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
 

@@ -1,18 +1,13 @@
 //! Background repair: hinted handoff (§4.6), moving keys to their new owners after a membership change (§4.9), and anti-entropy
 //! with Merkle trees (§4.7). It also purges expired tombstones, as Cassandra does.
 
-use super::Context;
-use super::fact::Fact;
 use super::merkle_tree::{MerkleNode, MerkleTree};
-use super::message::{Message, StoreReason};
-use super::node::{Node, pick_round_robin};
+use super::message::StoreReason;
+use super::node::pick_round_robin;
 use super::replica::StoreOptions;
-use super::ring::{RingRange, key_ring_position};
-use super::store::Key;
-use super::version::VersionSet;
-use sim::kit::join_and;
-use sim::ordered::SortedSet;
-use sim::{ActorId, Span};
+use super::ring::key_ring_position;
+use super::{Context, Fact, Key, Message, Node, RingRange, VersionSet};
+use sim::prelude::*;
 use std::sync::Arc;
 
 pub use super::in_flight::Handoff;

@@ -3,10 +3,8 @@
 //! It tracks which clients have seen each value, and when one of them got an acknowledgement for a write that replaces it. A
 //! value that is written a second time is ambiguous, and is no longer checked.
 
-use super::clock::Dot;
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, Time};
+use super::Dot;
+use sim::prelude::*;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

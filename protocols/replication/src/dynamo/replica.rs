@@ -1,12 +1,7 @@
 //! The replica's side of a node. It merges incoming versions into its store, and acknowledges them only once they are durable.
 
-use super::Context;
-use super::clock::VectorClock;
-use super::fact::Fact;
-use super::message::{Message, format_versions};
-use super::node::Node;
-use super::store::{DiskRecord, Key};
-use super::version::{ConflictResolution, VersionSet};
+use super::message::format_versions;
+use super::{ConflictResolution, Context, DiskRecord, Fact, Key, Message, Node, VectorClock, VersionSet};
 use sim::ActorId;
 use std::sync::Arc;
 

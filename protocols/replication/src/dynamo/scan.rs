@@ -1,13 +1,8 @@
 //! Checks durability against a single state of the cluster. The check is slow and independent of the monitor, which is tested
 //! against it: the monitor must already have reported anything found here.
 
-use super::clock::VectorClock;
-use super::invariants::Invariant;
-use super::store::{Durable, Key};
-use super::version::ConflictResolution;
-use super::{Actor, DynamoLab};
-use sim::ActorId;
-use sim::protocol::Cluster;
+use super::{Actor, ConflictResolution, Durable, DynamoLab, Invariant, Key, VectorClock};
+use sim::prelude::*;
 
 /// Returns the invariants that the current state violates.
 pub(super) fn find_violations(cluster: &Cluster<'_, DynamoLab>) -> Vec<(Invariant, String)> {

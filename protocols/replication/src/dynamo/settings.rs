@@ -1,11 +1,10 @@
 //! The lab's settings and potholes (injected bugs), and the guarantees and time bounds derived from them.
 
-use super::fact::QuorumGuarantees;
 use super::invariants::Invariant::{
     AckedWriteSurvives, FaultFreeReadsFresh, FreshDespiteFaults, MonotonicReads, NoResurrectedVersion,
     ReplacedValueNeverRead, ReplicasConverge,
 };
-use super::version::ConflictResolution;
+use super::{ConflictResolution, QuorumGuarantees};
 use sim::network::{LatencyModel, LinkProfile, Network};
 use sim::{Parameters, Span};
 

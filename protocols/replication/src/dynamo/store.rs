@@ -2,11 +2,8 @@
 //!
 //! A node applies each [`DiskRecord`] both to its disk and to its in-memory [`Durable`], so the two cannot drift apart.
 
-use super::members::MembershipView;
-use super::version::VersionSet;
-use serde::Serialize;
-use sim::ActorId;
-use sim::ordered::SortedMap;
+use super::{MembershipView, VersionSet};
+use sim::prelude::*;
 use std::sync::Arc;
 
 pub type Key = Arc<str>;

@@ -7,10 +7,8 @@
 //! The same merge is used for incoming writes, read responses and anti-entropy. It is commutative, associative and idempotent, so
 //! the order and number of merges do not matter.
 
-use super::clock::{Dot, VectorClock};
-use serde::Serialize;
-use sim::kit::join_or;
-use sim::{ActorId, Time};
+use super::{Dot, VectorClock};
+use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 

@@ -3,18 +3,12 @@
 //! Conditions can refer to these fields: `members`, `suspected_peers`, `keys`, `hints` and `in_flight_count` on a node; `asks`, `waits`,
 //! `queue` and `knows` on a client.
 
-use super::client::ClientState;
-use super::members::MembershipView;
 use super::message::format_versions;
-use super::node::{Node, ring_from_members};
-use super::ring::{Ring, key_ring_position};
-use super::store::{Durable, Key};
+use super::node::ring_from_members;
+use super::ring::key_ring_position;
 use super::version::VersionSet as Held;
-use super::{Actor, DynamoLab, fact};
-use sim::client::Client;
+use super::{Actor, ClientState, Durable, DynamoLab, Key, MembershipView, Node, Ring, fact};
 use sim::kit::inspector::*;
-use sim::kit::{join_or, pluralize};
-use sim::ordered::SortedSet;
 use sim::view::{HashRingKey, HashRingToken};
 use std::sync::Arc;
 

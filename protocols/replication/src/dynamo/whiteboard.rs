@@ -1,11 +1,10 @@
 //! The lab's whiteboard: one key's versions on the nodes of its preference list, the requests for that key, and the hash ring.
 
-use super::fact::{Fact, ResponseVersion};
-use super::invariants::Invariant;
 use super::ring::key_ring_position;
-use super::store::Key;
-use super::version::{ConflictResolution, TOMBSTONE_TEXT, Version, VersionSet};
-use super::{DynamoLab, client, view};
+use super::version::TOMBSTONE_TEXT;
+use super::{
+    ConflictResolution, DynamoLab, Fact, Invariant, Key, ResponseVersion, Version, VersionSet, client, view,
+};
 use crate::whiteboard_helpers::{RequestTimeline, is_violation_focused, lookback_period};
 use sim::prelude::drawing::*;
 

@@ -2,18 +2,13 @@
 //! leader ([`super::leader`]) or as a follower ([`super::follower`]).
 
 use super::coordinator_state::{COORDINATOR_PARTITION, VolatileCoordinator};
-use super::durable::{DiskRecord, Durable};
-use super::fact::Fact;
 use super::leader_state::LeaderState;
-use super::message::{BrokerResponse, Message};
-use super::metadata::{ClusterMetadata, PartitionMetadata};
-use super::records::PartitionLog;
-use super::{Context, Event, Timer};
+use super::metadata::PartitionMetadata;
+use super::{
+    BrokerResponse, ClusterMetadata, Context, DiskRecord, Durable, Event, Fact, Message, PartitionLog, Timer,
+};
 use crate::caller::Caller;
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::timeline_data::RoleCategory;
-use sim::{ActorId, RecoveryInfo, SyncId};
+use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
 

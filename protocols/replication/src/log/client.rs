@@ -8,20 +8,15 @@
 //! coordinator.
 
 use super::coordinator::COORDINATOR_PARTITION;
-use super::fact::{ACKS_ZERO_RESPONSE, Fact, ObservedRecord, SentRecord};
-use super::message::{BrokerRequest, BrokerResponse, Message};
+use super::fact::{ACKS_ZERO_RESPONSE, ObservedRecord, SentRecord};
 use super::metadata::preferred_leader;
 use super::names::current_wording;
-use super::records::ProducerSequence;
-use super::settings::{Acks, Settings};
-use super::{Context, KafkaLogLab, Timer};
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, UniqueValues, excerpt, next_node};
-use sim::kit::join_with;
-use sim::ordered::SortedMap;
-use sim::rand::RngExt;
-use sim::timeline_data::{OperationOutcome, OperationRecord, Value};
-use sim::{ActorId, Message as _, OperationId, Span};
+use super::{
+    Acks, BrokerRequest, BrokerResponse, Context, Fact, KafkaLogLab, Message, ProducerSequence, Settings,
+    Timer,
+};
+use sim::client::{UniqueValues, excerpt, next_node};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The maximum length of a record's value, in bytes.

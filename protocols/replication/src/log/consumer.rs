@@ -4,15 +4,11 @@
 //! consumer that commits before processing may skip the record instead (at most once).
 
 use super::coordinator::COORDINATOR_PARTITION;
-use super::fact::Fact;
-use super::message::{BrokerRequest, BrokerResponse, Message};
 use super::metadata::preferred_leader;
-use super::{Context, Event, Timer};
-use serde::Serialize;
+use super::{BrokerRequest, BrokerResponse, Context, Event, Fact, Message, Timer};
 use sim::client::next_node;
 use sim::kit::strip_incarnation;
-use sim::ordered::SortedMap;
-use sim::{ActorId, RecoveryInfo, Span};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A consumer's progress in one of its assigned partitions.

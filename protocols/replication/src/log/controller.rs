@@ -1,15 +1,9 @@
 //! The controller, which elects partition leaders and maintains the ISRs. Kafka's controller is a Raft cluster. Here it is a
 //! single node with a disk, and the metadata does not change while it is down.
 
-use super::durable::{DiskRecord, Durable};
-use super::fact::Fact;
-use super::message::Message;
-use super::metadata::{BrokerRegistration, ClusterMetadata};
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::kit::{UnsyncedWrites, join_and};
-use sim::ordered::SortedMap;
-use sim::{ActorId, Time};
+use super::metadata::BrokerRegistration;
+use super::{ClusterMetadata, Context, DiskRecord, Durable, Event, Fact, Message, Timer};
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, Serialize)]

@@ -3,11 +3,8 @@
 //! Its entire state is the latest record of an internal log, p0, which is replicated like any other partition. The leader of p0
 //! is the coordinator. It responds only after the state behind a response is committed, so its successor has that state too.
 
-use super::Context;
-use super::broker::Broker;
 use super::leader::{DeferredKind, DeferredRequest};
-use super::message::BrokerResponse;
-use super::records::{PartitionLog, RecordContent};
+use super::{Broker, BrokerResponse, Context, PartitionLog, RecordContent};
 use crate::caller::Caller;
 use sim::kit::join_or;
 use std::sync::Arc;

@@ -1,8 +1,6 @@
 //! The coordinator's data: what it stores in its log about the consumer group and transactions, and what it keeps in memory.
 
-use serde::Serialize;
-use sim::ordered::{SortedMap, SortedSet};
-use sim::{ActorId, Time};
+use sim::prelude::*;
 
 /// The partition number of the coordinator's internal log.
 pub const COORDINATOR_PARTITION: u16 = 0;

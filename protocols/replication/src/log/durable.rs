@@ -1,9 +1,7 @@
 //! Durable state: the controller's metadata, or a broker's logs.
 
-use super::metadata::ClusterMetadata;
-use super::records::{PartitionLog, Record};
-use serde::Serialize;
-use sim::ordered::SortedMap;
+use super::{ClusterMetadata, PartitionLog, Record};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A partition's log on a broker's disk.

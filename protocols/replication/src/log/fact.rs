@@ -1,11 +1,7 @@
 //! Facts that brokers, the controller and clients report. They feed monitors, timeline bands, measures and lesson conditions.
 
 use super::names::current_wording;
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::{join_and, join_with, pluralize};
-use sim::ordered::SortedSet;
-use sim::timeline_data::{Role, RoleCategory};
+use sim::prelude::*;
 use std::sync::Arc;
 
 pub(super) const CONTROLLER_ROLE: Role =

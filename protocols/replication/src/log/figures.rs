@@ -1,10 +1,10 @@
 //! A figure of producer latency for each `acks` setting, compared with the values that the protocol implies.
 
 use super::measure::is_acknowledged_send;
+use sim::bars;
 use sim::figure::{Axis, CurvePoint, FigureMethod};
 use sim::kit::{Experiment, Samples};
-use sim::timeline_data::OperationRecord;
-use sim::{Span, bars};
+use sim::prelude::*;
 
 /// The names of the best-case and worst-case curves.
 const NAMES: &[&str] = &["shortest", "longest"];

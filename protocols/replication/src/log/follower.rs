@@ -1,10 +1,6 @@
 //! The follower's side of a broker. It fetches the leader's records and truncates any that diverge (KRP 3.2).
 
-use super::broker::{Broker, PartitionRole};
-use super::durable::DiskRecord;
-use super::fact::Fact;
-use super::message::Message;
-use super::{Context, Timer};
+use super::{Broker, Context, DiskRecord, Fact, Message, PartitionRole, Timer};
 use sim::kit::strip_incarnation;
 
 impl Broker {

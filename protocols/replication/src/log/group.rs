@@ -4,15 +4,10 @@
 //! the next generation (Kafka's classic protocol, `JoinGroup`). Commits from an earlier generation are rejected, because the
 //! partition may have been reassigned.
 
-use super::Context;
-use super::broker::Broker;
 use super::coordinator::CoordinatorSnapshot;
-use super::fact::Fact;
-use super::message::{BrokerRequest, BrokerResponse};
+use super::{Broker, BrokerRequest, BrokerResponse, Context, Fact};
 use crate::caller::Caller;
-use sim::ActorId;
-use sim::kit::join_and;
-use sim::ordered::SortedSet;
+use sim::prelude::*;
 
 pub use super::coordinator_state::{ConsumerGroup, MemberSessions};
 

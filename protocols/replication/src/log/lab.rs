@@ -1,10 +1,9 @@
 //! The lab's metadata: its description, commands, cast and claimed guarantees.
 
-use super::invariants::Invariant;
-use super::settings::{Acks, FsyncPolicy, Settings};
+use super::settings::FsyncPolicy;
+use super::{Acks, Invariant, Settings};
 use crate::notes::{SettingNotes, differs_from_default};
 use sim::prelude::*;
-use sim::roster::{client_ids, node_ids};
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "log",

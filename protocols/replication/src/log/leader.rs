@@ -1,18 +1,14 @@
 //! The leader's side of a broker. It appends records, serves fetches and tracks each follower's log end offset. Those offsets
 //! determine the high watermark, the acknowledgements and the ISR.
 
-use super::Context;
-use super::broker::{Broker, PartitionRole};
 use super::coordinator::COORDINATOR_PARTITION;
-use super::durable::DiskRecord;
-use super::fact::Fact;
-use super::message::{BrokerRequest, BrokerResponse, Message};
-use super::records::{PartitionLog, ProducerSequence, Record, RecordContent, SequenceCheckResult};
-use super::settings::Acks;
+use super::records::SequenceCheckResult;
+use super::{
+    Acks, Broker, BrokerRequest, BrokerResponse, Context, DiskRecord, Fact, Message, PartitionLog,
+    PartitionRole, ProducerSequence, Record, RecordContent,
+};
 use crate::caller::Caller;
-use sim::kit::join_and;
-use sim::ordered::SortedSet;
-use sim::{ActorId, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 pub use super::leader_state::{DeferredKind, DeferredRequest, FollowerProgress, LeaderState};

@@ -1,10 +1,7 @@
 //! What a partition's leader keeps in memory: its followers' progress, and the requests that it has not answered yet.
 
-use super::message::BrokerResponse;
-use super::settings::Acks;
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, Time};
+use super::{Acks, BrokerResponse};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A follower's replication progress, as seen by the leader in its current epoch.

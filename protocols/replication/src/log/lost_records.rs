@@ -3,10 +3,8 @@
 //! A trace has facts but no logs. However, a broker's log is always a prefix of the log of some epoch's leader, so the latest
 //! leader's log can be traced back through the epochs.
 
-use super::fact::Fact;
-use sim::ordered::SortedMap;
-use sim::timeline_data::{OperationOutcome, OperationRecord, Value};
-use sim::{ActorId, Time, Trace};
+use super::Fact;
+use sim::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// One broker's replica of a partition, as reconstructed from facts.

@@ -1,10 +1,10 @@
 //! The lab's measures and time-series plots.
 
-use super::fact::Fact;
+use super::Fact;
 use sim::figure::PlottedQuantity;
 use sim::kit::ResponseStats;
-use sim::timeline_data::OperationRecord;
-use sim::{Trace, count_facts, sample_facts};
+use sim::prelude::*;
+use sim::{count_facts, sample_facts};
 use std::collections::BTreeSet;
 
 sim::measures! {

@@ -2,14 +2,10 @@
 
 use super::coordinator_state::{COORDINATOR_PARTITION, TransactionMarker};
 use super::fact::join_node_ids;
-use super::metadata::ClusterMetadata;
 use super::names::current_wording;
-use super::records::{ProducerSequence, Record};
-use super::settings::Acks;
-use serde::Serialize;
-use sim::kit::{join_or, join_with, pluralize, strip_incarnation};
-use sim::ordered::SortedMap;
-use sim::{ActorId, Message as _};
+use super::{Acks, ClusterMetadata, ProducerSequence, Record};
+use sim::kit::strip_incarnation;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A request to a partition's leader. Requests for p0 go to the coordinator.

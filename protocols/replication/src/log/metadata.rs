@@ -1,10 +1,8 @@
 //! The cluster metadata that the controller maintains and broadcasts: each partition's leader, leader epoch and ISR.
 
+use super::Settings;
 use super::coordinator_state::COORDINATOR_PARTITION;
-use super::settings::Settings;
-use serde::Serialize;
-use sim::ActorId;
-use sim::ordered::{SortedMap, SortedSet};
+use sim::prelude::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct BrokerRegistration {

@@ -8,16 +8,12 @@
 //! the order of the offsets. An empty poll imposes no constraint.
 
 use super::coordinator::COORDINATOR_PARTITION;
-use super::fact::{Fact, ObservedRecord};
-use super::invariants::Invariant;
+use super::fact::ObservedRecord;
 use super::processing_checker::{ConsumerProcessingChecker, first_visible_offset};
-use super::records::{PartitionLog, Record, RecordContent};
 use super::replication_checker::{ReplicatedBeforeAckChecker, WriteKind};
-use super::settings::{Acks, Settings};
-use super::{Actor, KafkaLogLab};
-use sim::ordered::SortedMap;
-use sim::protocol::{MonitorEvent, MonitorReport};
-use sim::{ActorId, ChunkedVec, Parameters, Time};
+use super::{Acks, Actor, Fact, Invariant, KafkaLogLab, PartitionLog, Record, RecordContent, Settings};
+use sim::prelude::*;
+use sim::protocol::MonitorEvent;
 
 /// Identifies a record by its sender and the ID of the request that sent it.
 type RequestKey = (ActorId, u64);

@@ -1,8 +1,7 @@
 //! Checks whether the consumer group skips a record of one partition, or processes one twice.
 
-use super::invariants::Invariant;
-use sim::protocol::MonitorReport;
-use sim::{ActorId, ChunkedVec};
+use super::Invariant;
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, Default)]

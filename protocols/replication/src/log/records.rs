@@ -1,8 +1,7 @@
 //! A partition's log: its records, their leader epochs, duplicate detection and transactional reads.
 
 use super::coordinator_state::CoordinatorSnapshot;
-use serde::Serialize;
-use sim::{ActorId, ChunkedVec};
+use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 

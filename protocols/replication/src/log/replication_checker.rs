@@ -1,10 +1,9 @@
 //! Checks that a write reached `min_insync` brokers before it was acknowledged. It looks at the brokers' logs, and not at
 //! watermarks or in-sync sets.
 
+use super::PartitionLog;
 use super::coordinator::CoordinatorSnapshot;
-use super::records::PartitionLog;
-use sim::ActorId;
-use sim::ordered::{SortedMap, SortedSet};
+use sim::prelude::*;
 
 /// The brokers that have stored one write.
 #[derive(Clone, Debug, Default)]

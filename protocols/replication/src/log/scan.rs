@@ -1,7 +1,6 @@
 //! Compares the brokers' logs pairwise, independently of the monitor.
 
-use super::invariants::Invariant;
-use super::{Actor, KafkaLogLab};
+use super::{Actor, Invariant, KafkaLogLab};
 use sim::protocol::Cluster;
 
 /// Returns the current violations of log matching: two live brokers with different records below both their high watermarks.

@@ -5,8 +5,7 @@ use super::invariants::Invariant::{
     AckedRecordSurvives, CommittedLogsAgree, Linearizable, NoRecordSkipped, RecordsAppendedOnce,
     ReplicatedBeforeAck, TransactionsAtomic,
 };
-use serde::Serialize;
-use sim::{ActorId, Parameters, Span};
+use sim::prelude::*;
 
 /// When a producer considers a record written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Choice)]

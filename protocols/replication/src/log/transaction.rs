@@ -7,13 +7,9 @@
 //! Each transaction has its own producer epoch (KIP-890). A delayed record, marker (KIP-1228) or end request from an earlier
 //! transaction therefore cannot be mistaken for part of the next one.
 
-use super::Context;
-use super::broker::Broker;
 use super::coordinator::{COORDINATOR_PARTITION, CoordinatorSnapshot};
-use super::fact::Fact;
 use super::leader::{DeferredKind, DeferredRequest};
-use super::message::{BrokerRequest, BrokerResponse, Message};
-use super::records::RecordContent;
+use super::{Broker, BrokerRequest, BrokerResponse, Context, Fact, Message, RecordContent};
 use crate::caller::Caller;
 use sim::ActorId;
 

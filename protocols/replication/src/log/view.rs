@@ -7,15 +7,12 @@
 //! - consumer: `generation`, `next`, `record`
 //! - coordinator: `group`, `generation`, `done`
 
-use super::broker::{Broker, PartitionRole};
-use super::consumer::Consumer;
 use super::coordinator::{COORDINATOR_PARTITION, CoordinatorSnapshot};
-use super::durable::Durable;
 use super::fact::join_node_ids;
-use super::metadata::{ClusterMetadata, PartitionMetadata};
-use super::{Actor, KafkaLogLab, fact};
+use super::metadata::PartitionMetadata;
+use super::{Actor, Broker, ClusterMetadata, Consumer, Durable, KafkaLogLab, PartitionRole, fact};
+use sim::kit::capitalized;
 use sim::kit::inspector::*;
-use sim::kit::{capitalized, join_and, join_with, pluralize};
 use std::fmt::Display;
 use std::sync::Arc;
 

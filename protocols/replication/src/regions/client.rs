@@ -1,20 +1,15 @@
 //! The client workload. A client reads and writes through a node in its own region, and tries other regions after a timeout.
 //! Clients in Europe also access an EU-only row.
 
-use super::fact::Fact;
-use super::message::{ClientResponse, Message, RequestOrigin};
-use super::region::{Region, RowRange};
-use super::settings::Settings;
-use super::{Context, MultiRegionLab, Timer};
+use super::{
+    ClientResponse, Context, Fact, Message, MultiRegionLab, Region, RequestOrigin, RowRange, Settings, Timer,
+};
 use crate::chain::client::{ClientRequest, parse_request};
 use crate::chain::message::ClientOperation;
 use crate::chain::settings::DEFAULT_KEY;
 use crate::chain::write_log::WriteId;
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, UniqueValues};
-use sim::rand::RngExt;
-use sim::timeline_data::{OperationOutcome, ToValue, Value};
-use sim::{ActorId, Message as _, OperationId, Span};
+use sim::client::UniqueValues;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The key of the EU-only row that the workload uses.

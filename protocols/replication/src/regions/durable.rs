@@ -1,9 +1,8 @@
 //! Durable state: for each range that a node stores, its log and the highest epoch that it has accepted.
 
-use super::region::RowRange;
+use super::RowRange;
 use crate::chain::write_log::{LogEntry, WriteLog};
-use serde::Serialize;
-use sim::ordered::{SortedMap, SortedSet};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A disk write.

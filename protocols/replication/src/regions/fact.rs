@@ -1,12 +1,10 @@
 //! Facts that nodes and clients report. They feed monitors, timeline bands, measures and lesson conditions.
 
-use super::region::{Region, RowRange};
+use super::{Region, RowRange};
 use crate::chain::fact::format_write_count;
 use crate::chain::write_log::WriteId;
-use serde::Serialize;
 use sim::kit::quote_result;
-use sim::timeline_data::{Role, RoleCategory};
-use sim::{ActorId, Span};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A replica's role in its range.

@@ -1,9 +1,9 @@
 //! A figure of write latency by replica placement and by the client's region.
 
+use sim::bars;
 use sim::figure::{Axis, CurvePoint, FigureMethod};
 use sim::kit::Experiment;
-use sim::timeline_data::OperationRecord;
-use sim::{Span, bars};
+use sim::prelude::*;
 
 const ZONE_SURVIVAL_CURVE: &str = "survives a zone";
 const REGION_SURVIVAL_CURVE: &str = "survives a region";

@@ -1,11 +1,9 @@
 //! The lab's metadata: its description, commands, sites and claimed guarantees.
 
-use super::invariants::Invariant;
-use super::region::{NODE_COUNT, Region};
-use super::settings::{Potholes, ReadPolicy, Settings, VoterPlacement};
+use super::settings::{Potholes, ReadPolicy, VoterPlacement};
+use super::{Invariant, NODE_COUNT, Region, Settings};
 use crate::notes::SettingNotes;
 use sim::prelude::*;
-use sim::roster::node_ids;
 use sim::sites::Sites;
 use std::sync::Arc;
 

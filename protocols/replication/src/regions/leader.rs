@@ -1,16 +1,11 @@
 //! The leader's side of a replica. It orders writes, replicates them, and replies once a quorum has them and its lease is valid.
 
-use super::Context;
 use super::durable::RangeUpdate;
-use super::fact::Fact;
-use super::message::{ClientResponse, ClosedTimestamp, Message, RequestOrigin};
-use super::region::RowRange;
-use super::replica::Replica;
+use super::message::ClosedTimestamp;
+use super::{ClientResponse, Context, Fact, Message, Replica, RequestOrigin, RowRange};
 use crate::chain::message::ClientOperation;
 use crate::chain::write_log::{LogEntry, WriteId};
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, Span, Time};
+use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
 

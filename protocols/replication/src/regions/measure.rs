@@ -1,12 +1,11 @@
 //! The lab's measures and time-series plots.
 
-use super::fact::{Fact, ReplicaRole};
-use super::region::{Region, RowRange};
+use super::{Fact, Region, ReplicaRole, RowRange};
 use crate::chain::lost_writes::LostWriteDetector;
 use sim::figure::PlottedQuantity;
 use sim::kit::ResponseStats;
-use sim::timeline_data::OperationRecord;
-use sim::{Time, Trace, sample_facts};
+use sim::prelude::*;
+use sim::sample_facts;
 
 sim::measures! {
     |trace, end|

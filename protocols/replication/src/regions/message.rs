@@ -1,10 +1,9 @@
 //! Messages for client requests and their forwarding, log replication, and leader election.
 
-use super::region::RowRange;
+use super::RowRange;
 use crate::chain::message::{ClientOperation, summarize_values};
 use crate::chain::write_log::{LogEntry, WriteId, WriteLog};
-use serde::Serialize;
-use sim::{ActorId, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The result of a client's request.

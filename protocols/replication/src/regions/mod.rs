@@ -68,11 +68,13 @@ mod whiteboard;
 use client::ClientState;
 use durable::{DiskRecord, Durable};
 pub use fact::Fact;
-use message::Message;
+use fact::ReplicaRole;
+use invariants::Invariant;
+use message::{ClientResponse, Message, RequestOrigin};
 use node::Node;
-use serde::Serialize;
+use region::{NODE_COUNT, Region, RowRange};
+use replica::Replica;
 use settings::Settings;
-use sim::client::{Client, Requests};
 use sim::prelude::*;
 use std::sync::Arc;
 

@@ -1,15 +1,8 @@
 //! Checks the invariants during a run, using only reported facts.
 
-use super::fact::{Fact, ReplicaRole};
-use super::invariants::Invariant;
-use super::region::{Region, RowRange};
-use super::settings::Settings;
-use super::{Actor, MultiRegionLab};
+use super::{Actor, Fact, Invariant, MultiRegionLab, Region, ReplicaRole, RowRange, Settings};
 use crate::chain::lost_writes::LostWriteDetector;
-use sim::kit::pluralize;
-use sim::ordered::SortedMap;
-use sim::protocol::MonitorReport;
-use sim::{ActorId, Parameters, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Debug)]

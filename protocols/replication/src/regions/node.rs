@@ -1,18 +1,13 @@
 //! A node, which hosts replicas and acts as a gateway for clients. It serves a request itself or forwards it to the leader.
 
-use super::durable::{DiskRecord, Durable};
-use super::fact::Fact;
 use super::leader::reply_via_gateway;
-use super::message::{ClientResponse, Message, RequestOrigin};
-use super::region::RowRange;
-use super::replica::Replica;
-use super::{Context, Event, Timer};
+use super::{
+    ClientResponse, Context, DiskRecord, Durable, Event, Fact, Message, Replica, RequestOrigin, RowRange,
+    Timer,
+};
 use crate::chain::message::ClientOperation;
-use serde::Serialize;
-use sim::ActorId;
 use sim::client::random_among;
-use sim::ordered::{SortedMap, SortedSet};
-use sim::protocol::RecoveryInfo;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// How many times a request may be forwarded, for example to a former leader and from there to the current one.

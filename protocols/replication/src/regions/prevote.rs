@@ -5,9 +5,8 @@
 //! responses, would keep viable candidates from ever running. For the same reason, a leader transfers leadership only to a voter
 //! that can reach a majority.
 
-use super::Context;
-use super::message::Message;
-use super::replica::{PreVoteResponse, Replica};
+use super::replica::PreVoteResponse;
+use super::{Context, Message, Replica};
 use sim::{ActorId, Time};
 
 impl Replica {

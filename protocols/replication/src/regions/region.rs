@@ -1,7 +1,6 @@
 //! The topology: the region of each node and client, the two ranges of rows, and the placement of their replicas.
 
-use serde::Serialize;
-use sim::ActorId;
+use sim::prelude::*;
 
 const fn node_id(number: u16) -> ActorId {
     ActorId::node(number)

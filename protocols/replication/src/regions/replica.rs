@@ -8,18 +8,12 @@
 //! After hearing from its leader, a voter refuses to vote for one election timeout. The leader can safely serve requests for
 //! slightly less than that time, which is its lease.
 
-use super::Context;
-use super::durable::{DiskRecord, RangeDurableState, RangeUpdate};
-use super::fact::{Fact, ReplicaRole};
+use super::durable::{RangeDurableState, RangeUpdate};
 use super::leader::LeaderState;
-use super::message::{ClientResponse, ClosedTimestamp, Message};
-use super::region::{Region, RowRange};
+use super::message::ClosedTimestamp;
+use super::{ClientResponse, Context, DiskRecord, Fact, Message, Region, ReplicaRole, RowRange};
 use crate::chain::write_log::{LogEntry, WriteId, WriteLog};
-use serde::Serialize;
-use sim::kit::UnsyncedWrites;
-use sim::ordered::SortedMap;
-use sim::protocol::RecoveryInfo;
-use sim::{ActorId, SyncId, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A candidate's election in progress.

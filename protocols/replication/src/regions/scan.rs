@@ -1,9 +1,7 @@
 //! Checks data residency against each node's state, or its disk if it is down. Split brain depends on the order of
 //! acknowledgements, which no single state shows, so only the monitor checks it.
 
-use super::invariants::Invariant;
-use super::region::RowRange;
-use super::{Actor, MultiRegionLab};
+use super::{Actor, Invariant, MultiRegionLab, RowRange};
 use sim::protocol::Cluster;
 
 /// Returns the invariants that the current state violates.

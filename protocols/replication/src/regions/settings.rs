@@ -1,7 +1,6 @@
 //! The lab's settings and potholes (injected bugs), and the quorums and time bounds derived from them.
 
-use super::invariants::Invariant;
-use super::region::{NODE_COUNT, RowRange};
+use super::{Invariant, NODE_COUNT, RowRange};
 use crate::chain::settings::drift_safe_lease_duration;
 use sim::{ActorId, Span};
 

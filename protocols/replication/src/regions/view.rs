@@ -3,18 +3,12 @@
 //! Conditions can refer to these fields: `open`, `epoch`, `has`, `bound`, `bound_has` and `replicated_eu_keys` on a node; `asks`, `waits` and
 //! `queue` on a client.
 
-use super::durable::Durable;
-use super::fact::{ReplicaRole, span_from_millis};
-use super::node::Node;
-use super::region::{NODE_COUNT, Region, RowRange};
-use super::replica::Replica;
-use super::{Actor, MultiRegionLab};
+use super::fact::span_from_millis;
+use super::{Actor, Durable, MultiRegionLab, NODE_COUNT, Node, Region, Replica, ReplicaRole, RowRange};
 use crate::chain::fact::format_write_count;
 use crate::chain::write_log::WriteLog;
-use sim::kit::join_with;
-use sim::protocol::Cluster;
-use sim::view::{ActorView, Emphasis, Gauge, StatePanel, TableEntry, TableRow};
-use sim::{ActorId, Message as _, Span, Time};
+use sim::prelude::*;
+use sim::view::{Emphasis, Gauge, StatePanel, TableEntry, TableRow};
 
 pub(super) fn describe_actor(me: ActorId, state: Option<&Actor>, durable: &Durable, view: &mut ActorView) {
     match state {

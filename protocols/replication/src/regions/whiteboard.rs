@@ -1,10 +1,7 @@
 //! The lab's whiteboard: the three regions with each replica's data, next to the clients' requests and the leader changes.
 
-use super::fact::ReplicaRole;
-use super::region::{NODE_COUNT, Region, RowRange};
-use super::replica::Replica;
 use super::view::{log_and_commit, newest_leader, running_replica};
-use super::{Actor, Fact, MultiRegionLab};
+use super::{Actor, Fact, MultiRegionLab, NODE_COUNT, Region, Replica, ReplicaRole, RowRange};
 use crate::whiteboard_helpers::{RequestTimeline, draw_leadership_lane, lookback_period};
 use sim::prelude::drawing::*;
 

@@ -4,11 +4,8 @@
 //! same key share one read ([`Cache::join_waiters`]), and a bulkhead limits the number of reads in flight ([`Cache::pop_pending_read`]). Cache hits
 //! are served as usual in the meantime.
 
-use super::message::ItemKey;
-use super::server::ReceivedRequest;
-use serde::Serialize;
-use sim::Time;
-use sim::ordered::SortedMap;
+use super::{ItemKey, ReceivedRequest};
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 #[derive(Clone, Debug, Default, Serialize)]

@@ -4,15 +4,10 @@
 //! A call is one logical request and may take several attempts. It ends when an attempt succeeds, when no attempt is in flight
 //! and no retry is allowed, or at its deadline. Later responses are ignored.
 
-use super::message::{ItemKey, Message, ResponseStatus};
-use super::overload_protection::{BreakerState, BreakerTransition, CalleeOverloadGuard, RetryBudget};
-use super::server::ReceivedRequest;
+use super::overload_protection::{BreakerTransition, CalleeOverloadGuard, RetryBudget};
 use super::settings::time_until;
-use super::{Context, Fact, Timer};
-use serde::Serialize;
-use sim::kit::pluralize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, OperationId, RecoveryInfo, Span, Time};
+use super::{BreakerState, Context, Fact, ItemKey, Message, ReceivedRequest, ResponseStatus, Timer};
+use sim::prelude::*;
 use smallvec::SmallVec;
 
 /// The reason for a call, which determines where its result goes.

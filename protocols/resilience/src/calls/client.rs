@@ -1,13 +1,11 @@
 //! A client that simulates many devices behind one connection to the front end. The load is open-loop: each device calls at its
 //! own pace however slow the responses are, just as a shop's customers do not slow down when the shop does.
 
-use super::caller::{CallPurpose, FinishedCall, OutboundCallManager};
-use super::message::{ItemKey, Message, ResponseStatus};
-use super::settings::FRONT_END_NODE;
-use super::{Context, Event, Fact, Timer};
-use serde::Serialize;
+use super::caller::{CallPurpose, FinishedCall};
+use super::{
+    Context, Event, FRONT_END_NODE, Fact, ItemKey, Message, OutboundCallManager, ResponseStatus, Timer,
+};
 use sim::prelude::*;
-use sim::rand::RngExt;
 
 /// The number of recent call outcomes that a client tracks.
 const OUTCOME_WINDOW_LEN: u32 = 32;

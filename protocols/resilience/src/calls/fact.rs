@@ -1,10 +1,7 @@
 //! The facts that this lab's actors report to monitors, plots, measures and lesson conditions.
 
-use super::message::{ItemKey, ResponseStatus};
-use serde::Serialize;
-use sim::kit::pluralize;
-use sim::timeline_data::{Role, RoleCategory};
-use sim::{ActorId, Span};
+use super::{ItemKey, ResponseStatus};
+use sim::prelude::*;
 
 /// The tier that a node belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

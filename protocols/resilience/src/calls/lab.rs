@@ -1,9 +1,7 @@
 //! The lab's metadata: its description, commands, tolerated faults, guarantees and layout.
 
-use super::invariants::Invariant;
-use super::settings::{FRONT_END_NODE, OverloadGuardKind, Settings};
+use super::{FRONT_END_NODE, Invariant, OverloadGuardKind, Settings};
 use sim::prelude::*;
-use sim::roster::{client_ids, node_ids};
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "resilience",

@@ -1,11 +1,9 @@
 //! The summary measures of a run, and its plots over time.
 
-use super::fact::Fact;
+use super::Fact;
 use sim::figure::PlottedQuantity;
-use sim::kit::{percent, percentile_ms};
-use sim::ordered::SortedMap;
-use sim::timeline_data::{OperationOutcome, OperationRecord};
-use sim::{ActorId, Time, Trace};
+use sim::kit::percentile_ms;
+use sim::prelude::*;
 
 const FRONT_END_NODE: ActorId = ActorId::node(1);
 

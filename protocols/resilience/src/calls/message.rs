@@ -1,7 +1,6 @@
 //! The lab's messages: requests, responses and the front end's restart notice.
 
-use serde::Serialize;
-use sim::Span;
+use sim::prelude::*;
 use std::fmt;
 
 /// The key of an item in the shop.

@@ -51,10 +51,12 @@ mod whiteboard;
 use caller::OutboundCallManager;
 use client::{Client, parse_command};
 use fact::Fact;
-use message::Message;
-use node::Node;
-use serde::Serialize;
-use settings::Settings;
+use invariants::Invariant;
+use message::{ItemKey, Message, ResponseStatus};
+use node::{Node, Tier};
+use overload_protection::BreakerState;
+use server::ReceivedRequest;
+use settings::{FRONT_END_NODE, INITIAL_RETRY_BUDGET, OverloadGuardKind, Settings};
 use sim::prelude::*;
 
 /// The retries and overload lab.

@@ -4,16 +4,11 @@
 //! cache being emptied. Only calls that started after that point count. The check runs under all settings; the lab's claims say
 //! whether goodput is also guaranteed.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::node::Tier;
-use super::settings::{INITIAL_RETRY_BUDGET, Settings};
-use super::{Actor, OverloadLab};
+use super::{Actor, Fact, INITIAL_RETRY_BUDGET, Invariant, OverloadLab, Settings, Tier};
 use crate::outcome_window::SuccessRateWindow;
 use sim::kit::monitor::ClusterHealth;
-use sim::ordered::{SortedMap, SortedSet};
-use sim::protocol::{MonitorEvent, MonitorReport};
-use sim::{ActorId, Parameters, Span, Time};
+use sim::prelude::*;
+use sim::protocol::MonitorEvent;
 
 /// The minimum number of outcomes needed to judge goodput.
 const MIN_GOODPUT_SAMPLES: u32 = 20;

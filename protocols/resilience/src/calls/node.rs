@@ -1,17 +1,15 @@
 //! The front end, the services and the store. All three serve requests, and the first two also make calls.
 
 use super::cache::Cache;
-use super::caller::{CallPurpose, FinishedCall, OutboundCallManager};
+use super::caller::{CallPurpose, FinishedCall};
 use super::client::{UserCommand, parse_command};
-use super::message::{ItemKey, Message, ResponseStatus};
-use super::server::{ReceivedRequest, RequestProcessor, ServingConfig, build_received_request};
-use super::settings::{FRONT_END_NODE, QueueDiscipline, Settings};
-use super::{Context, Event, Fact, Timer};
-use serde::Serialize;
-use sim::kit::pluralize;
-use sim::rand::RngExt;
-use sim::roster::client_ids;
-use sim::{ActorId, RecoveryInfo, Span};
+use super::server::{RequestProcessor, ServingConfig, build_received_request};
+use super::settings::QueueDiscipline;
+use super::{
+    Context, Event, FRONT_END_NODE, Fact, ItemKey, Message, OutboundCallManager, ReceivedRequest,
+    ResponseStatus, Settings, Timer,
+};
+use sim::prelude::*;
 
 pub use super::fact::Tier;
 

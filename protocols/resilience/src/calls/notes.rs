@@ -1,6 +1,6 @@
 //! Notes on settings that contradict each other or are overruled.
 
-use super::settings::{OverloadGuardKind, Settings};
+use super::{OverloadGuardKind, Settings};
 use sim::{Parameters, Span};
 
 /// Returns one sentence per conflict, which says what the run does instead.

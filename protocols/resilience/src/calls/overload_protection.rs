@@ -5,10 +5,9 @@
 //! Nygard's (“Release It!”, 2007): once open, it closes only when a trial call succeeds. Responses to requests sent before it
 //! opened are ignored, because they say nothing about the callee's current health.
 
-use super::settings::{INITIAL_RETRY_BUDGET, OverloadGuardKind, Settings};
-use serde::Serialize;
+use super::{INITIAL_RETRY_BUDGET, OverloadGuardKind, Settings};
+use sim::prelude::*;
 use sim::random::KeyedRng;
-use sim::{ActorId, Time};
 
 /// The budget holds at most the tokens that this many calls earn, or [`INITIAL_RETRY_BUDGET`] retries if that is more.
 const CALLS_TO_FILL_RETRY_BUDGET: u64 = 20;

@@ -1,9 +1,6 @@
 //! Checks the invariants from the nodes' states alone. The monitor is tested against this, so the two share no code.
 
-use super::invariants::Invariant;
-use super::node::{Node, Tier};
-use super::settings::Settings;
-use super::{Actor, OverloadLab};
+use super::{Actor, Invariant, Node, OverloadLab, Settings, Tier};
 use sim::prelude::*;
 
 pub(super) fn find_violations(cluster: &Cluster<'_, OverloadLab>) -> Vec<(Invariant, String)> {

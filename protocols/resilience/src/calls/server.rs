@@ -2,11 +2,9 @@
 //!
 //! A node processes one request at a time, in time slices of [`WORK_SLICE_DURATION`]. Between slices it admits or sheds new arrivals.
 
-use super::message::{ItemKey, Message, ResponseStatus};
 use super::settings::{DEFAULT_DEADLINE, QueueDiscipline, time_until};
-use super::{Context, Fact, Timer};
-use serde::Serialize;
-use sim::{ActorId, Span, Time};
+use super::{Context, Fact, ItemKey, Message, ResponseStatus, Timer};
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 /// A request that a node has received.

@@ -1,9 +1,8 @@
 //! The lab's settings and potholes, and the values derived from them.
 
-use super::invariants::Invariant;
-use sim::rand::RngExt;
+use super::Invariant;
+use sim::prelude::*;
 use sim::random::KeyedRng;
-use sim::{ActorId, Span, Time};
 
 /// The settings of a run.
 #[derive(Clone, Debug, sim::Settings)]

@@ -3,16 +3,10 @@
 //! Conditions refer to fields by ID. A node has `waiting`, `awaiting_callee_count`, `retry_count`, `retry_budget` (retries currently available), `breaker`
 //! (the callee and the state, such as `n2 closed`) and `cached`. A client has `open_call_count`, `success_and_total_counts` and `load_surge_factor`.
 
-use super::caller::OutboundCallManager;
-use super::client::Client;
 use super::fact::display_role;
 use super::names::NAMES;
-use super::node::{Node, Tier};
-use super::overload_protection::BreakerState;
-use super::settings::Settings;
-use super::{Actor, OverloadLab};
+use super::{Actor, BreakerState, Client, Node, OutboundCallManager, OverloadLab, Settings, Tier};
 use sim::kit::inspector::*;
-use sim::kit::pluralize;
 use sim::names::{DisplayNames, NameKind};
 use sim::view::{Bar, Gauge};
 

@@ -1,13 +1,10 @@
 //! The lab's picture: load and goodput against capacity, the queue at each tier, and each caller's breakers and retries.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::node::Tier;
-use super::overload_protection::BreakerState;
-use super::settings::{FRONT_END_NODE, INITIAL_RETRY_BUDGET, OverloadGuardKind, Settings};
-use super::{Actor, OverloadLab};
+use super::{
+    Actor, BreakerState, FRONT_END_NODE, Fact, INITIAL_RETRY_BUDGET, Invariant, OverloadGuardKind,
+    OverloadLab, Settings, Tier,
+};
 use crate::charts::{ChartTimeWindow, CurvePoints, error_style_if};
-use sim::kit::pluralize;
 use sim::prelude::drawing::*;
 
 type Cluster<'a> = sim::protocol::Cluster<'a, OverloadLab>;

@@ -1,11 +1,9 @@
 //! The autoscaler, which derives the number of instances from the measured load (Kubernetes, “Horizontal Pod Autoscaling”,
 //! “Algorithm details” and “Stabilization window”).
 
-use super::fact::Fact;
-use super::settings::Settings;
-use serde::Serialize;
+use super::{Fact, Settings};
 use sim::kit::monitor::push_bounded;
-use sim::{Span, Time};
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 /// The autoscaler scales down only to the highest desired count of this many samples. Kubernetes uses 5 minutes of samples, taken

@@ -1,19 +1,16 @@
 //! A client that places orders and looks them up. The load is open-loop: it does not wait for earlier responses. The last client
 //! is the back office, which counts orders by querying the database directly.
 
-use super::fact::Fact;
-use super::message::{DatabaseQuery, DatabaseResponse, MALFORMED_PAYLOAD_PREFIX, Message, OrderPayload};
+use super::message::MALFORMED_PAYLOAD_PREFIX;
 use super::names::reword_trace_text;
-use super::settings::{DATABASE_NODE, PLATFORM_NODE, Settings};
-use super::store::OrderId;
-use super::{Context, Event, ServerlessLab, Timer};
+use super::{
+    Context, DATABASE_NODE, DatabaseQuery, DatabaseResponse, Event, Fact, Message, OrderId, OrderPayload,
+    PLATFORM_NODE, ServerlessLab, Settings, Timer,
+};
 use crate::calls;
-use serde::Serialize;
 use sim::client::{excerpt, unique_value};
 use sim::kit::open_loop::{self, OpenLoopClient, OpenLoopPacing, OpenLoopTimers};
-use sim::rand::RngExt;
-use sim::timeline_data::{OperationOutcome, OperationRecord, ToValue, Value};
-use sim::{ActorId, OperationId, Span};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The percentage of generated requests that are orders; the rest are lookups.

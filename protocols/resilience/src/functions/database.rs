@@ -4,15 +4,13 @@
 //! other queries wait. With [`super::settings::Potholes::pool_per_instance`], each instance keeps its own connections until their
 //! idle timeout, because a frozen or stopped instance never closes them.
 
-use super::fact::Fact;
-use super::message::{DatabaseQuery, DatabaseResponse, Message};
 use super::settings::INSTANCE_POOL_SIZE;
-use super::store::{BufferedOrderStore, DurableOrderStore, OrderStoreDiskWrite};
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::kit::pluralize;
-use sim::ordered::{SortedMap, SortedSet};
-use sim::{ActorId, RecoveryInfo, Span};
+use super::store::BufferedOrderStore;
+use super::{
+    Context, DatabaseQuery, DatabaseResponse, DurableOrderStore, Event, Fact, Message, OrderStoreDiskWrite,
+    Timer,
+};
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 /// How long an unused connection stays open.

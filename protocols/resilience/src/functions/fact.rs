@@ -1,12 +1,10 @@
 //! The facts that this lab's actors report to monitors, plots, measures and lesson conditions.
 
-use super::message::{MALFORMED_PAYLOAD_PREFIX, Order, OrderPayload};
+use super::message::MALFORMED_PAYLOAD_PREFIX;
 use super::names::reword_trace_text;
-use super::store::OrderId;
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::{ordinal, pluralize};
-use sim::timeline_data::{Role, RoleCategory};
+use super::{Order, OrderId, OrderPayload};
+use sim::kit::ordinal;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// Describes an order's payload in a sentence: the item, or "malformed".

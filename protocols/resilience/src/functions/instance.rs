@@ -1,15 +1,12 @@
 //! A function instance. It cold-starts when first invoked, serves one invocation at a time, and is frozen in between.
 
-use super::fact::{Fact, InstanceState};
-use super::message::{
-    DatabaseQuery, DatabaseResponse, InvocationResult, InvocationTask, Message, Order, is_payload_well_formed,
+use super::message::{InvocationResult, is_payload_well_formed};
+use super::settings::QueueRetryPolicy;
+use super::{
+    Context, DATABASE_NODE, DatabaseQuery, DatabaseResponse, Event, Fact, InstanceState, InvocationTask,
+    Message, Order, OrderId, PLATFORM_NODE, Timer,
 };
-use super::settings::{DATABASE_NODE, PLATFORM_NODE, QueueRetryPolicy};
-use super::store::OrderId;
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::Span;
-use sim::rand::RngExt;
+use sim::prelude::*;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct FunctionInstance {

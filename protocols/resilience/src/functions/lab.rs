@@ -1,9 +1,7 @@
 //! The lab's metadata: its description, commands, tolerated faults, guarantees and layout.
 
-use super::invariants::Invariant;
-use super::settings::{DATABASE_NODE, PLATFORM_NODE, Settings};
+use super::{DATABASE_NODE, Invariant, PLATFORM_NODE, Settings};
 use sim::prelude::*;
-use sim::roster::client_ids;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "functions",

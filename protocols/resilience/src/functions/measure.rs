@@ -1,6 +1,6 @@
 //! The summary measures of a run, and its plots over time.
 
-use super::fact::Fact;
+use super::Fact;
 use sim::figure::PlottedQuantity;
 use sim::kit::{ResponseStats, percent};
 use sim::{count_facts, sample_facts};

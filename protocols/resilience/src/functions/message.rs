@@ -1,9 +1,7 @@
 //! The messages between clients, the platform, instances and the database.
 
-use super::store::OrderId;
-use serde::Serialize;
-use sim::kit::pluralize;
-use sim::{ActorId, Span};
+use super::OrderId;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// An order's payload: the name of the item.

@@ -54,14 +54,14 @@ mod whiteboard;
 
 use client::{Client, UserCommand};
 use database::Database;
-use fact::Fact;
+use fact::{Fact, InstanceState};
 use instance::FunctionInstance;
-use message::Message;
+use invariants::Invariant;
+use message::{DatabaseQuery, DatabaseResponse, InvocationTask, Message, Order, OrderPayload};
 use platform::FaasPlatform;
-use serde::Serialize;
 use settings::{DATABASE_NODE, PLATFORM_NODE, Settings};
 use sim::prelude::*;
-use store::{DurableOrderStore, OrderStoreDiskWrite};
+use store::{DurableOrderStore, OrderId, OrderStoreDiskWrite};
 
 /// The serverless functions lab.
 #[derive(Clone, Debug)]

@@ -1,15 +1,8 @@
 //! Checks the invariants incrementally during a run.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
 use super::message::is_payload_well_formed;
-use super::settings::Settings;
-use super::store::OrderId;
-use super::{Actor, ServerlessLab};
-use sim::kit::pluralize;
-use sim::ordered::SortedSet;
-use sim::protocol::MonitorReport;
-use sim::{ActorId, Parameters, Time};
+use super::{Actor, Fact, Invariant, OrderId, ServerlessLab, Settings};
+use sim::prelude::*;
 
 #[derive(Clone, Debug)]
 pub struct Monitor {

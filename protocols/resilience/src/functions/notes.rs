@@ -1,6 +1,7 @@
 //! Notes on settings that contradict each other or are overruled.
 
-use super::settings::{ScalingMode, Settings};
+use super::Settings;
+use super::settings::ScalingMode;
 use sim::Parameters;
 
 /// Returns one sentence per conflict, which says what the run does instead.

@@ -4,15 +4,14 @@
 
 use super::autoscaler::Autoscaler;
 use super::database::saturating_u32;
-use super::fact::Fact;
-use super::message::{InvocationResult, InvocationTask, Message, Order};
+use super::message::InvocationResult;
 use super::settings::instance_node;
-use super::store::{BufferedOrderStore, DurableOrderStore, OrderId, OrderStoreDiskWrite};
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::kit::pluralize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, RecoveryInfo, Span, Time};
+use super::store::BufferedOrderStore;
+use super::{
+    Context, DurableOrderStore, Event, Fact, InvocationTask, Message, Order, OrderId, OrderStoreDiskWrite,
+    Timer,
+};
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 /// The initial backoff for an order that was throttled or whose instance stopped responding. It doubles up to `MAX_ORDER_RETRY_BACKOFF`. AWS

@@ -1,9 +1,7 @@
 //! Checks the invariants from the nodes' states alone. The monitor, which reads facts, is tested against this.
 
-use super::invariants::Invariant;
 use super::message::is_payload_well_formed;
-use super::settings::{DATABASE_NODE, PLATFORM_NODE};
-use super::{Actor, ServerlessLab};
+use super::{Actor, DATABASE_NODE, Invariant, PLATFORM_NODE, ServerlessLab};
 use sim::protocol::Cluster;
 
 pub(super) fn find_violations(cluster: &Cluster<'_, ServerlessLab>) -> Vec<(Invariant, String)> {

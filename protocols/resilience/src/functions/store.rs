@@ -1,11 +1,7 @@
 //! Durable state: the platform's queue of accepted orders, and the database's completed orders.
 
-use super::message::{Message, OrderPayload};
-use super::{Context, ServerlessLab};
-use serde::Serialize;
-use sim::kit::UnsyncedWrites;
-use sim::ordered::SortedMap;
-use sim::{ActorId, SyncId};
+use super::{Context, Message, OrderPayload, ServerlessLab};
+use sim::prelude::*;
 
 /// An order's ID: its client and that client's sequence number, starting at 1. IDs sort by sequence number first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]

@@ -4,18 +4,14 @@
 //! Conditions refer to fields by ID. The platform has `queue`, `aside`, `instances` and `waiting`. An instance has `life`. The
 //! database has `connection_counts`, `functions`, `done` and `waiting`. A client has `pending_summary` and `load_surge_factor`.
 
-use super::client::Client;
-use super::database::Database;
-use super::fact::{DATABASE_ROLE as IS_DATABASE, InstanceState, PLATFORM_ROLE as IS_PLATFORM};
-use super::instance::FunctionInstance;
-use super::message::InvocationTask;
-use super::platform::{FaasPlatform, InstanceSlotState};
-use super::settings::{DATABASE_NODE, PLATFORM_NODE};
-use super::store::{DurableOrderStore, OrderId, QueuedOrder};
-use super::{Actor, ServerlessLab};
-use sim::Message as _;
+use super::fact::{DATABASE_ROLE as IS_DATABASE, PLATFORM_ROLE as IS_PLATFORM};
+use super::platform::InstanceSlotState;
+use super::store::QueuedOrder;
+use super::{
+    Actor, Client, DATABASE_NODE, Database, DurableOrderStore, FaasPlatform, FunctionInstance, InstanceState,
+    InvocationTask, OrderId, PLATFORM_NODE, ServerlessLab,
+};
 use sim::kit::inspector::*;
-use sim::kit::pluralize;
 use sim::view::Bar;
 
 /// The maximum number of orders that the queue strip lists.

@@ -1,16 +1,16 @@
 //! The lab's picture: connections climbing to the database's limit (or instances following the load), who holds those
 //! connections, and where the orders are.
 
-use super::fact::{Fact, InstanceState, describe_payload};
-use super::instance::FunctionInstance;
-use super::message::{InvocationTask, is_payload_well_formed};
+use super::fact::describe_payload;
+use super::message::is_payload_well_formed;
 use super::monitor::describe_scaling_error;
-use super::settings::{DATABASE_NODE, INSTANCE_POOL_SIZE, PLATFORM_NODE};
-use super::store::{DurableOrderStore, OrderId};
+use super::settings::INSTANCE_POOL_SIZE;
 use super::view::{running_database, running_platform};
-use super::{Actor, ServerlessLab};
+use super::{
+    Actor, DATABASE_NODE, DurableOrderStore, Fact, FunctionInstance, InstanceState, InvocationTask, OrderId,
+    PLATFORM_NODE, ServerlessLab,
+};
 use crate::charts::{ChartTimeWindow, error_style_if};
-use sim::kit::pluralize;
 use sim::prelude::drawing::*;
 
 type Cluster<'a> = sim::protocol::Cluster<'a, ServerlessLab>;

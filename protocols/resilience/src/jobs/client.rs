@@ -1,15 +1,13 @@
 //! The clients' requests: placing an order, which starts a workflow, and reading the payment ledger.
 
-use super::job::{JobId, LedgerPage, WorkflowOutcome};
-use super::message::{Message, describe_outcome, describe_payments};
+use super::message::{describe_outcome, describe_payments};
 use super::names::reword_trace_text;
-use super::settings::{Settings, WORKFLOW_SERVICE_NODE};
-use super::{Context, Fact, JobsLab, Timer};
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, UniqueValues};
-use sim::rand::RngExt;
-use sim::timeline_data::{OperationOutcome, OperationRecord, ToValue, Value};
-use sim::{ActorId, OperationId, Span};
+use super::{
+    Context, Fact, JobId, JobsLab, LedgerPage, Message, Settings, Timer, WORKFLOW_SERVICE_NODE,
+    WorkflowOutcome,
+};
+use sim::client::UniqueValues;
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

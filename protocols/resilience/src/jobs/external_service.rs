@@ -3,13 +3,8 @@
 //! The payment service deduplicates by idempotency key, and stores the key atomically with the payment. The email service does
 //! not deduplicate.
 
-use super::fact::Fact;
-use super::job::{Activity, IdempotencyKey, JobId};
-use super::message::Message;
-use super::store::{DiskWrite, DurableJobStore};
-use super::{Context, Event};
-use serde::Serialize;
-use sim::kit::UnsyncedWrites;
+use super::{Activity, Context, DiskWrite, DurableJobStore, Event, Fact, IdempotencyKey, JobId, Message};
+use sim::prelude::*;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct ExternalService {

@@ -1,11 +1,9 @@
 //! The facts that this lab's actors report to monitors, timeline bands, measures and lesson conditions.
 
-use super::job::{Activity, ActivityResult, JobId, PendingTask, WorkflowOutcome};
 use super::names::reword_trace_text;
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::{ordinal, pluralize};
-use sim::timeline_data::{Role, RoleCategory};
+use super::{Activity, ActivityResult, JobId, PendingTask, WorkflowOutcome};
+use sim::kit::ordinal;
+use sim::prelude::*;
 use std::sync::Arc;
 
 pub(super) const WORKFLOW_SERVICE_ROLE: Role =

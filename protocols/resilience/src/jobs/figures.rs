@@ -1,6 +1,6 @@
 //! Figures of a workflow's history length and of the redeliveries that lost results cause, measured against their formulas.
 
-use super::fact::Fact;
+use super::Fact;
 use super::measure::measure;
 use sim::Span;
 use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};

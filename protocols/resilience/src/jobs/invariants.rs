@@ -1,8 +1,7 @@
 //! The lab's invariants, and the coverage goals that a sweep must reach. The linearizability checker separately verifies, from
 //! the clients' reads, that each payment is in the ledger once and that no acknowledged payment is missing.
 
-use super::fact::Fact;
-use super::job::WorkflowOutcome;
+use super::{Fact, WorkflowOutcome};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
 pub enum Invariant {

@@ -1,9 +1,7 @@
 //! A workflow's ID, its activities and its event history, which is its entire state.
 
-use serde::Serialize;
 use sim::client::{excerpt, unique_value};
-use sim::kit::join_or;
-use sim::{ActorId, Time};
+use sim::prelude::*;
 use std::fmt;
 use std::sync::Arc;
 

@@ -1,9 +1,8 @@
 //! The lab's metadata: its description, commands, tolerated faults, guarantees and layout.
 
-use super::invariants::Invariant;
-use super::settings::{RetryPolicy, Settings, WORKFLOW_SERVICE_NODE};
+use super::settings::RetryPolicy;
+use super::{Invariant, Settings, WORKFLOW_SERVICE_NODE};
 use sim::prelude::*;
-use sim::roster::{client_ids, node_ids};
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "jobs",

@@ -1,7 +1,6 @@
 //! The summary measures of a run, and its plots over time.
 
-use super::fact::Fact;
-use super::job::WorkflowOutcome;
+use super::{Fact, WorkflowOutcome};
 use sim::count_facts;
 use sim::figure::PlottedQuantity;
 use sim::kit::ResponseStats;

@@ -1,12 +1,11 @@
 //! The messages between clients, the workflow service, workers and external services.
 
-use super::job::{
+use super::job::format_activities;
+use super::{
     Activity, ActivityResult, IdempotencyKey, JobId, LedgerPage, PendingTask, RecordedActivity,
-    WorkflowOutcome, format_activities,
+    ReplayOutcome, WorkflowOutcome,
 };
-use super::workflow::ReplayOutcome;
-use serde::Serialize;
-use sim::kit::{join_or, join_with, pluralize};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A message in the durable execution lab. `at` identifies a task by the number of activities completed before it, and is echoed

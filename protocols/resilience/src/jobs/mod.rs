@@ -57,14 +57,18 @@ pub mod workflow;
 use client::ClientState;
 use external_service::ExternalService;
 pub use fact::Fact;
+use invariants::Invariant;
+use job::{
+    Activity, ActivityResult, IdempotencyKey, JobId, LedgerPage, PendingTask, RecordedActivity,
+    WorkflowOutcome,
+};
 use message::Message;
-use serde::Serialize;
 use service::WorkflowService;
 use settings::{Settings, WORKFLOW_SERVICE_NODE};
-use sim::client::Client;
 use sim::prelude::*;
 use store::{DiskWrite, DurableJobStore};
 use worker::Worker;
+use workflow::ReplayOutcome;
 
 /// The durable execution lab.
 #[derive(Clone, Debug)]

@@ -3,15 +3,10 @@
 //!
 //! Workflows must end within the recovery time after the last disturbance, which is either a fault healing or a poison order.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::job::{Activity, Job, JobId, WorkflowOutcome};
-use super::settings::Settings;
-use super::{Actor, JobsLab};
+use super::job::Job;
+use super::{Activity, Actor, Fact, Invariant, JobId, JobsLab, Settings, WorkflowOutcome};
 use sim::kit::monitor::ClusterHealth;
-use sim::ordered::SortedMap;
-use sim::protocol::MonitorReport;
-use sim::{ActorId, Parameters, Span, Time};
+use sim::prelude::*;
 
 /// A workflow's side effects are remembered until this many others have ended after it, by which time its own end is durable.
 const EFFECT_RETENTION_JOBS: u64 = 512;

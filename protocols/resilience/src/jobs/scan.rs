@@ -1,9 +1,6 @@
 //! Checks the invariants from the histories and ledgers alone, independently of the monitor and its facts.
 
-use super::invariants::Invariant;
-use super::job::{Activity, WorkflowOutcome};
-use super::store::DurableJobStore;
-use super::{Actor, JobsLab};
+use super::{Activity, Actor, DurableJobStore, Invariant, JobsLab, WorkflowOutcome};
 use sim::protocol::Cluster;
 
 /// Returns the current violations that are visible in the nodes that are up.

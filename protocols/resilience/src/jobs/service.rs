@@ -4,17 +4,13 @@
 //! when its visibility timeout expires. The service cannot tell whether the worker is dead, slow or partitioned, so a task may
 //! run twice, and the first result wins.
 
-use super::fact::Fact;
-use super::job::{Activity, Job, JobId, PendingTask, WorkflowOutcome};
-use super::message::Message;
+use super::job::Job;
 use super::settings::{ReplayMismatchPolicy, RetryPolicy};
-use super::store::{DiskWrite, DurableJobStore};
-use super::workflow::ReplayOutcome;
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::kit::UnsyncedWrites;
-use sim::ordered::SortedMap;
-use sim::{ActorId, Span, Time};
+use super::{
+    Activity, Context, DiskWrite, DurableJobStore, Event, Fact, JobId, Message, PendingTask, ReplayOutcome,
+    Timer, WorkflowOutcome,
+};
+use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
 

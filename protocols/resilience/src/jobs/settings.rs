@@ -1,6 +1,6 @@
 //! The lab's settings and potholes, and the values derived from them.
 
-use super::invariants::Invariant;
+use super::Invariant;
 use sim::{ActorId, ParameterValue, Span};
 
 /// The workflow service's node.

@@ -1,11 +1,8 @@
 //! Durable state: the workflow service's histories, and each external service's ledger.
 
-use super::job::{
-    Activity, ActivityResult, HistoryEvent, IdempotencyKey, Job, JobId, LedgerPage, WorkflowOutcome,
-};
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, Time};
+use super::job::{HistoryEvent, Job};
+use super::{Activity, ActivityResult, IdempotencyKey, JobId, LedgerPage, WorkflowOutcome};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The number of ended workflows that are retained for inspection, in addition to each client's latest.

@@ -4,16 +4,15 @@ use super::client::JobsClientRequest;
 use super::fact::{
     CRASHED_WORKER_ROLE, EMAIL_SERVICE_ROLE, PAYMENT_SERVICE_ROLE, WORKER_ROLE, WORKFLOW_SERVICE_ROLE,
 };
-use super::job::{Activity, Job, JobId, PendingTask, RecordedActivity, WorkflowOutcome, format_activities};
+use super::job::{Job, format_activities};
 use super::message::{activity_label, format_job_names, task_label};
 use super::names::reword_trace_text;
-use super::service::{TaskState, WorkflowService};
-use super::store::DurableJobStore;
-use super::worker::Worker;
-use super::{Actor, JobsLab, settings};
+use super::service::TaskState;
+use super::{
+    Activity, Actor, DurableJobStore, JobId, JobsLab, PendingTask, RecordedActivity, Worker, WorkflowOutcome,
+    WorkflowService, settings,
+};
 use sim::kit::inspector::*;
-use sim::kit::{join_or, join_with, pluralize};
-use sim::ordered::SortedSet;
 use sim::view::Gauge;
 use std::sync::Arc;
 

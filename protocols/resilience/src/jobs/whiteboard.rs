@@ -1,17 +1,16 @@
 //! The lab's picture: one workflow's history above its replay and its side effects, the other open workflows, and what each
 //! node did for that workflow over time.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::job::{Activity, ActivityResult, Job, JobId, PendingTask, RecordedActivity, WorkflowOutcome};
+use super::job::Job;
 use super::message::{activity_label, task_label};
-use super::service::{TaskState, WorkflowService};
-use super::settings::WORKFLOW_SERVICE_NODE;
-use super::store::DurableJobStore;
+use super::service::TaskState;
 use super::view::execution_count;
-use super::{Actor, JobsLab};
+use super::{
+    Activity, ActivityResult, Actor, DurableJobStore, Fact, Invariant, JobId, JobsLab, PendingTask,
+    RecordedActivity, WORKFLOW_SERVICE_NODE, WorkflowOutcome, WorkflowService,
+};
 use crate::charts::{ChartTimeWindow, error_style_if};
-use sim::kit::{capitalized, pluralize};
+use sim::kit::capitalized;
 use sim::prelude::drawing::*;
 
 type Cluster<'a> = sim::protocol::Cluster<'a, JobsLab>;

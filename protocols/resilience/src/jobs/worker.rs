@@ -1,17 +1,13 @@
 //! A worker, which replays workflow code and runs activities. It has no durable state, so if it crashes, its tasks are
 //! redelivered.
 
-use super::fact::Fact;
-use super::job::{Activity, ActivityResult, IdempotencyKey, JobId, RecordedActivity, format_activities};
-use super::message::Message;
-use super::settings::WORKFLOW_SERVICE_NODE;
-use super::workflow::{self, ReplayOutcome};
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::protocol::RecoveryInfo;
-use sim::rand::RngExt;
-use sim::{ActorId, Span};
+use super::job::format_activities;
+use super::workflow::{self};
+use super::{
+    Activity, ActivityResult, Context, Event, Fact, IdempotencyKey, JobId, Message, RecordedActivity,
+    ReplayOutcome, Timer, WORKFLOW_SERVICE_NODE,
+};
+use sim::prelude::*;
 
 /// How many times a worker calls an unresponsive external service before it returns the task, so that another worker can try.
 const MAX_EXTERNAL_CALL_ATTEMPTS: u32 = 5;

@@ -5,7 +5,7 @@
 //! The code must therefore make the same calls in the same order every time (section 3.5). Anything non-deterministic, such as
 //! the model's answer, is an activity, so that its result is recorded.
 
-use super::job::{Activity, ActivityResult, RecordedActivity};
+use super::{Activity, ActivityResult, RecordedActivity};
 use serde::Serialize;
 use std::slice::Iter;
 

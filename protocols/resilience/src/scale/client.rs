@@ -1,18 +1,15 @@
 //! The clients' requests: placing an order, and looking up a customer's latest order. Orders go to the first node. If any server
 //! may serve reads, clients are spread across the servers.
 
-use super::log::ServerSet;
-use super::message::{ClientResponse, Message};
 use super::names::reword_trace_text;
-use super::order::{CATALOGUE_ITEM_COUNT, Order, OrderStep, PARTNER_SUPPLIED_ITEM};
-use super::settings::{Architecture, ReadPolicy, Settings};
-use super::{Context, Fact, ScalingLab, Timer};
+use super::order::{CATALOGUE_ITEM_COUNT, PARTNER_SUPPLIED_ITEM};
+use super::{
+    Architecture, ClientResponse, Context, Fact, Message, Order, OrderStep, ReadPolicy, ScalingLab,
+    ServerSet, Settings, Timer,
+};
 use crate::calls::message::ItemKey;
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, excerpt, split_target_node};
-use sim::rand::RngExt;
-use sim::timeline_data::{OperationOutcome, OperationRecord, ToValue, Value};
-use sim::{ActorId, OperationId, Span, Time};
+use sim::client::{excerpt, split_target_node};
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -1,12 +1,9 @@
 //! The facts that this lab's actors report to monitors, plots, measures and lesson conditions.
 
+use super::OrderStep;
 use super::names::{NAMES, reword_trace_text};
-use super::order::OrderStep;
-use serde::Serialize;
-use sim::kit::pluralize;
 use sim::names::{DisplayNames, NameKind};
-use sim::timeline_data::{Role, RoleCategory};
-use sim::{ActorId, Span};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A node's role.

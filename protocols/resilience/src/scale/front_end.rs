@@ -4,17 +4,11 @@
 //! Orders in progress are persisted and resumed after a restart, so none is left half done. A client's next order starts only
 //! after its previous order has finished.
 
-use super::fact::{Fact, NodeRole};
-use super::journal::GroupCommitJournal;
-use super::log::{DiskWrite, DurableState, ServerSet};
-use super::message::{ClientResponse, Message};
-use super::order::{Order, OrderId, OrderStep};
-use super::settings::Settings;
-use super::utilisation::UtilisationMeter;
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, RecoveryInfo, Time};
+use super::{
+    ClientResponse, Context, DiskWrite, DurableState, Event, Fact, GroupCommitJournal, Message, NodeRole,
+    Order, OrderId, OrderStep, ServerSet, Settings, Timer, UtilisationMeter,
+};
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 pub use super::order::{OrderRecord, OrderStage};

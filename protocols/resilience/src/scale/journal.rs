@@ -1,11 +1,7 @@
 //! Group commit: one fsync runs at a time, and all writes made in the meantime share the next one (Ongaro 2014, section 10.2.2).
 
-use super::Context;
-use super::fact::Fact;
-use super::log::DiskWrite;
-use super::message::Message;
-use serde::Serialize;
-use sim::{ActorId, SyncId};
+use super::{Context, DiskWrite, Fact, Message};
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 #[derive(Clone, Debug, Default, Serialize)]

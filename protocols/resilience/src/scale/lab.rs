@@ -1,10 +1,7 @@
 //! The lab's metadata: its description, commands, tolerated faults, guarantees and layout.
 
-use super::invariants::Invariant;
-use super::order::ORDER_STEPS;
-use super::settings::{Architecture, ReadPolicy, Settings};
+use super::{Architecture, Invariant, ORDER_STEPS, ReadPolicy, Settings};
 use sim::prelude::*;
-use sim::roster::{client_ids, node_ids};
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "scale",

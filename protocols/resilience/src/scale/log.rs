@@ -1,11 +1,9 @@
 //! The monolith's replicated log, and the rest of each node's durable state.
 
-use super::order::{Order, OrderId, OrderRecord};
-use super::settings::Architecture;
-use super::shop_state::{OrderStepChange, ShopState};
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, ChunkedVec};
+use super::order::OrderRecord;
+use super::shop_state::OrderStepChange;
+use super::{Architecture, Order, OrderId, ShopState};
+use sim::prelude::*;
 
 /// The payload of a log entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -1,9 +1,8 @@
 //! The summary measures of a run, and its plots over time.
 
-use sim::Trace;
 use sim::figure::PlottedQuantity;
-use sim::kit::{ResponseStats, percent};
-use sim::timeline_data::{OperationOutcome, OperationRecord};
+use sim::kit::ResponseStats;
+use sim::prelude::*;
 
 sim::measures! {
     |trace, end|

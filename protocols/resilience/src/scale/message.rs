@@ -1,10 +1,8 @@
 //! The messages between clients and the shop, between the monolith's replicas, and between microservices.
 
-use super::log::{LogEntry, ServerSet};
-use super::order::{Order, OrderId, OrderStep};
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::pluralize;
+use super::log::LogEntry;
+use super::{Order, OrderId, OrderStep, ServerSet};
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

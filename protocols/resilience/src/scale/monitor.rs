@@ -1,16 +1,10 @@
 //! Checks the invariants incrementally during a run.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::order::OrderStep;
-use super::settings::Settings;
-use super::{Actor, ScalingLab};
+use super::{Actor, Fact, Invariant, OrderStep, ScalingLab, Settings};
 use crate::outcome_window::SuccessRateWindow;
 use sim::kit::monitor::{ClusterHealth, push_bounded};
-use sim::kit::pluralize;
-use sim::ordered::SortedMap;
-use sim::protocol::{MonitorEvent, MonitorReport};
-use sim::{ActorId, Parameters, Span, Time};
+use sim::prelude::*;
+use sim::protocol::MonitorEvent;
 use std::collections::VecDeque;
 
 /// The minimum number of orders needed to judge latency.

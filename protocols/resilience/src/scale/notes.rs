@@ -1,7 +1,7 @@
 //! Notes on settings that contradict each other or are overruled.
 
 use super::names::NAMES;
-use super::settings::{Architecture, Settings};
+use super::{Architecture, Settings};
 use sim::Parameters;
 use sim::names::DisplayNames;
 

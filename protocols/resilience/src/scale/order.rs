@@ -1,8 +1,7 @@
 //! Orders, their IDs, and the steps that each order goes through under either architecture.
 
 use crate::calls::message::{ItemKey, parse_item_key};
-use serde::Serialize;
-use sim::ActorId;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The number of different items that the shop sells.

@@ -1,12 +1,8 @@
 //! Checks the invariants by scanning the nodes' states. This is slow, and serves as a differential test of the monitor.
 
 use super::front_end::OrderStage;
-use super::invariants::Invariant;
-use super::order::OrderStep;
-use super::settings::Settings;
-use super::{Actor, ScalingLab};
-use sim::kit::pluralize;
-use sim::protocol::Cluster;
+use super::{Actor, Invariant, OrderStep, ScalingLab, Settings};
+use sim::prelude::*;
 
 pub(super) fn find_violations(cluster: &Cluster<'_, ScalingLab>) -> Vec<(Invariant, String)> {
     let mut violations = Vec::new();

@@ -4,19 +4,12 @@
 //! An entry is committed once it is durable on a majority that includes the leader. There is no failover, so the leader could
 //! never recover an entry that it had lost. A restarted leader therefore holds every acknowledged order.
 
-use super::fact::{Fact, NodeRole};
-use super::journal::GroupCommitJournal;
-use super::log::{DiskWrite, DurableState, EntryPayload, Log, LogEntry, ServerSet};
-use super::message::{ClientResponse, Message};
-use super::order::{Order, OrderId, OrderStep};
-use super::settings::{Architecture, ReadPolicy, Settings};
-use super::shop_state::ShopState;
-use super::utilisation::UtilisationMeter;
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::kit::pluralize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, RecoveryInfo, Span};
+use super::log::{EntryPayload, Log, LogEntry};
+use super::{
+    Architecture, ClientResponse, Context, DiskWrite, DurableState, Event, Fact, GroupCommitJournal, Message,
+    NodeRole, Order, OrderId, OrderStep, ReadPolicy, ServerSet, Settings, ShopState, Timer, UtilisationMeter,
+};
+use sim::prelude::*;
 use std::sync::Arc;
 
 pub use super::settings::MAX_APPLY_BATCH;

@@ -1,17 +1,12 @@
 //! A microservice that applies or compensates one step of each order. Both are idempotent, so the front end can retry.
 
-use super::fact::{Fact, NodeRole};
-use super::journal::GroupCommitJournal;
-use super::log::{DiskWrite, DurableState, ServerSet};
-use super::message::{ClientResponse, Message};
-use super::order::{Order, OrderId, OrderStep, PARTNER_SUPPLIED_ITEM};
-use super::settings::Architecture;
-use super::shop_state::{OrderStepDecision, ShopState};
-use super::utilisation::UtilisationMeter;
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, RecoveryInfo};
+use super::order::PARTNER_SUPPLIED_ITEM;
+use super::shop_state::OrderStepDecision;
+use super::{
+    Architecture, ClientResponse, Context, DiskWrite, DurableState, Event, Fact, GroupCommitJournal, Message,
+    NodeRole, Order, OrderId, OrderStep, ServerSet, ShopState, Timer, UtilisationMeter,
+};
+use sim::prelude::*;
 
 /// A call from the front end.
 #[derive(Clone, Copy, Debug, Serialize)]

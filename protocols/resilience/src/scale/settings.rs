@@ -1,9 +1,7 @@
 //! The lab's settings and potholes, and the values derived from them.
 
-use super::invariants::Invariant;
-use super::order::{ORDER_STEPS, OrderStep};
-use serde::Serialize;
-use sim::{ActorId, Parameters, Span};
+use super::{Invariant, ORDER_STEPS, OrderStep};
+use sim::prelude::*;
 
 /// The maximum number of entries that a server applies before it handles new messages.
 pub const MAX_APPLY_BATCH: u64 = 8;

@@ -3,11 +3,9 @@
 //! For each step, the state records its progress on each client's latest order. That makes steps idempotent, and keeps a
 //! compensated step from being applied if its request arrives after the compensation.
 
-use super::order::{Order, OrderId, OrderStep};
-use serde::Serialize;
-use sim::ActorId;
+use super::{Order, OrderId, OrderStep};
 use sim::digest::mix_into_hash;
-use sim::ordered::SortedMap;
+use sim::prelude::*;
 
 /// A step's progress on one order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -1,9 +1,7 @@
 //! Per-second accounting of a node's processing time, split between client work and coordination with other nodes.
 
-use super::fact::Fact;
-use super::{Context, Timer};
-use serde::Serialize;
-use sim::Span;
+use super::{Context, Fact, Timer};
+use sim::prelude::*;
 
 /// The work done in one second.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]

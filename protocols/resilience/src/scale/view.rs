@@ -5,13 +5,8 @@
 //! front end has `running_and_queued_counts` and `line`. A client has `last_order_latency` and `last_lookup_latency`, the latencies of its latest order and lookup in
 //! milliseconds.
 
-use super::fact::NodeRole;
-use super::front_end::FrontEnd;
-use super::log::DurableState;
 use super::names::reword_trace_text;
-use super::order::OrderStep;
-use super::server::Server;
-use super::{Actor, ScalingLab};
+use super::{Actor, DurableState, FrontEnd, NodeRole, OrderStep, ScalingLab, Server};
 use sim::kit::inspector::*;
 use sim::view::{Bar, Gauge};
 

@@ -1,14 +1,10 @@
 //! The lab's picture: throughput against the number of servers (or the chain of calls between microservices), where each
 //! node's time goes, and order latency against its target.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::log::ServerSet;
-use super::order::{ORDER_STEPS, OrderStep};
-use super::settings::{Architecture, ReadPolicy, Settings};
-use super::{Actor, ScalingLab};
+use super::{
+    Actor, Architecture, Fact, Invariant, ORDER_STEPS, OrderStep, ReadPolicy, ScalingLab, ServerSet, Settings,
+};
 use crate::charts::{ChartTimeWindow, CurvePoints, error_style_if};
-use sim::kit::pluralize;
 use sim::prelude::drawing::*;
 
 type Cluster<'a> = sim::protocol::Cluster<'a, ScalingLab>;

@@ -1,14 +1,7 @@
 //! A client that sends each request to a random storage server, and picks again if the request is rejected or times out.
 
-use super::fact::Fact;
-use super::message::Message;
-use super::settings::Settings;
-use super::{Context, MetadataOutageLab, Timer};
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests};
-use sim::rand::RngExt;
-use sim::timeline_data::OperationOutcome;
-use sim::{ActorId, OperationId, Span};
+use super::{Context, Fact, Message, MetadataOutageLab, Settings, Timer};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The client's behaviour. It has no state, because all its requests are the same.

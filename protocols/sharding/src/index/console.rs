@@ -4,14 +4,8 @@
 //! restarted only when all the others have reported serving since the last restart command. Each command has a sequence number,
 //! persisted before it is sent, that distinguishes stale reports from new ones.
 
-use super::fact::Fact;
-use super::message::{DurableRestartState, Message, RestartCommand};
-use super::settings::Settings;
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::kit::UnsyncedWrites;
-use sim::ordered::SortedMap;
-use sim::{ActorId, Span, Time};
+use super::{Context, DurableRestartState, Event, Fact, Message, RestartCommand, Settings, Timer};
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 /// The interval for status reports, and for resending a restart command that has not completed.

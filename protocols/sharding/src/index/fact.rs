@@ -1,9 +1,6 @@
 //! The facts that this lab's actors report to monitors, timeline bands, measures and lesson conditions.
 
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::pluralize;
-use sim::timeline_data::{Role, RoleCategory};
+use sim::prelude::*;
 
 pub(super) const CONSOLE_ROLE: Role = Role::new(RoleCategory::Learner, "console", 0);
 pub(super) const LOADING_ROLE: Role = Role::new(RoleCategory::Candidate, "loading", 0);

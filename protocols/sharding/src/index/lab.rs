@@ -1,9 +1,7 @@
 //! The lab's metadata: its description, commands, tolerated faults and guarantees.
 
-use super::invariants::Invariant;
-use super::settings::Settings;
+use super::{Invariant, Settings};
 use sim::prelude::*;
-use sim::roster::{client_ids, node_ids};
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "index",

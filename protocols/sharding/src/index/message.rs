@@ -1,7 +1,6 @@
 //! The lab's messages (lookups, restart commands, status reports and client requests) and its durable state.
 
-use serde::Serialize;
-use sim::ActorId;
+use sim::prelude::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Message)]
 #[bytes(60)]

@@ -1,12 +1,7 @@
 //! Checks the invariants incrementally during a run. [`find_violations`] checks a single state, and is used to test the monitor.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::settings::Settings;
-use super::{Actor, MetadataOutageLab};
-use sim::ordered::SortedMap;
-use sim::protocol::{Cluster, MonitorReport};
-use sim::{ActorId, Parameters, Span, Time};
+use super::{Actor, Fact, Invariant, MetadataOutageLab, Settings};
+use sim::prelude::*;
 use smallvec::SmallVec;
 
 #[derive(Clone, Debug, Default)]

@@ -1,7 +1,7 @@
 //! Notes on settings that contradict each other or are overruled.
 
+use super::Settings;
 use super::names::NAMES;
-use super::settings::Settings;
 use sim::names::DisplayNames;
 use sim::{Parameters, Span};
 

@@ -7,12 +7,8 @@
 //! console has already moved on to the next server.
 
 use super::console::STATUS_REPORT_INTERVAL;
-use super::fact::Fact;
-use super::message::{DurableRestartState, Message, RestartCommand};
-use super::settings::Settings;
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::{ActorId, SyncId, Time};
+use super::{Context, DurableRestartState, Event, Fact, Message, RestartCommand, Settings, Timer};
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 /// A queued lookup.

@@ -11,13 +11,8 @@
 //! If they retry immediately and at every index server, they form a thundering herd.
 
 use super::client::random_server;
-use super::fact::Fact;
-use super::message::Message;
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::kit::pluralize;
-use sim::rand::RngExt;
-use sim::{ActorId, Span, Time};
+use super::{Context, Event, Fact, Message, Timer};
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 /// The maximum number of client requests that may wait for a lookup. Beyond that, the oldest is dropped.

@@ -3,15 +3,11 @@
 //! Conditions refer to fields by ID. The console has `waiting` and `restarts`. An index server has `serving` (1 or 0) and `line`.
 //! A storage server has `is_in_service` (1 or 0) and `consecutive_timeouts`. A client has `waits`.
 
-use super::client::StatelessClient;
-use super::console::OperatorConsole;
-use super::message::DurableRestartState;
-use super::server::IndexServer;
-use super::storage::StorageServer;
-use super::{Actor, MetadataOutageLab, Settings, fact};
-use sim::client::Client;
+use super::{
+    Actor, DurableRestartState, IndexServer, MetadataOutageLab, OperatorConsole, Settings, StatelessClient,
+    StorageServer, fact,
+};
 use sim::kit::inspector::*;
-use sim::kit::pluralize;
 use sim::view::{Bar, BarChart, Gauge};
 use smallvec::SmallVec;
 

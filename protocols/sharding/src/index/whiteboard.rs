@@ -1,8 +1,6 @@
 //! The lab's picture: the load on the metadata service, the state of each tier, and the course of an outage.
 
-use super::invariants::Invariant;
-use super::{Actor, Fact, MetadataOutageLab, Settings, fact};
-use sim::kit::{join_and, pluralize};
+use super::{Actor, Fact, Invariant, MetadataOutageLab, Settings, fact};
 use sim::prelude::drawing::*;
 use sim::timeline_data::TimelineState;
 

@@ -3,17 +3,13 @@
 //! It refreshes the map after a “wrong server” response or a timeout. While its map is correct, it never waits for the metadata
 //! service.
 
-use super::fact::Fact;
-use super::message::{KeyOperation, Message, ServerResponse};
-use super::settings::{KeyDistribution, Settings};
-use super::shard_map::ShardMap;
-use super::{Context, ShardingLab, Timer};
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, UniqueValues, excerpt, split_target_node, unique_value};
-use sim::rand::RngExt;
+use super::message::{KeyOperation, ServerResponse};
+use super::settings::KeyDistribution;
+use super::{Context, Fact, Message, Settings, ShardMap, ShardingLab, Timer};
+use sim::client::{UniqueValues, excerpt, split_target_node, unique_value};
+use sim::prelude::*;
 use sim::random::KeyedRng;
-use sim::timeline_data::{OperationOutcome, ToValue};
-use sim::{ActorId, Message as _, OperationId, Span};
+use sim::timeline_data::ToValue;
 use std::sync::Arc;
 
 pub(super) use sim::client::key_value_operation_to_command as to_user_command;

@@ -2,10 +2,8 @@
 //!
 //! A deleted shard leaves a tombstone with its epoch, so that the server can recognise a late or duplicate handoff.
 
-use super::shard_map::{ShardId, ShardMap};
-use serde::Serialize;
-use sim::ActorId;
-use sim::ordered::SortedMap;
+use super::{ShardId, ShardMap};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A shard's status on one server: being served, being handed off until the transfer is confirmed, or deleted.

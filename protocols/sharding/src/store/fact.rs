@@ -1,12 +1,10 @@
 //! The facts that this lab's actors report to monitors, timeline bands, measures and lesson conditions.
 
+use super::ShardId;
 use super::names::NAMES;
-use super::shard_map::ShardId;
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::{pluralize, quote_result};
+use sim::kit::quote_result;
 use sim::names::DisplayNames;
-use sim::timeline_data::{Role, RoleCategory};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A shard's ID with its display name, which is its range, such as `k0–k3`.

@@ -1,11 +1,8 @@
 //! The lab's metadata: its description, commands, tolerated faults and guarantees.
 
-use super::client::{ClientState, parse_key};
-use super::invariants::Invariant;
-use super::settings::Settings;
-use sim::client::Requests;
+use super::client::parse_key;
+use super::{ClientState, Invariant, Settings};
 use sim::prelude::*;
-use sim::roster::node_ids;
 use std::sync::Arc;
 
 pub(super) const ABOUT: LabDescription = LabDescription {

@@ -1,10 +1,10 @@
 //! The summary measures of a run, and its plots over time.
 
-use super::fact::Fact;
+use super::Fact;
 use sim::figure::PlottedQuantity;
-use sim::kit::{ResponseStats, Samples, percent};
-use sim::ordered::SortedMap;
-use sim::{ActorId, Trace, count_facts, sample_facts};
+use sim::kit::{ResponseStats, Samples};
+use sim::prelude::*;
+use sim::{count_facts, sample_facts};
 
 sim::measures! {
     |trace, end|

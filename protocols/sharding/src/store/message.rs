@@ -1,10 +1,7 @@
 //! The lab's messages: requests and responses, the shard map, and shard commands and transfers.
 
-use super::durable::StoredShard;
-use super::shard_map::{ShardId, ShardMap};
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::pluralize;
+use super::{ShardId, ShardMap, StoredShard};
+use sim::prelude::*;
 use std::fmt;
 use std::sync::Arc;
 

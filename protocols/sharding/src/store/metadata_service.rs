@@ -8,16 +8,14 @@
 //! load divides most evenly, and the upper half goes to the least loaded server.
 
 use super::client::parse_key;
-use super::durable::{DiskRecord, DurableShards};
-use super::fact::{Fact, NamedShard};
-use super::message::{Message, ShardCommand};
-use super::settings::{MAX_SHARDS, Settings};
-use super::shard_map::{Reconfiguration, Shard, ShardId, ShardMap};
-use super::{Context, Event, Timer, plan};
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::{UnsyncedWrites, pluralize};
-use sim::ordered::SortedMap;
+use super::fact::NamedShard;
+use super::message::ShardCommand;
+use super::settings::MAX_SHARDS;
+use super::{
+    Context, DiskRecord, DurableShards, Event, Fact, Message, Reconfiguration, Settings, Shard, ShardId,
+    ShardMap, Timer, plan,
+};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The minimum number of requests in an interval that is needed to detect a hot range.

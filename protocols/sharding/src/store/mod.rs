@@ -47,14 +47,14 @@ mod view;
 mod whiteboard;
 
 use client::ClientState;
-use durable::{DiskRecord, DurableShards};
+use durable::{DiskRecord, DurableShards, ShardStatus, StoredShard};
 use fact::Fact;
+use invariants::Invariant;
 use message::Message;
 use metadata_service::MetadataService;
-use serde::Serialize;
 use server::Server;
 use settings::Settings;
-use sim::client::Client;
+use shard_map::{Reconfiguration, Shard, ShardId, ShardMap};
 use sim::prelude::*;
 use std::cmp::Reverse;
 

@@ -3,17 +3,11 @@
 //! [`Monitor`] tracks the ranges that each server owns (read from its state whenever a fact signals a change), the planned
 //! placement, and how long a range has been hot. A crashed server's ranges are unknown until it restarts.
 
-use super::durable::DurableShards;
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::settings::Settings;
-use super::shard_map::{Reconfiguration, Shard, ShardId, ShardMap};
-use super::{Actor, ShardingLab};
+use super::{
+    Actor, DurableShards, Fact, Invariant, Reconfiguration, Settings, Shard, ShardId, ShardMap, ShardingLab,
+};
 use sim::kit::monitor::ClusterHealth;
-use sim::kit::pluralize;
-use sim::ordered::SortedMap;
-use sim::protocol::MonitorReport;
-use sim::{ActorId, Parameters, Span, Time};
+use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 

@@ -1,6 +1,6 @@
 //! Notes on settings that contradict each other or are overruled.
 
-use super::settings::Settings;
+use super::Settings;
 use crate::placement::PlacementScheme;
 use sim::Parameters;
 

@@ -3,8 +3,7 @@
 //! With a hashing scheme, the whole placement is recomputed. With ranges, a new server takes shards from the servers that have
 //! the most, and a departing server's shards go to those that have the fewest.
 
-use super::settings::Settings;
-use super::shard_map::ShardMap;
+use super::{Settings, ShardMap};
 use sim::ActorId;
 
 /// Updates the planned owners after `node` joins or leaves. `map.members` must already reflect the change.

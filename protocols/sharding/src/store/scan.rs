@@ -1,12 +1,8 @@
 //! Checks the invariants from a single state. This is slow and independent of the monitor, which must already have reported every
 //! violation found here.
 
-use super::invariants::Invariant;
-use super::settings::Settings;
-use super::shard_map::ShardMap;
-use super::{Actor, ShardingLab};
-use sim::ActorId;
-use sim::protocol::Cluster;
+use super::{Actor, Invariant, Settings, ShardMap, ShardingLab};
+use sim::prelude::*;
 
 /// Returns the violations that are visible in the nodes' current states.
 pub(super) fn find_violations(cluster: &Cluster<'_, ShardingLab>) -> Vec<(Invariant, String)> {

@@ -10,16 +10,13 @@
 //! metadata service once that is durable. In between nobody serves the shard, which is the price of never having two owners. The
 //! old owner deletes its copy when the shard map shows the new owner.
 
-use super::durable::{DiskRecord, DurableShards, ShardStatus, StoredShard};
-use super::fact::{Fact, NamedShard, describe_wrong_server};
-use super::message::{Message, ServerResponse, ShardCommand};
-use super::settings::Settings;
-use super::shard_map::{ShardId, ShardMap};
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::UnsyncedWrites;
-use sim::ordered::SortedMap;
+use super::fact::{NamedShard, describe_wrong_server};
+use super::message::{ServerResponse, ShardCommand};
+use super::{
+    Context, DiskRecord, DurableShards, Event, Fact, Message, Settings, ShardId, ShardMap, ShardStatus,
+    StoredShard, Timer,
+};
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, Default, Serialize)]

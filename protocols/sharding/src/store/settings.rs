@@ -1,7 +1,6 @@
 //! The lab's settings and potholes, and the values derived from them.
 
-use super::invariants::Invariant;
-use super::shard_map::{Shard, ShardId, ShardMap};
+use super::{Invariant, Shard, ShardId, ShardMap};
 use crate::placement::hash::splitmix;
 use crate::placement::{PlacementScheme, PlacementTuning, assign_shards};
 use sim::{ActorId, Parameters, Span};

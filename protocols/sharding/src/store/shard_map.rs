@@ -4,8 +4,7 @@
 //! request carries the shard's epoch from the client's map, and a server serves it only if that matches its own. A stale map
 //! therefore costs an extra round trip, but never causes a wrong response.
 
-use serde::Serialize;
-use sim::ActorId;
+use sim::prelude::*;
 
 /// A shard's ID, which is never reused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, sim::Display)]

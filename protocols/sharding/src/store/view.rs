@@ -3,19 +3,14 @@
 //! Conditions refer to fields by ID. The metadata service has `epoch`, `members`, `shards`, `moving` and `hottest`. A server has
 //! `keeps`, `pending_handoff_count`, `requests_per_second` and `values`. A client has `shard_map` (its map's epoch), `asks`, `waits` and `queue`.
 
-use super::client::ClientState;
-use super::durable::{DurableShards, ShardStatus, StoredShard};
-use super::metadata_service::MetadataService;
-use super::server::Server;
-use super::settings::Settings;
-use super::shard_map::{Reconfiguration, Shard, ShardMap};
-use super::{Actor, ShardingLab, fact};
+use super::{
+    Actor, ClientState, DurableShards, MetadataService, Reconfiguration, Server, Settings, Shard, ShardMap,
+    ShardStatus, ShardingLab, StoredShard, fact,
+};
 use crate::placement::hash::splitmix;
 use crate::placement::ring::HashRing;
 use crate::placement::{PlacementScheme, assign_shards};
-use sim::client::Client;
 use sim::kit::inspector::*;
-use sim::kit::{join_or, join_with, pluralize};
 use sim::view::{Bar, BarChart, HashRingKey, HashRingToken, HashRingView};
 use std::sync::Arc;
 

@@ -1,12 +1,10 @@
 //! The lab's picture: which server holds which shard, beside the hash ring or the history of one shard's ownership.
 
-use super::durable::{DurableShards, ShardStatus};
-use super::invariants::Invariant;
-use super::settings::Settings;
-use super::shard_map::{Reconfiguration, Shard, ShardMap};
-use super::{Actor, Fact, ShardingLab, client, view};
+use super::{
+    Actor, DurableShards, Fact, Invariant, Reconfiguration, Settings, Shard, ShardMap, ShardStatus,
+    ShardingLab, client, view,
+};
 use crate::placement::PlacementScheme;
-use sim::kit::{join_and, pluralize};
 use sim::prelude::drawing::*;
 
 /// How much of the run the history of a shard covers.

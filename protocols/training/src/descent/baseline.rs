@@ -1,7 +1,6 @@
 //! The loss curve of a single machine, for a stretch of steps, at a cost that does not grow with the length of the run.
 
-use super::model::Model;
-use super::settings::Settings;
+use super::{Model, Settings};
 use std::ops::RangeInclusive;
 
 /// How many steps before the stretch the computation starts if there is no checkpoint to start from.

@@ -1,13 +1,10 @@
 //! The clients' requests: training for more steps, and reading how many steps are saved.
 
-use super::message::{ClientRequest, Message, ServerResponse};
-use super::settings::{MAX_STEPS_PER_REQUEST, Settings};
-use super::{Context, DistributedTraining, Fact, Timer};
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, excerpt};
-use sim::rand::RngExt;
-use sim::timeline_data::{OperationOutcome, OperationRecord, Value};
-use sim::{ActorId, Message as _, OperationId, Span};
+use super::message::ClientRequest;
+use super::settings::MAX_STEPS_PER_REQUEST;
+use super::{Context, DistributedTraining, Fact, Message, ServerResponse, Settings, Timer};
+use sim::client::excerpt;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The client's behaviour. It has no state besides its current request.

@@ -1,13 +1,10 @@
 //! The facts that this lab's actors report to monitors, timeline bands, measures and lesson conditions.
 
+use super::Model;
 use super::message::format_step_count;
-use super::model::Model;
 use super::names::NAMES;
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::pluralize;
 use sim::names::DisplayNames;
-use sim::timeline_data::{Role, RoleCategory};
+use sim::prelude::*;
 use std::borrow::Cow;
 use std::sync::Arc;
 

@@ -1,6 +1,6 @@
 //! Partial sums of gradients, with checksums.
 
-use super::model::{WEIGHT_COUNT, Weights};
+use super::{WEIGHT_COUNT, Weights};
 use serde::Serialize;
 use std::ops::Range;
 

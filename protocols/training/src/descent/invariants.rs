@@ -1,6 +1,6 @@
 //! The lab's invariants, and the coverage goals that a sweep must reach.
 
-use super::fact::Fact;
+use super::Fact;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
 pub enum Invariant {

@@ -1,9 +1,7 @@
 //! The lab's metadata: its description, commands, tolerated faults, guarantees and layout.
 
-use super::invariants::Invariant;
-use super::settings::{GradientExchange, Settings};
+use super::{GradientExchange, Invariant, Settings};
 use sim::prelude::*;
-use sim::roster::{client_ids, node_ids};
 
 /// The name of the fault in which a worker silently corrupts its sums.
 pub(super) const CORRUPT_GRADIENT_FAULT_ID: &str = "miscount";

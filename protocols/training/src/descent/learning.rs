@@ -1,7 +1,7 @@
 //! The update rule of gradient descent: which weights a gradient is computed from, and how it changes the model.
 
-use super::model::{MAX_WEIGHT_MAGNITUDE, Model, Weights, gradient};
-use super::settings::Settings;
+use super::model::{MAX_WEIGHT_MAGNITUDE, gradient};
+use super::{Model, Settings, Weights};
 
 impl Model {
     /// The weights from which the gradient for `step` is computed, which lack the last `staleness` updates. Returns `None` if

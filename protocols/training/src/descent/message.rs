@@ -1,9 +1,7 @@
 //! The messages between clients, the parameter server and workers.
 
-use super::gradient_sum::GradientSum;
-use super::model::Model;
-use serde::Serialize;
-use sim::ActorId;
+use super::{GradientSum, Model};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A client's request.

@@ -58,11 +58,12 @@ pub mod worker;
 
 use client::TrainingClient;
 pub use fact::Fact;
-use message::Message;
-use serde::Serialize;
+use gradient_sum::GradientSum;
+use invariants::Invariant;
+use message::{Message, ServerResponse};
+use model::{Model, WEIGHT_COUNT, Weights};
 use server::ParameterServer;
-use settings::Settings;
-use sim::client::Client;
+use settings::{GradientExchange, Settings};
 use sim::prelude::*;
 use std::sync::Arc;
 use store::{ServerDiskRecord, ServerDurableState};

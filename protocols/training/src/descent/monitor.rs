@@ -1,16 +1,11 @@
 //! Checks the invariants incrementally during a run.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::message::{ServerResponse, format_step_count};
-use super::model::{Model, loss};
+use super::message::format_step_count;
+use super::model::loss;
 use super::reference::ReferenceTrainer;
-use super::settings::Settings;
-use super::{Actor, DistributedTraining};
+use super::{Actor, DistributedTraining, Fact, Invariant, Model, ServerResponse, Settings};
 use sim::kit::monitor::keep_highest_keys;
-use sim::ordered::SortedMap;
-use sim::protocol::MonitorReport;
-use sim::{ActorId, Parameters, Time};
+use sim::prelude::*;
 
 /// The number of recent steps whose sample assignments are remembered.
 const MAX_TRACKED_TRAINING_STEPS: usize = 16;

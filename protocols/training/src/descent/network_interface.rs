@@ -3,10 +3,8 @@
 //! A message enters the network when its turn to be sent begins, and is handed over when its turn to be received ends. With no
 //! queue at either end, it therefore takes the latency plus its transmission time. Other messages are small and bypass the queues.
 
-use super::message::Message;
-use super::{Context, Event, Timer};
-use serde::Serialize;
-use sim::{ActorId, Span};
+use super::{Context, Event, Message, Timer};
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 /// A gradient, or a part of one, in a queue.

@@ -1,6 +1,6 @@
 //! Notes on settings that contradict each other or have no effect.
 
-use super::settings::{GradientExchange, Settings};
+use super::{GradientExchange, Settings};
 use sim::Parameters;
 
 pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {

@@ -3,8 +3,8 @@
 //! It shares only the training data with the workers. Batching, gradients, the update and the choice of weights are written
 //! again here, so that a bug in the workers' versions cannot cancel out.
 
-use super::model::{MAX_WEIGHT_MAGNITUDE, WEIGHT_COUNT, Weights, sample_features_and_label};
-use super::settings::Settings;
+use super::model::{MAX_WEIGHT_MAGNITUDE, sample_features_and_label};
+use super::{Settings, WEIGHT_COUNT, Weights};
 use std::collections::VecDeque;
 
 #[derive(Clone, Debug)]

@@ -1,9 +1,6 @@
 //! Checks the saved checkpoint against a single machine's model, independently of the monitor.
 
-use super::invariants::Invariant;
-use super::model::Model;
-use super::settings::Settings;
-use super::{Actor, DistributedTraining};
+use super::{Actor, DistributedTraining, Invariant, Model, Settings};
 use sim::protocol::Cluster;
 
 /// Returns the violation if the current checkpoint differs from a single machine's model.

@@ -3,18 +3,16 @@
 //! When a worker times out, the others resume from the last checkpoint as a new generation. A returning worker is admitted only
 //! after the next checkpoint, so that the restart loses only the steps finished while that checkpoint was being written.
 
-use super::gradient_sum::GradientSum;
-use super::message::{ClientRequest, Message, ServerResponse};
-use super::model::Model;
+use super::message::ClientRequest;
 use super::network_interface::NetworkInterface;
 use super::settings::{MAX_STEPS_PER_REQUEST, QUARANTINE_DURATION};
-use super::store::{PARTS_PER_CHECKPOINT, ServerDiskRecord, ServerDurableState};
+use super::store::PARTS_PER_CHECKPOINT;
 use super::worker::should_discard_gradient;
-use super::{Context, Event, Fact, Timer};
-use serde::Serialize;
-use sim::kit::UnsyncedWrites;
-use sim::ordered::{SortedMap, SortedSet};
-use sim::{ActorId, Span, Time};
+use super::{
+    Context, Event, Fact, GradientSum, Message, Model, ServerDiskRecord, ServerDurableState, ServerResponse,
+    Timer,
+};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The time and incarnation number of a worker's latest heartbeat.

@@ -1,9 +1,7 @@
 //! The parameter server's durable state: the last checkpoint, the clients' requests and the generation number.
 
-use super::model::Model;
-use serde::Serialize;
-use sim::ActorId;
-use sim::ordered::SortedMap;
+use super::Model;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The number of writes per checkpoint. A checkpoint is valid only once all of them are stored.

@@ -1,15 +1,9 @@
 //! The lab-specific inspector fields, and strips that show the model's weights and the progress of the current gradient sum.
 
 use super::message::format_step_count;
-use super::model::{FIXED_POINT_SCALE, GROUND_TRUTH_WEIGHTS, Model, NAMES};
-use super::server::ParameterServer;
-use super::settings::Settings;
-use super::store::ServerDurableState;
-use super::worker::Worker;
-use super::{Actor, DistributedTraining, fact};
-use sim::Message as _;
+use super::model::{FIXED_POINT_SCALE, GROUND_TRUTH_WEIGHTS, NAMES};
+use super::{Actor, DistributedTraining, Model, ParameterServer, ServerDurableState, Settings, Worker, fact};
 use sim::kit::inspector::*;
-use sim::kit::join_with;
 
 pub(super) fn describe_actor(
     me: ActorId,

@@ -1,13 +1,10 @@
 //! The picture: the loss curve beside a single machine's, and the exchange of gradients in the current step.
 
-use super::invariants::Invariant;
-use super::model::Model;
-use super::server::ParameterServer;
-use super::settings::{GradientExchange, Settings};
-use super::store::ServerDurableState;
-use super::worker::{StepExchangeState, Worker};
-use super::{Actor, DistributedTraining, Fact, baseline};
-use sim::kit::pluralize;
+use super::worker::StepExchangeState;
+use super::{
+    Actor, DistributedTraining, Fact, GradientExchange, Invariant, Model, ParameterServer,
+    ServerDurableState, Settings, Worker, baseline,
+};
 use sim::prelude::drawing::*;
 
 /// How many steps the loss curve shows.

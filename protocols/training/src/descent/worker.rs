@@ -6,16 +6,13 @@
 //! to the one that it receives, and ends up with one fully summed chunk. In the next n − 1 hops (all-gather), those chunks
 //! circulate to all workers. Each worker sends 2(n − 1)/n times its gradient's size in total.
 
-use super::gradient_sum::{GradientSum, weight_range_of_chunk};
-use super::message::Message;
-use super::model::{Model, WEIGHT_COUNT, gradient};
+use super::gradient_sum::weight_range_of_chunk;
+use super::model::gradient;
 use super::network_interface::NetworkInterface;
-use super::settings::{GradientExchange, Settings};
-use super::{Context, Event, Fact, Timer};
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::protocol::RecoveryInfo;
-use sim::{ActorId, Span};
+use super::{
+    Context, Event, Fact, GradientExchange, GradientSum, Message, Model, Settings, Timer, WEIGHT_COUNT,
+};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A worker's state for the gradient exchange of one step.

@@ -2,15 +2,12 @@
 //! sent to, because only that server knows whether it has already been executed.
 
 use super::names::{expand_shorthand, reword_response};
-use super::response::BankResponse;
-use super::{Account, Coins};
-use serde::Serialize;
-use sim::client::{ClientTimers, OpenRequest, RequestPacing, Requests};
+use super::{Account, BankResponse, Coins};
+use sim::client::{ClientTimers, RequestPacing};
 use sim::names::DisplayNames;
-use sim::ordered::SortedMap;
+use sim::prelude::*;
 use sim::random::KeyedRng;
-use sim::timeline_data::{OperationOutcome, ToValue, Value};
-use sim::{ActorId, Context, Message, OperationId, Protocol, Span};
+use sim::{Context, Message};
 use std::marker::PhantomData;
 use std::sync::Arc;
 

@@ -1,7 +1,7 @@
 //! Multiplexes many deadlines onto one timer, which is set to the earliest and reset only when that changes.
 
-use serde::Serialize;
-use sim::{Context, Protocol, Time};
+use sim::Context;
+use sim::prelude::*;
 
 /// The deadline that a timer is currently set to, on the node's monotonic clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]

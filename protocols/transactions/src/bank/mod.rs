@@ -13,10 +13,9 @@ pub use deadline_timer::DeadlineTimer;
 pub use response::{BankResponse, RejectionReason};
 pub use write_ahead_log::{Fold, WriteAheadLog};
 
-use serde::Serialize;
 use sim::client::excerpt;
-use sim::kit::{Setting, join_with};
-use sim::{ActorId, Parameters};
+use sim::kit::Setting;
+use sim::prelude::*;
 use std::iter::Sum;
 use std::ops::{Add, AddAssign, Neg, Sub};
 

@@ -1,9 +1,7 @@
 //! Server responses, and the reasons for rejecting a request.
 
 use super::{Account, Coins};
-use serde::Serialize;
-use sim::kit::join_with;
-use sim::{ActorId, Message as _};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A server's response to a client request.

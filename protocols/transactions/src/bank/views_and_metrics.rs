@@ -2,10 +2,8 @@
 
 use super::Coins;
 use sim::kit::inspector::*;
-use sim::kit::{IntervalTracker, ResponseStats, percent};
-use sim::timeline_data::OperationOutcome;
+use sim::kit::{IntervalTracker, ResponseStats};
 use sim::view::Gauge;
-use sim::{ChunkedVec, Protocol, Trace};
 
 /// The maximum number of records shown per log. The newest are kept.
 const MAX_SHOWN_RECORDS: usize = 200;

@@ -1,8 +1,8 @@
 //! A node's write-ahead log. Keeps an in-memory copy of everything written and tracks how much of it is
 //! durable.
 
-use serde::Serialize;
-use sim::{Context, Protocol, SyncId};
+use sim::Context;
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 /// State that is built by applying log records in order. The same type represents the log in memory and on

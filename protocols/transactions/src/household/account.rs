@@ -1,8 +1,7 @@
 //! The data model: accounts that are paired into households, each holding a list of entries.
 
 use crate::bank::{Coins, unknown_account_error};
-use serde::Serialize;
-use sim::kit::join_with;
+use sim::prelude::*;
 use std::fmt;
 use std::sync::Arc;
 

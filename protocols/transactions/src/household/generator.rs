@@ -3,12 +3,9 @@
 
 use super::{Account, LedgerEntries, TransactionRequest, balance, insufficient_funds_text};
 use crate::bank::Coins;
-use serde::Serialize;
-use sim::ActorId;
 use sim::client::unique_value;
-use sim::rand::RngExt;
+use sim::prelude::*;
 use sim::random::KeyedRng;
-use sim::timeline_data::{OperationRecord, ToValue, Value};
 use std::sync::Arc;
 
 /// Clients move on from a household whose balance is at most this, or that has `MAX_ENTRIES_PER_HOUSEHOLD` entries.

@@ -3,10 +3,7 @@
 
 use super::account::{Account, LedgerEntries, LedgerEntry, balance};
 use crate::bank::{Coins, parse_coins};
-use serde::Serialize;
-use sim::kit::join_with;
-use sim::ordered::{SortedMap, SortedSet};
-use sim::timeline_data::{ToValue, Value};
+use sim::prelude::*;
 use std::fmt;
 use std::sync::Arc;
 

@@ -2,9 +2,7 @@
 
 use super::{Account, LedgerEntries, balance, format_entries};
 use crate::bank::Coins;
-use sim::ActorId;
-use sim::kit::join_with;
-use sim::ordered::SortedMap;
+use sim::prelude::*;
 use sim::view::{Emphasis, StatePanel, TableEntry, TableRow};
 use std::sync::Arc;
 

@@ -1,16 +1,12 @@
 //! The client workload: withdrawals, deposits, transfers and reads. Each client is assigned to one worker.
 
-use super::message::{Message, WorkerResponse};
-use super::settings::Settings;
-use super::{Context, Fact, Percolator, Timer};
+use super::message::WorkerResponse;
+use super::{Context, Fact, Message, Percolator, Settings, Timer};
 use crate::bank::{self, ClientFact};
 use crate::household::names::operation_label;
 use crate::household::{HouseholdWorkload, TransactionRequest};
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, split_target_node};
-use sim::ordered::SortedMap;
-use sim::timeline_data::{OperationOutcome, ToValue};
-use sim::{ActorId, Message as _, OperationId, Span};
+use sim::client::split_target_node;
+use sim::prelude::*;
 use std::sync::Arc;
 
 type Request = bank::AddressedRequest<TransactionRequest>;

@@ -1,13 +1,11 @@
 //! The events that the oracle, workers, shards and clients record. Monitors, timeline bands, measures and
 //! lesson conditions all read them.
 
-use super::message::AbortReason;
-use super::timestamp::Timestamp;
+use super::{AbortReason, Timestamp};
 use crate::bank::names::expand_shorthand;
 use crate::bank::{ClientFact, Coins};
 use crate::household::Account;
-use serde::Serialize;
-use sim::timeline_data::{Role, RoleCategory};
+use sim::prelude::*;
 use std::sync::Arc;
 
 pub(super) const ORACLE_ROLE: Role = Role { rank: RoleCategory::Leader, label: "oracle", version: 0 };

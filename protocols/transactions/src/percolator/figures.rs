@@ -1,9 +1,8 @@
 //! The lab's figure: the measured round trips per commit, compared with the paper's pseudocode.
 
-use sim::Span;
 use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
-use sim::timeline_data::OperationRecord;
+use sim::prelude::*;
 
 const NAMES: &[&str] = &["one after the other", "all at once"];
 const COMMIT_MODE_OVERRIDES: [&str; 2] = ["pace=one-by-one", "pace=together"];

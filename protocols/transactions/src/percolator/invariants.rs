@@ -1,9 +1,7 @@
 //! The invariants, and the coverage goals that a sweep must reach. Isolation levels are checked separately,
 //! from the client history.
 
-use super::fact::Fact;
-use super::message::AbortReason;
-use super::timestamp::Timestamp;
+use super::{AbortReason, Fact, Timestamp};
 use crate::bank::ClientFact;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]

@@ -1,7 +1,6 @@
 //! The metrics computed from a run, and the plots over its duration.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
+use super::{Fact, Invariant};
 use crate::bank::views_and_metrics;
 use sim::count_facts;
 use sim::figure::PlottedQuantity;

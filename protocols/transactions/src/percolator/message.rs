@@ -1,7 +1,7 @@
 //! The messages between clients and workers, workers and the oracle, and workers and shards (Peng and Dabek
 //! 2010, figure 6).
 
-use super::timestamp::Timestamp;
+use super::Timestamp;
 use crate::bank::Coins;
 use crate::household::{Account, LedgerEntries, TransactionRequest, format_account, insufficient_funds_text};
 use serde::Serialize;

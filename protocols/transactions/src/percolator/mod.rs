@@ -70,15 +70,15 @@ pub mod worker;
 use crate::household;
 use client::HouseholdClient;
 pub use fact::Fact;
-use message::Message;
+use invariants::Invariant;
+use message::{AbortReason, Message};
 use oracle::TimestampOracle;
-use serde::Serialize;
-use settings::Settings;
+use settings::{Isolation, ReadMode, Settings};
 use shard::Shard;
-use sim::client::{Client, Requests};
 use sim::prelude::*;
 use std::sync::Arc;
-use store::{DiskRecord, DurableState};
+use store::{AccountRow, DiskRecord, DurableState};
+use timestamp::Timestamp;
 use worker::Worker;
 
 /// The Percolator protocol, applied to a sharded bank.

@@ -1,17 +1,12 @@
 //! Checks the invariants incrementally, from facts. What a shard lost in a crash is read from its state on
 //! restart.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::settings::{NodeLayout, Settings};
-use super::timestamp::Timestamp;
-use super::{Actor, Percolator};
+use super::settings::NodeLayout;
+use super::{Actor, Fact, Invariant, Percolator, Settings, Timestamp};
 use crate::bank::Coins;
 use crate::household::{Account, balance};
 use sim::kit::monitor::keep_highest_keys;
-use sim::ordered::SortedMap;
-use sim::protocol::MonitorReport;
-use sim::{ActorId, Parameters, Time};
+use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 

@@ -6,16 +6,9 @@
 //! transaction missed (Cahill, Röhm and Fekete 2008, section 3). The oracle rejects any commit that would
 //! create a pivot. Read-only transactions count too.
 
-use super::fact::Fact;
-use super::message::{AbortReason, Message};
-use super::settings::Isolation;
-use super::store::{DiskRecord, DurableState};
-use super::timestamp::Timestamp;
-use super::{Context, Event};
+use super::{AbortReason, Context, DiskRecord, DurableState, Event, Fact, Isolation, Message, Timestamp};
 use crate::household::Account;
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::UnsyncedWrites;
+use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
 

@@ -1,12 +1,9 @@
 //! Checks the invariants by scanning every row. It is independent of the monitor.
 
-use super::invariants::Invariant;
-use super::store::AccountRow;
-use super::{Actor, Percolator};
+use super::{AccountRow, Actor, Invariant, Percolator};
 use crate::bank::Coins;
 use crate::household::{Account, balance};
-use sim::ordered::{SortedMap, SortedSet};
-use sim::protocol::Cluster;
+use sim::prelude::*;
 
 /// Returns the invariants that are violated now, or none while a shard is down, because only its restart
 /// shows what it has lost.

@@ -1,16 +1,11 @@
 //! A shard: stores one row per account, and keeps no transaction state outside those rows.
 
-use super::fact::Fact;
-use super::message::{AbortReason, Message, TransactionStatus};
-use super::store::{AccountRow, DiskRecord, DurableState, Lock};
-use super::timestamp::Timestamp;
-use super::{Context, Event};
+use super::message::TransactionStatus;
+use super::store::Lock;
+use super::{AbortReason, AccountRow, Context, DiskRecord, DurableState, Event, Fact, Message, Timestamp};
 use crate::bank::Coins;
 use crate::household::{Account, LedgerEntries, balance};
-use serde::Serialize;
-use sim::Time;
-use sim::kit::UnsyncedWrites;
-use sim::ordered::SortedMap;
+use sim::prelude::*;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, Default, Serialize)]

@@ -1,10 +1,9 @@
 //! The durable state: a shard's rows, each with data, lock and write records (Peng and Dabek 2010, figure 5),
 //! and the oracle's timestamp limit.
 
-use super::timestamp::Timestamp;
+use super::Timestamp;
 use crate::household::{Account, LedgerEntries};
-use serde::Serialize;
-use sim::ordered::SortedMap;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// An uncommitted prewrite: the new value, and the primary whose row decides whether it commits.

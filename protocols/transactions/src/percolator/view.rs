@@ -5,16 +5,13 @@
 //! has `open_transactions` and `incarnation`. The oracle has `last_timestamp` and `bound`. A client has `asks`, `waits` and `queue`.
 
 use super::fact::{ORACLE_ROLE, SHARD_ROLE, WORKER_ROLE};
-use super::oracle::TimestampOracle;
-use super::store::{AccountRow, DurableState, Lock};
-use super::timestamp::Timestamp;
-use super::worker::{FinishedTransaction, TransactionPhase, Worker};
-use super::{Actor, Percolator};
+use super::store::Lock;
+use super::worker::{FinishedTransaction, TransactionPhase};
+use super::{AccountRow, Actor, DurableState, Percolator, Timestamp, TimestampOracle, Worker};
 use crate::bank::Coins;
 use crate::household::view::{ShownAccount, ShownLock};
 use crate::household::{self, Account, LedgerEntries, balance, format_entries};
 use sim::kit::inspector::*;
-use sim::kit::join_or;
 use std::sync::Arc;
 
 /// The maximum number of accounts shown per shard. The newest are kept.

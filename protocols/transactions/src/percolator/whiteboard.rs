@@ -1,17 +1,12 @@
 //! The whiteboard: a household's versions and locks by timestamp, above the snapshots and commits of its
 //! transactions.
 
-use super::fact::Fact;
-use super::message::AbortReason;
-use super::store::AccountRow;
-use super::timestamp::Timestamp;
-use super::{Actor, Percolator};
+use super::{AbortReason, AccountRow, Actor, Fact, Percolator, Timestamp};
 use crate::bank::{ClientFact, Coins};
 use crate::household::history::{ClientTransaction, ShownTransactions};
 use crate::household::{Account, balance};
 use crate::whiteboard_helpers;
 use sim::prelude::drawing::*;
-use sim::timeline_data::OperationOutcome;
 
 /// How many transactions are shown in a healthy run.
 const SHOWN_TRANSACTION_COUNT: usize = 3;

@@ -4,20 +4,13 @@
 //! Each attempt moves through the [`TransactionPhase`]s, and resends any request of its current phase that has no
 //! response.
 
-use super::fact::Fact;
-use super::message::{AbortReason, Message, TransactionStatus, WorkerResponse};
-use super::settings::{CommitMode, Isolation, ReadMode};
-use super::timestamp::Timestamp;
-use super::{Context, Event, Timer};
+use super::message::{TransactionStatus, WorkerResponse};
+use super::settings::CommitMode;
+use super::{AbortReason, Context, Event, Fact, Isolation, Message, ReadMode, Timer, Timestamp};
 use crate::bank::{Coins, DeadlineTimer};
 use crate::household::{Account, LedgerEntries, TransactionRequest};
-use serde::Serialize;
 use sim::kit::monitor::push_bounded;
-use sim::ordered::SortedMap;
-use sim::protocol::RecoveryInfo;
-use sim::rand::RngExt;
-use sim::roster::client_ids;
-use sim::{ActorId, Span, Time};
+use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
 

@@ -1,15 +1,10 @@
 //! The client workload: seat purchases and audits. Every request goes to the orchestrator.
 
-use super::message::Message;
-use super::order::{ShopRequest, TheatreShow};
-use super::settings::Settings;
-use super::{Fact, Saga, Timer};
+use super::{Fact, Message, Saga, Settings, ShopRequest, TheatreShow, Timer};
 use crate::bank::{Account, AddressedRequest, Bank, BankResponse, ClientFact, parse_account};
 use sim::client::split_target_node;
-use sim::rand::RngExt;
+use sim::prelude::*;
 use sim::random::KeyedRng;
-use sim::timeline_data::{OperationRecord, ToValue, Value};
-use sim::{ActorId, Span};
 use std::sync::Arc;
 
 impl Bank for Saga {

@@ -1,14 +1,11 @@
 //! The events that the orchestrator, participants and clients record. Monitors, timeline bands, measures and
 //! lesson conditions all read them.
 
-use super::log::OrderOutcome;
 use super::message::describe_rejection;
-use super::order::{IdempotencyKey, OrderId, Purchase, SagaStep};
+use super::{IdempotencyKey, OrderId, OrderOutcome, Purchase, SagaStep};
 use crate::bank::{ClientFact, Coins, RejectionReason};
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::{ordinal, pluralize};
-use sim::timeline_data::{Role, RoleCategory};
+use sim::kit::ordinal;
+use sim::prelude::*;
 
 pub(super) const ORCHESTRATOR_ROLE: Role =
     Role { rank: RoleCategory::Leader, label: "orchestrator", version: 0 };

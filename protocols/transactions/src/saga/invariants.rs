@@ -1,7 +1,7 @@
 //! The invariants of a saga (Garcia-Molina and Salem 1987, section 1), and the coverage goals that a sweep
 //! must reach.
 
-use super::fact::Fact;
+use super::Fact;
 use crate::bank::{ClientFact, RejectionReason};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]

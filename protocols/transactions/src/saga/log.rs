@@ -4,13 +4,10 @@
 //! Each entry is one local transaction. It holds both a state change and the message that the change causes,
 //! so a crash can never preserve one without the other.
 
-use super::message::StepOutcome;
-use super::order::{IdempotencyKey, OrderId, Purchase, SagaStep, TheatreShow};
+use super::{IdempotencyKey, OrderId, Purchase, SagaStep, StepOutcome, TheatreShow};
 use crate::bank::response::RejectionReason;
 use crate::bank::{Account, Coins, Fold};
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, ChunkedVec};
+use sim::prelude::*;
 use std::fmt;
 
 /// An outbox message, which is resent until it is known to have arrived.

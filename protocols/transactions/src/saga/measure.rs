@@ -1,12 +1,11 @@
 //! The metrics computed from a run, and the plots over its duration.
 
-use super::fact::Fact;
-use super::log::OrderOutcome;
-use super::order::OrderId;
+use super::{Fact, OrderId, OrderOutcome};
 use crate::bank::views_and_metrics;
+use sim::count_facts;
 use sim::figure::PlottedQuantity;
-use sim::kit::{IntervalTracker, percent};
-use sim::{ActorId, Trace, count_facts};
+use sim::kit::IntervalTracker;
+use sim::prelude::*;
 
 sim::measures! {
     |trace, end|

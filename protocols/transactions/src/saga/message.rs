@@ -1,10 +1,9 @@
 //! The messages between the orchestrator and participants, and between clients and the orchestrator.
 
-use super::order::{IdempotencyKey, OrderId, Purchase, ShopRequest};
+use super::{IdempotencyKey, OrderId, Purchase, ShopRequest};
 use crate::bank::response::{BankResponse, RejectionReason, format_balances, total_balance};
 use crate::bank::{Account, Coins};
-use serde::Serialize;
-use sim::ActorId;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The result of a step or compensation.

@@ -55,10 +55,11 @@ mod whiteboard;
 
 use crate::bank::{Bank, BankCustomer, Client, Fold};
 pub use fact::Fact;
-use log::{AtomicLogWrite, SagaLog};
-use message::Message;
+use invariants::Invariant;
+use log::{AtomicLogWrite, LogRecord, OrderOutcome, OrderStage, OutboxMessage, OutboxPayload, SagaLog};
+use message::{Message, StepOutcome};
 use orchestrator::Orchestrator;
-use serde::Serialize;
+use order::{IdempotencyKey, OrderId, Purchase, SAGA_STEPS, SagaStep, ShopRequest, TheatreShow};
 use settings::Settings;
 use shard::Shard;
 use sim::prelude::*;

@@ -4,18 +4,15 @@
 //! participant's total money and free seats. Any money missing from the accounts must belong to an open
 //! order.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::log::{OrderOutcome, SagaLog};
-use super::order::{IdempotencyKey, OrderId, Purchase, SagaStep};
-use super::settings::Settings;
-use super::shard::{Shard, balances, free_seats};
-use super::{Actor, Saga};
+use super::shard::{balances, free_seats};
+use super::{
+    Actor, Fact, IdempotencyKey, Invariant, OrderId, OrderOutcome, Purchase, Saga, SagaLog, SagaStep,
+    Settings, Shard,
+};
 use crate::bank::{AccountPlacement, Coins};
 use sim::kit::monitor::ClusterHealth;
-use sim::ordered::SortedMap;
-use sim::protocol::{MonitorEvent, MonitorReport};
-use sim::{ActorId, Parameters, Span, Time};
+use sim::prelude::*;
+use sim::protocol::MonitorEvent;
 use std::sync::Arc;
 
 /// What the monitor knows about an order.

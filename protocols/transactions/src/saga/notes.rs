@@ -1,6 +1,6 @@
 //! Notes on settings that contradict each other or are overruled.
 
-use super::settings::Settings;
+use super::Settings;
 use sim::Parameters;
 
 /// Returns one sentence per conflict, which says what the run does instead.

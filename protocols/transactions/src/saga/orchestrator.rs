@@ -5,18 +5,15 @@
 //! be rejected, and is retried until it succeeds. The state of every order, and every pending request, is in
 //! its log.
 
-use super::fact::Fact;
-use super::log::{LogRecord, OrderOutcome, OrderStage, OutboxMessage, OutboxPayload, SagaLog};
-use super::message::{Message, StepOutcome};
-use super::order::{IdempotencyKey, OrderId, Purchase, SagaStep, ShopRequest};
 use super::outbox::Outbox;
-use super::{Context, Event, Timer};
+use super::{
+    Context, Event, Fact, IdempotencyKey, LogRecord, Message, OrderId, OrderOutcome, OrderStage,
+    OutboxMessage, OutboxPayload, Purchase, SagaLog, SagaStep, ShopRequest, StepOutcome, Timer,
+};
 use crate::bank::deadline_timer::due_keys;
 use crate::bank::response::total_balance;
 use crate::bank::{Account, BankResponse, Coins, DeadlineTimer, RejectionReason};
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, RecoveryInfo, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The maximum number of open orders.

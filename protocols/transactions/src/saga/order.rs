@@ -2,9 +2,8 @@
 //! idempotency keys.
 
 use crate::bank::{Account, AccountPlacement, Coins};
-use serde::Serialize;
-use sim::ActorId;
 use sim::client::excerpt;
+use sim::prelude::*;
 
 /// A show that the shop sells seats for, identified by its index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]

@@ -4,16 +4,14 @@
 //! A dual write fails in either order. If the node sends first and then crashes, others act on a change that
 //! never happened. If it writes first and then crashes, the message is never sent.
 
-use super::log::{AtomicLogWrite, LogRecord, OutboxMessage, OutboxPayload, SagaLog};
-use super::message::Message;
-use super::order::{IdempotencyKey, OrderId};
 use super::settings::Potholes;
-use super::{Context, Timer};
+use super::{
+    AtomicLogWrite, Context, IdempotencyKey, LogRecord, Message, OrderId, OutboxMessage, OutboxPayload,
+    SagaLog, Timer,
+};
 use crate::bank::deadline_timer::due_keys;
 use crate::bank::{DeadlineTimer, WriteAheadLog};
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, SyncId, Time};
+use sim::prelude::*;
 
 /// A node's log, together with the relay that sends its outbox messages.
 #[derive(Clone, Debug, Default, Serialize)]

@@ -1,14 +1,9 @@
 //! Checks the invariants by scanning the whole cluster, reading the applied steps from the participants'
 //! idempotency keys. It is slow, and independent of the monitor, which is tested against it.
 
-use super::invariants::Invariant;
-use super::log::SagaLog;
-use super::order::{OrderId, SAGA_STEPS, SagaStep};
 use super::outbox::orchestrator_low_water_mark;
-use super::settings::Settings;
-use super::{Actor, Saga, shard};
+use super::{Actor, Invariant, OrderId, SAGA_STEPS, Saga, SagaLog, SagaStep, Settings, shard};
 use crate::bank::Coins;
-use sim::ordered::SortedMap;
 use sim::prelude::*;
 
 /// The cluster's totals of money and seats.

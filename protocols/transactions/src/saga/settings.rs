@@ -1,6 +1,6 @@
 //! The lab's settings, its injectable bugs, and the time bounds derived from them.
 
-use super::invariants::Invariant;
+use super::Invariant;
 use crate::bank::{AccountPlacement, Coins};
 use sim::{ActorId, Parameters, Span};
 

@@ -5,17 +5,16 @@
 //! is resent. A compensation with nothing to undo is logged too, because its step may still be in flight and
 //! must then be rejected.
 
-use super::fact::Fact;
-use super::log::{LogRecord, OutboxMessage, OutboxPayload, ParticipantChange, SagaLog};
-use super::message::{Message, StepOutcome, describe_rejection};
-use super::order::{IdempotencyKey, OrderId, Purchase, SagaStep, TheatreShow};
+use super::log::ParticipantChange;
+use super::message::describe_rejection;
 use super::outbox::Outbox;
 use super::settings::Potholes;
-use super::{Context, Event, Timer};
+use super::{
+    Context, Event, Fact, IdempotencyKey, LogRecord, Message, OrderId, OutboxMessage, OutboxPayload,
+    Purchase, SagaLog, SagaStep, StepOutcome, TheatreShow, Timer,
+};
 use crate::bank::{Account, AccountPlacement, Coins, RejectionReason};
-use serde::Serialize;
-use sim::kit::pluralize;
-use sim::{ActorId, RecoveryInfo};
+use sim::prelude::*;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Shard {

@@ -5,19 +5,13 @@
 //! `queue`.
 
 use super::fact::{ORCHESTRATOR_ROLE, PARTICIPANT_ROLE};
-use super::log::{OrderStage, SagaLog};
-use super::message::StepOutcome;
-use super::orchestrator::Orchestrator;
-use super::order::{IdempotencyKey, OrderId, SAGA_STEPS, SagaStep, TheatreShow};
 use super::scan::{money_and_seat_totals, node_logs};
-use super::settings::Settings;
-use super::shard::Shard;
-use super::{Actor, Saga};
+use super::{
+    Actor, IdempotencyKey, Orchestrator, OrderId, OrderStage, SAGA_STEPS, Saga, SagaLog, SagaStep, Settings,
+    Shard, StepOutcome, TheatreShow,
+};
 use crate::bank::{Account, views_and_metrics as drawn};
-use sim::Message as _;
 use sim::kit::inspector::*;
-use sim::kit::{join_or, pluralize};
-use sim::ordered::SortedSet;
 use sim::view::Gauge;
 
 /// The maximum number of orders shown. The newest are kept.

@@ -1,12 +1,10 @@
 //! The whiteboard: one order's steps and compensations, beside a sequence diagram of its messages.
 
-use super::Saga;
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::log::{LogRecord, OrderOutcome, OrderStage, SagaLog};
-use super::order::{IdempotencyKey, OrderId, Purchase, SAGA_STEPS, SagaStep};
 use super::scan::node_logs;
-use super::settings::Settings;
+use super::{
+    Fact, IdempotencyKey, Invariant, LogRecord, OrderId, OrderOutcome, OrderStage, Purchase, SAGA_STEPS,
+    Saga, SagaLog, SagaStep, Settings,
+};
 use crate::bank::{Account, RejectionReason};
 use crate::whiteboard_helpers::{self, SequenceDiagram};
 use sim::prelude::drawing::*;

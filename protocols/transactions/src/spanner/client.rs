@@ -2,19 +2,16 @@
 //! transaction reads under locks at the leaders, and then asks all groups to commit. A read-only transaction
 //! takes no locks and may use any replica.
 
-use super::fact::Fact;
 use super::groups::{GroupLayout, LeaderCache};
-use super::log::Ballot;
-use super::message::{AttemptResponse, CommitRequest, Message};
-use super::settings::{ReadMode, Settings};
-use super::txn::{LockSet, TransactionAttempt};
-use super::{Context, Spanner, Timer, truetime_now};
+use super::message::CommitRequest;
+use super::{
+    AttemptResponse, Ballot, Context, Fact, LockSet, Message, ReadMode, Settings, Spanner, Timer,
+    TransactionAttempt, truetime_now,
+};
 use crate::bank::{self, ClientFact, Coins};
 use crate::household::names::operation_label;
 use crate::household::{Account, HouseholdWorkload, LedgerEntries, TransactionRequest};
-use serde::Serialize;
-use sim::client::{Client, OpenRequest, Requests, split_target_node};
-use sim::ordered::{SortedMap, SortedSet};
+use sim::client::split_target_node;
 use sim::prelude::*;
 use std::sync::Arc;
 

@@ -1,13 +1,10 @@
 //! The events that replicas and clients record. Monitors, timeline bands, measures and lesson conditions all
 //! read them.
 
-use super::log::Ballot;
-use super::txn::TransactionAttempt;
+use super::{Ballot, TransactionAttempt};
 use crate::bank::{ClientFact, Coins};
 use crate::household::Account;
-use serde::Serialize;
-use sim::timeline_data::{Role, RoleCategory};
-use sim::{ActorId, Span, Time};
+use sim::prelude::*;
 
 pub(super) const LEADER_ROLE: Role = Role { rank: RoleCategory::Leader, label: "leader", version: 0 };
 pub(super) const CANDIDATE_ROLE: Role =

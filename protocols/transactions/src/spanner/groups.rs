@@ -1,9 +1,7 @@
 //! The layout of nodes and accounts in Paxos groups, and a cache of each group's leader.
 
 use crate::household::Account;
-use serde::Serialize;
-use sim::ActorId;
-use sim::ordered::SortedMap;
+use sim::prelude::*;
 
 /// The layout of the Paxos groups. Nodes are numbered group by group, so with three replicas the first group
 /// is n1 to n3.

@@ -1,8 +1,7 @@
 //! The invariants, and the coverage goals that a sweep must reach. Isolation levels are checked separately,
 //! from the client history.
 
-use super::fact::Fact;
-use super::log::Ballot;
+use super::{Ballot, Fact};
 use crate::bank::ClientFact;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]

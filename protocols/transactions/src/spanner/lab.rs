@@ -1,9 +1,7 @@
 //! The lab's metadata: its description, commands, fault model, guarantees and layout.
 
-use super::invariants::Invariant;
-use super::settings::{ReadMode, Settings};
+use super::{Invariant, ReadMode, Settings};
 use sim::prelude::*;
-use sim::roster::client_ids;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "spanner",

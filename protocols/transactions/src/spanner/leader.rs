@@ -1,14 +1,9 @@
 //! The leader of a Paxos group: replicates its log and tracks its lease.
 
-use super::fact::Fact;
-use super::message::Message;
-use super::replica_core::ReplicaCore;
 use super::transaction_manager::{BallotAndLease, TransactionManager};
-use super::{Context, Timer, truetime_now};
+use super::{Context, Fact, Message, ReplicaCore, Timer, truetime_now};
 use crate::bank::DeadlineTimer;
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, SyncId, Time};
+use sim::prelude::*;
 use std::collections::VecDeque;
 
 /// The most unacknowledged records that a heartbeat resends. A replica that lags further gets an empty

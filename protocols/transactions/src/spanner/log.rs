@@ -5,10 +5,9 @@
 //! no gaps.
 
 use super::store::MultiVersionStore;
-use super::txn::{BalanceChanges, PreparedParticipantState, TransactionAttempt};
+use super::{BalanceChanges, PreparedParticipantState, TransactionAttempt};
 use crate::household::Account;
-use serde::Serialize;
-use sim::{ActorId, ChunkedVec, Time};
+use sim::prelude::*;
 use std::fmt;
 use std::sync::Arc;
 

@@ -1,11 +1,8 @@
 //! The messages between clients and leaders, between groups, and within a group.
 
-use super::log::{Ballot, LogRecord};
-use super::txn::{BalanceChanges, LockSet, TransactionAttempt};
+use super::{BalanceChanges, Ballot, LockSet, LogRecord, TransactionAttempt};
 use crate::household::{Account, LedgerEntries, format_account};
-use serde::Serialize;
-use sim::kit::{join_or, join_with, pluralize};
-use sim::{ActorId, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 pub type AccountValues = Arc<[(Account, LedgerEntries)]>;

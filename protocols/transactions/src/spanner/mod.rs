@@ -64,16 +64,17 @@ use crate::household;
 use client::HouseholdClient;
 use clocks::truetime::TimeInterval;
 pub use fact::Fact;
-use log::{DiskRecord, DurableState};
-use message::Message;
+use invariants::Invariant;
+use log::{Ballot, DiskRecord, DurableState, LogRecord};
+use message::{AttemptResponse, Message};
 use replica::Replica;
-use serde::Serialize;
-use settings::Settings;
-use sim::client::{Client, Requests};
+use replica_core::ReplicaCore;
+use settings::{ReadMode, Settings};
 use sim::clock::InherentClockError;
 use sim::prelude::*;
 use sim::random::KeyedRng;
 use std::sync::Arc;
+use txn::{BalanceChanges, LockSet, PreparedParticipantState, TransactionAttempt};
 
 /// The Spanner protocol, applied to a bank that is sharded over Paxos groups.
 #[derive(Clone, Debug)]

@@ -1,16 +1,10 @@
 //! Checks the invariants incrementally, from facts. A write that two successive leaders both report counts
 //! once.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::settings::Settings;
-use super::txn::TransactionAttempt;
-use super::{Actor, Spanner};
+use super::{Actor, Fact, Invariant, Settings, Spanner, TransactionAttempt};
 use crate::household::Account;
 use sim::kit::monitor::keep_highest_keys;
-use sim::ordered::SortedMap;
-use sim::protocol::MonitorReport;
-use sim::{ActorId, Parameters, Time};
+use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 

@@ -8,17 +8,14 @@
 //! its successor can collect a majority only after those have expired. The successor's timestamps are
 //! therefore all later, even if it never learns the earlier ones.
 
-use super::fact::Fact;
 use super::leader::Leader;
-use super::log::{Ballot, DiskRecord, DurableState, LogRecord};
-use super::message::Message;
-use super::replica_core::{PendingRead, ReplicaCore};
-use super::{Context, Event, Timer, truetime_now};
+use super::replica_core::PendingRead;
+use super::{
+    Ballot, Context, DiskRecord, DurableState, Event, Fact, LogRecord, Message, ReplicaCore, Timer,
+    truetime_now,
+};
 use clocks::truetime::TrueTime;
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::protocol::RecoveryInfo;
-use sim::{ActorId, Span, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A replica's role in its Paxos group.

@@ -1,14 +1,9 @@
 //! The state that leaders and followers share: the disk, the safe time, and the snapshot reads that are
 //! waiting for it.
 
-use super::fact::Fact;
-use super::log::{DiskRecord, DurableState, LogRecord};
-use super::message::{AttemptResponse, Message};
-use super::{Context, truetime_now};
+use super::{AttemptResponse, Context, DiskRecord, DurableState, Fact, LogRecord, Message, truetime_now};
 use crate::household::Account;
-use serde::Serialize;
-use sim::kit::UnsyncedWrites;
-use sim::{ActorId, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A pending snapshot read of `accounts` at timestamp `at`.

@@ -1,11 +1,8 @@
 //! Checks the invariants by scanning every replica's log, independently of the monitor. Reads are not logged,
 //! so it cannot check snapshot stability.
 
-use super::invariants::Invariant;
-use super::log::{DurableState, LogRecord};
-use super::{Actor, Spanner};
-use sim::ordered::SortedMap;
-use sim::protocol::Cluster;
+use super::{Actor, DurableState, Invariant, LogRecord, Spanner};
+use sim::prelude::*;
 
 pub(super) fn find_violations(cluster: &Cluster<'_, Spanner>) -> Vec<(Invariant, String)> {
     disk_violations(cluster.running(Actor::replica).map(|(_, replica)| &replica.core().disk))

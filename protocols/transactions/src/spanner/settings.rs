@@ -1,7 +1,7 @@
 //! The lab's settings, its injectable bugs, and the time bounds derived from them.
 
+use super::Invariant;
 use super::groups::GroupLayout;
-use super::invariants::Invariant;
 use crate::bank::Coins;
 use crate::household::WorkloadMix;
 use clocks::truetime::TimeInterval;

@@ -1,12 +1,9 @@
 //! The state machine that a group's log drives: every version of each account, and the prepared transactions
 //! that await a decision.
 
-use super::log::LogRecord;
-use super::txn::{BalanceChanges, PreparedParticipantState, TransactionAttempt};
+use super::{BalanceChanges, LogRecord, PreparedParticipantState, TransactionAttempt};
 use crate::household::{Account, LedgerEntries, LedgerEntry};
-use serde::Serialize;
-use sim::Time;
-use sim::ordered::SortedMap;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// An account's value from timestamp `at` onwards.

@@ -14,18 +14,15 @@
 //! that timestamp has certainly passed (commit wait). Until then the writes are hidden, from read-write
 //! transactions by locks and from read-only ones by [safe time](TransactionManager::advance_safe_time).
 
-use super::fact::Fact;
 use super::groups::LeaderCache;
-use super::log::{Ballot, LogRecord};
-use super::message::{AttemptResponse, CommitRequest, Message};
-use super::replica_core::ReplicaCore;
-use super::txn::{BalanceChanges, LockSet, PreparedParticipantState, TransactionAttempt};
-use super::{Context, truetime_now};
+use super::message::CommitRequest;
+use super::{
+    AttemptResponse, BalanceChanges, Ballot, Context, Fact, LockSet, LogRecord, Message,
+    PreparedParticipantState, ReplicaCore, TransactionAttempt, truetime_now,
+};
 use crate::household::Account;
 use clocks::truetime::TrueTime;
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, Span, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A leader's ballot and the expiry time of its lease.

@@ -2,8 +2,7 @@
 
 use crate::bank::Coins;
 use crate::household::Account;
-use serde::Serialize;
-use sim::{ActorId, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// Identifies one attempt at a transaction. The ordering is the wound-wait priority: a smaller value is older

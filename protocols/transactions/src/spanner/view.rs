@@ -5,18 +5,13 @@
 //! per account. A client has `asks`, `waits` and `queue`.
 
 use super::fact::{LEADER_ROLE, REPLICA_ROLE};
-use super::log::DurableState;
-use super::replica::Replica;
 use super::transaction_manager::TransactionPhase;
-use super::txn::TransactionAttempt;
-use super::{Actor, Spanner};
+use super::{Actor, DurableState, Replica, Spanner, TransactionAttempt};
 use crate::bank::Coins;
 use crate::household::view::{ShownAccount, ShownLock};
 use crate::household::{self, Account, balance, format_entries};
 use clocks::sync::signed_nanos_between;
 use sim::kit::inspector::*;
-use sim::kit::{join_or, join_with};
-use sim::ordered::SortedMap;
 use sim::view::{ClockOffsetChart, ClockOffsetRow, ClockReading};
 use std::sync::Arc;
 

@@ -1,17 +1,13 @@
 //! The whiteboard: transactions, their timestamps and commit wait against true time, beside a household's
 //! versions and locks.
 
-use super::fact::Fact;
-use super::replica::Replica;
-use super::settings::Settings;
 use super::transaction_manager::TransactionPhase;
 use super::view::most_advanced_disk;
-use super::{Actor, Spanner};
+use super::{Actor, Fact, Replica, Settings, Spanner};
 use crate::household::history::{ClientTransaction, ShownTransactions};
 use crate::household::{Account, balance};
 use crate::whiteboard_helpers;
 use sim::prelude::drawing::*;
-use sim::timeline_data::OperationOutcome;
 
 /// How many transactions are shown in a healthy run.
 const SHOWN_TRANSACTION_COUNT: usize = 3;

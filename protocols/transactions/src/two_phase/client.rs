@@ -1,16 +1,12 @@
 //! The client workload: transfers and audits. Each request goes to a single coordinator.
 
-use super::message::{BankRequest, Message};
-use super::settings::Settings;
-use super::{Fact, Timer, TwoPhaseCommit};
+use super::{BankRequest, Fact, Message, Settings, Timer, TwoPhaseCommit};
 use crate::bank::{
     Account, AddressedRequest, Bank, BankResponse, ClientFact, Coins, parse_account, parse_coins,
 };
 use sim::client::split_target_node;
-use sim::rand::RngExt;
+use sim::prelude::*;
 use sim::random::KeyedRng;
-use sim::timeline_data::{OperationRecord, ToValue, Value};
-use sim::{ActorId, Span};
 use std::sync::Arc;
 
 impl Bank for TwoPhaseCommit {

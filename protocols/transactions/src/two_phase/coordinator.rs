@@ -6,17 +6,14 @@
 //! forgotten ([`LogRecord::End`], not forced). An inquiry about an unknown transaction is answered with ABORT.
 //! While a transaction is undecided, the coordinator must therefore leave inquiries about it unanswered.
 
-use super::fact::Fact;
-use super::log::{LogRecord, TransactionLog};
-use super::message::{BankRequest, Message, Vote};
-use super::transaction::{ParticipantOperation, TransactionId, WaitDiePriority, split_by_shard};
-use super::{Context, Event, Timer};
+use super::transaction::split_by_shard;
+use super::{
+    BankRequest, Context, Event, Fact, LogRecord, Message, ParticipantOperation, Timer, TransactionId,
+    TransactionLog, Vote, WaitDiePriority,
+};
 use crate::bank::deadline_timer::due_keys;
 use crate::bank::{Account, BankResponse, Coins, DeadlineTimer, RejectionReason, WriteAheadLog};
-use serde::Serialize;
-use sim::kit::{join_and, pluralize};
-use sim::ordered::{SortedMap, SortedSet};
-use sim::{ActorId, Message as _, RecoveryInfo, SyncId, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The coordinator's record of one participant's part of a transaction and its progress.

@@ -1,16 +1,12 @@
 //! The events that coordinators, participants and clients record. Monitors, timeline bands, measures and
 //! lesson conditions all read them.
 
-use super::log::BalanceChange;
-use super::message::{Vote, outcome_name};
-use super::transaction::TransactionId;
+use super::message::outcome_name;
+use super::{BalanceChange, TransactionId, Vote};
 use crate::bank::names::expand_shorthand;
 use crate::bank::response::total_balance;
 use crate::bank::{Account, ClientFact, Coins, RejectionReason};
-use serde::Serialize;
-use sim::ActorId;
-use sim::kit::pluralize;
-use sim::timeline_data::{Role, RoleCategory};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// Coordinators are drawn as leaders. The version is always 0, because no coordinator supersedes another.

@@ -1,7 +1,7 @@
 //! The invariants of atomic commitment (Bernstein et al., section 7.3) and of the bank, and the coverage
 //! goals that a sweep must reach.
 
-use super::fact::Fact;
+use super::Fact;
 use crate::bank::{ClientFact, RejectionReason};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]

@@ -1,9 +1,7 @@
 //! The lab's metadata: its description, commands, fault model, guarantees and layout.
 
-use super::invariants::Invariant;
-use super::settings::Settings;
+use super::{Invariant, Settings};
 use sim::prelude::*;
-use sim::roster::client_ids;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "2pc",

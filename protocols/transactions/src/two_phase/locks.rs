@@ -10,10 +10,9 @@
 //! locks until it learns the outcome.
 
 use super::settings::DeadlockPolicy;
-use super::transaction::{TransactionId, WaitDiePriority};
+use super::{TransactionId, WaitDiePriority};
 use crate::bank::Account;
-use serde::Serialize;
-use sim::ordered::SortedMap;
+use sim::prelude::*;
 
 /// A lock mode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]

@@ -3,11 +3,9 @@
 //! Coordinators and participants use the same log type, and each writes only the records of its role. The
 //! same code applies records in memory and on disk, so the two cannot diverge.
 
-use super::transaction::{TransactionId, WaitDiePriority};
+use super::{TransactionId, WaitDiePriority};
 use crate::bank::{Account, Coins, Fold};
-use serde::Serialize;
-use sim::ordered::{SortedMap, SortedSet};
-use sim::{ActorId, ChunkedVec};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A transaction's update to one account. As in R*, both the old and the new value are logged.

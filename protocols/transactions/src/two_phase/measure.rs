@@ -1,7 +1,6 @@
 //! The metrics computed from a run, and the plots over its duration.
 
-use super::fact::Fact;
-use super::transaction::TransactionId;
+use super::{Fact, TransactionId};
 use crate::bank::views_and_metrics;
 use sim::figure::PlottedQuantity;
 use sim::kit::IntervalTracker;

@@ -1,11 +1,10 @@
 //! The messages between coordinators and participants (R*, section 2.1), between in-doubt participants
 //! (Bernstein et al., section 7.4), and between clients and coordinators.
 
-use super::transaction::{ParticipantOperation, TransactionId, WaitDiePriority};
+use super::{ParticipantOperation, TransactionId, WaitDiePriority};
 use crate::bank::response::{BankResponse, RejectionReason, format_balances};
 use crate::bank::{Account, AccountPlacement, Coins};
-use serde::Serialize;
-use sim::ActorId;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// A client operation.

@@ -63,12 +63,13 @@ mod whiteboard;
 use crate::bank::{Bank, BankCustomer, Client, Fold};
 use coordinator::{Coordinator, TransactionPhase};
 pub use fact::Fact;
-use log::{LogRecord, TransactionLog};
-use message::Message;
-use serde::Serialize;
+use invariants::Invariant;
+use log::{BalanceChange, LogRecord, TransactionLog};
+use message::{BankRequest, Message, Vote};
 use settings::Settings;
 use shard::Shard;
 use sim::prelude::*;
+use transaction::{ParticipantOperation, TransactionId, WaitDiePriority};
 
 /// The two-phase commit protocol, applied to transfers in a sharded bank.
 #[derive(Clone, Debug)]

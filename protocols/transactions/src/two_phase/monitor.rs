@@ -5,19 +5,12 @@
 //! therefore check that all participants agree, that money is conserved, and that an audit read a state that
 //! existed while it ran.
 
-use super::fact::Fact;
-use super::invariants::Invariant;
-use super::log::BalanceChange;
-use super::settings::Settings;
-use super::shard::Shard;
-use super::transaction::TransactionId;
-use super::{Actor, TwoPhaseCommit};
+use super::{Actor, BalanceChange, Fact, Invariant, Settings, Shard, TransactionId, TwoPhaseCommit};
 use crate::bank::response::{format_balances, total_balance};
 use crate::bank::{Account, AccountPlacement, ClientFact, Coins};
 use sim::kit::monitor::{ClusterHealth, push_bounded};
-use sim::ordered::SortedMap;
-use sim::protocol::{MonitorEvent, MonitorReport};
-use sim::{ActorId, ChunkedVec, Parameters, Span, Time};
+use sim::prelude::*;
+use sim::protocol::MonitorEvent;
 use smallvec::SmallVec;
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -1,12 +1,8 @@
 //! Checks the invariants by scanning the whole cluster, reading the decisions from the logs. It is slow, and
 //! independent of the monitor, which is tested against it.
 
-use super::invariants::Invariant;
-use super::log::{BalanceChange, LogRecord};
-use super::transaction::TransactionId;
-use super::{Actor, TwoPhaseCommit};
+use super::{Actor, BalanceChange, Invariant, LogRecord, TransactionId, TwoPhaseCommit};
 use crate::bank::{Coins, views_and_metrics};
-use sim::ordered::{SortedMap, SortedSet};
 use sim::prelude::*;
 
 /// The bank's money, split into account balances and transfers in transit.

@@ -11,18 +11,17 @@
 //! can never vote yes afterwards: a vote needs the ticket of the original execution, and a repeated execution
 //! gets a new ticket.
 
-use super::fact::{AbortCause, Fact};
+use super::fact::AbortCause;
 use super::locks::{AcquireResult, LockMode, LockRequest, LockTable};
-use super::log::{BalanceChange, LogRecord, PreparedTransaction, TransactionLog};
-use super::message::{Message, Vote};
+use super::log::PreparedTransaction;
 use super::settings::DeadlockPolicy;
-use super::transaction::{ParticipantOperation, TransactionId, WaitDiePriority};
-use super::{Context, Event, Timer};
+use super::{
+    BalanceChange, Context, Event, Fact, LogRecord, Message, ParticipantOperation, Timer, TransactionId,
+    TransactionLog, Vote, WaitDiePriority,
+};
 use crate::bank::deadline_timer::due_keys;
 use crate::bank::{Account, AccountPlacement, Coins, DeadlineTimer, RejectionReason, WriteAheadLog};
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, RecoveryInfo, SyncId, Time};
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The progress of a transaction at a participant.

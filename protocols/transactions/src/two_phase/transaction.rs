@@ -1,11 +1,9 @@
 //! Types shared by coordinators and participants: a transaction's ID, its wait-die age, and each
 //! participant's part.
 
-use super::message::BankRequest;
+use super::BankRequest;
 use crate::bank::{Account, AccountPlacement, Coins};
-use serde::Serialize;
-use sim::ordered::SortedMap;
-use sim::{ActorId, Time};
+use sim::prelude::*;
 use std::fmt;
 
 /// A transaction ID. `n1.4` is the fourth transaction that n1 began, and `n1.2.1` is the first of its second

@@ -4,18 +4,13 @@
 //! that are not fully acknowledged). A participant has one field per account, plus `in_doubt`, `waiting` and
 //! `held` (the locked accounts). A client has `asks`, `waits` and `queue`.
 
-use super::coordinator::{Coordinator, TransactionPhase};
 use super::fact::{COORDINATOR_ROLE, PARTICIPANT_ROLE, format_changes};
 use super::locks::{Lock, LockMode};
-use super::log::TransactionLog;
 use super::scan::money_totals;
-use super::shard::{ParticipantStage, Shard};
-use super::transaction::TransactionId;
-use super::{Actor, TwoPhaseCommit};
+use super::shard::ParticipantStage;
+use super::{Actor, Coordinator, Shard, TransactionId, TransactionLog, TransactionPhase, TwoPhaseCommit};
 use crate::bank::{Account, Coins, views_and_metrics};
-use sim::Message as _;
 use sim::kit::inspector::*;
-use sim::kit::{join_and, join_or, pluralize};
 
 pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, log: &TransactionLog, view: &mut ActorView) {
     match state {

@@ -1,13 +1,10 @@
 //! The whiteboard: a sequence diagram of one transaction's two phases, beside the participants' accounts and
 //! locks.
 
-use super::fact::{AbortCause, Fact, format_changes};
-use super::invariants::Invariant;
-use super::log::{BalanceChange, TransactionLog};
-use super::message::Vote;
-use super::settings::Settings;
-use super::transaction::TransactionId;
-use super::{Actor, TwoPhaseCommit};
+use super::fact::{AbortCause, format_changes};
+use super::{
+    Actor, BalanceChange, Fact, Invariant, Settings, TransactionId, TransactionLog, TwoPhaseCommit, Vote,
+};
 use crate::bank::response::total_balance;
 use crate::bank::{Account, views_and_metrics};
 use crate::whiteboard_helpers::{self, SequenceDiagram};

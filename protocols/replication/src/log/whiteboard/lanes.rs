@@ -3,9 +3,8 @@
 use super::super::coordinator::COORDINATOR_PARTITION;
 use super::{Actor, AnomalyKind, Fact, WhiteboardScene, produced_value};
 use crate::whiteboard_helpers::draw_leadership_lane;
-use sim::kit::join_and;
+use sim::prelude::*;
 use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Lane, Panel, Swimlanes};
-use sim::{ActorId, Span, Time};
 
 /// A bar whose end is not known yet.
 type OpenBar = Option<(Time, DiagramItem)>;
