@@ -62,14 +62,8 @@ impl Broker {
         let replica = |number| {
             let written = durable.logs.get(&number).cloned().unwrap_or_default();
             let end = written.records.end_offset();
-            (
-                number,
-                PartitionReplica {
-                    role: PartitionRole::Idle,
-                    watermark: written.watermark.min(end),
-                    durable: end,
-                },
-            )
+            let watermark = written.watermark.min(end);
+            (number, PartitionReplica { role: PartitionRole::Idle, watermark, durable: end })
         };
         let mut broker = Self {
             id: context.me(),
@@ -110,7 +104,7 @@ impl Broker {
                 Message::Reply { answer: BrokerResponse::Marked { partition, marker }, .. }
                     if self.is_coordinator() =>
                 {
-                    self.on_marker_confirmed(partition, marker, context);
+                    self.on_marked(partition, marker, context);
                 }
                 _ => {}
             },
@@ -152,37 +146,30 @@ impl Broker {
         self.working_state.apply(&write);
         context.write(write);
         let end = self.log_end_offset(partition);
-        if !context.settings().syncs_each_record() {
-            if let Some(replica) = self.replica_by_partition.get_mut(&partition) {
-                replica.durable = end;
-            }
-            return;
+        if context.settings().syncs_each_record() {
+            self.pending_syncs.push_back((context.sync(), partition, end));
+        } else if let Some(replica) = self.replica_by_partition.get_mut(&partition) {
+            replica.durable = end;
         }
-        let sync = context.sync();
-        self.pending_syncs.push_back((sync, partition, end));
     }
 
     /// Truncates a partition's log to `end_offset`. Pending fsyncs no longer make any later offset durable.
     pub(super) fn truncate_log(&mut self, partition: u16, end_offset: u64, context: &mut Context<'_>) {
         let lost = self.log_end_offset(partition).saturating_sub(end_offset);
-        let Some(replica) = self.replica_by_partition.get_mut(&partition).filter(|_| lost > 0) else {
-            return;
-        };
+        let replica = self.replica_by_partition.get_mut(&partition);
+        let Some(replica) = replica.filter(|_| lost > 0) else { return };
         replica.watermark = replica.watermark.min(end_offset);
         replica.durable = replica.durable.min(end_offset);
-        self.pending_syncs
-            .iter_mut()
-            .filter(|(_, of, _)| *of == partition)
-            .for_each(|(_, _, to)| *to = end_offset.min(*to));
+        for (.., end) in self.pending_syncs.iter_mut().filter(|(_, of, _)| *of == partition) {
+            *end = end_offset.min(*end);
+        }
         self.write_to_log(partition, DiskRecord::Cut { partition, end: end_offset }, context);
         context.report_fact(Fact::Cut { partition, end: end_offset, lost });
     }
 
-    fn on_synced(&mut self, completed_sync: SyncId, context: &mut Context<'_>) {
+    fn on_synced(&mut self, done: SyncId, context: &mut Context<'_>) {
         let mut grown: Vec<u16> = Vec::new();
-        while let Some((_, partition, end)) =
-            self.pending_syncs.pop_front_if(|(sync, ..)| *sync <= completed_sync)
-        {
+        while let Some((_, partition, end)) = self.pending_syncs.pop_front_if(|(sync, ..)| *sync <= done) {
             if let Some(replica) = self.replica_by_partition.get_mut(&partition) {
                 replica.durable = end;
             }
@@ -224,9 +211,8 @@ impl Broker {
 
     /// Returns the highest epoch in which this broker leads a partition of the topic, or `None` if it leads none.
     pub fn highest_epoch_as_leader(&self) -> Option<u64> {
-        let mine =
-            self.metadata.topic_partitions().filter(|(_, partition)| partition.leader == Some(self.id));
-        mine.map(|(_, partition)| partition.epoch).max()
+        let partitions = self.metadata.topic_partitions();
+        partitions.filter(|(_, it)| it.leader == Some(self.id)).map(|(_, it)| it.epoch).max()
     }
 
     /// Returns true if this broker is the group and transaction coordinator.
@@ -239,25 +225,20 @@ impl Broker {
     pub fn display_role(&self) -> sim::timeline_data::Role {
         let mut epochs = self.metadata.topic_partitions().map(|(_, partition)| partition.epoch);
         let version = epochs.next().filter(|_| epochs.next().is_none()).unwrap_or(0);
-        let (rank, label) = if self.highest_epoch_as_leader().is_some() {
-            (RoleCategory::Leader, "leader")
-        } else {
-            (RoleCategory::Follower, "follower")
-        };
-        sim::timeline_data::Role { rank, label, version }
+        match self.highest_epoch_as_leader() {
+            Some(_) => sim::timeline_data::Role::new(RoleCategory::Leader, "leader", version),
+            None => sim::timeline_data::Role::new(RoleCategory::Follower, "follower", version),
+        }
     }
 
     /// Applies newer metadata. Metadata from before the broker registered is ignored, because it may name a previous incarnation
     /// as leader.
     fn on_metadata(&mut self, metadata: Arc<ClusterMetadata>, context: &mut Context<'_>) {
         let registered = metadata.brokers.get(&self.id).is_some_and(|known| known.life == self.incarnation);
-        if !registered || metadata.version <= self.metadata.version {
-            return context.note_decision(|| {
-                format!(
-                    "ignores outdated metadata (version {}); it has version {}",
-                    metadata.version, self.metadata.version
-                )
-            });
+        let (version, own) = (metadata.version, self.metadata.version);
+        if !registered || version <= own {
+            let decision = || format!("ignores outdated metadata (version {version}); it has version {own}");
+            return context.note_decision(decision);
         }
         let before = std::mem::replace(&mut self.metadata, Arc::clone(&metadata));
         for (number, partition) in &metadata.partitions {
@@ -271,28 +252,22 @@ impl Broker {
     }
 
     /// Takes on the broker's new role after a partition's leader or epoch has changed.
-    fn on_leader_change(
-        &mut self,
-        partition_number: u16,
-        partition: &PartitionMetadata,
-        context: &mut Context<'_>,
-    ) {
-        let (end, epoch, role) =
-            (self.log_end_offset(partition_number), partition.epoch, self.display_role());
-        let checkpoint = self.working_state.logs.get(&partition_number).map_or(0, |log| log.watermark);
-        let Some(replica) = self.replica_by_partition.get_mut(&partition_number) else { return };
+    fn on_leader_change(&mut self, partition: u16, metadata: &PartitionMetadata, context: &mut Context<'_>) {
+        let (end, epoch, role) = (self.log_end_offset(partition), metadata.epoch, self.display_role());
+        let checkpoint = self.working_state.logs.get(&partition).map_or(0, |log| log.watermark);
+        let Some(replica) = self.replica_by_partition.get_mut(&partition) else { return };
         if let PartitionRole::Leader(leader) = std::mem::take(&mut replica.role) {
             // The waiting producers' records may or may not survive. Only the new leader can tell.
             for waiting in leader.waiting {
-                let answer = BrokerResponse::NotLeader { leader: partition.leader };
+                let answer = BrokerResponse::NotLeader { leader: metadata.leader };
                 context.send(waiting.client, Message::Reply { number: waiting.number, answer });
             }
         }
-        context.cancel_timer(Timer::Fetch(partition_number));
-        if partition_number == COORDINATOR_PARTITION {
+        context.cancel_timer(Timer::Fetch(partition));
+        if partition == COORDINATOR_PARTITION {
             self.volatile_coordinator = VolatileCoordinator::default();
         }
-        match partition.leader {
+        match metadata.leader {
             Some(leader) if leader == self.id => {
                 let others = self.metadata.brokers.keys().copied().filter(|broker| *broker != leader);
                 replica.role =
@@ -300,21 +275,26 @@ impl Broker {
                 if context.settings().potholes.join_at_watermark {
                     replica.watermark = checkpoint;
                 }
-                let watermark = replica.watermark;
-                context.report_fact(Fact::Leads { partition: partition_number, epoch, end, watermark, role });
-                self.advance_watermark(partition_number, context);
+                context.report_fact(Fact::Leads {
+                    partition,
+                    epoch,
+                    end,
+                    watermark: replica.watermark,
+                    role,
+                });
+                self.advance_watermark(partition, context);
             }
             Some(leader) => {
                 replica.role = PartitionRole::Follower { leader, asked: 0, cut: false };
                 let watermark = replica.watermark;
-                context.report_fact(Fact::Follows { partition: partition_number, epoch, leader, role });
+                context.report_fact(Fact::Follows { partition, epoch, leader, role });
                 if context.settings().potholes.cut_to_watermark {
-                    context.rule("truncate", || format!("keeps p{partition_number} only up to its own high watermark, {watermark}, without asking the leader (its log ends at {end})"));
-                    self.truncate_log(partition_number, watermark, context);
+                    context.rule("truncate", || format!("keeps p{partition} only up to its own high watermark, {watermark}, without asking the leader (its log ends at {end})"));
+                    self.truncate_log(partition, watermark, context);
                 }
-                self.send_fetch(partition_number, false, context);
+                self.send_fetch(partition, false, context);
             }
-            None => context.report_fact(Fact::Idle { partition: partition_number, epoch, role }),
+            None => context.report_fact(Fact::Idle { partition, epoch, role }),
         }
     }
 }

@@ -11,13 +11,12 @@ use super::coordinator::COORDINATOR_PARTITION;
 use super::fact::{ACKS_ZERO_RESPONSE, ObservedRecord, SentRecord};
 use super::metadata::preferred_leader;
 use super::names::current_wording;
-use super::{
-    Acks, BrokerRequest, BrokerResponse, Context, Fact, KafkaLogLab, Message, ProducerSequence, Settings,
-    Timer,
-};
+use super::{Acks, BrokerRequest, BrokerResponse, Context, Fact, Message, ProducerSequence, Settings, Timer};
 use sim::client::{UniqueValues, excerpt, next_node};
 use sim::prelude::*;
 use std::sync::Arc;
+
+type LogClient = Client<ClientState>;
 
 /// The maximum length of a record's value, in bytes.
 const MAX_VALUE_BYTES: usize = 200;
@@ -93,8 +92,8 @@ pub struct ClientState {
 impl ClientState {
     /// Makes `ask` the pending request, with a new ID, and returns the broker to send it to.
     fn begin_request(&mut self, partition: u16, ask: BrokerRequest, settings: &Settings) -> ActorId {
-        (self.pending_id_and_partition, self.pending_request, self.retry_target) =
-            ((self.pending_id_and_partition.0 + 1, partition), Some(ask), None);
+        self.pending_id_and_partition = (self.pending_id_and_partition.0 + 1, partition);
+        (self.pending_request, self.retry_target) = (Some(ask), None);
         let known = self.known_leader_by_partition.get(&partition).copied();
         known.unwrap_or_else(|| preferred_leader(partition, settings.brokers))
     }
@@ -118,7 +117,7 @@ impl PartitionRequest {
 }
 
 impl Requests for ClientState {
-    type Protocol = KafkaLogLab;
+    type Protocol = super::KafkaLogLab;
     type Request = PartitionRequest;
 
     sim::default_pacing!(Timer, Settings);
@@ -137,12 +136,12 @@ impl Requests for ClientState {
         }
         let transacts = settings.acks == Acks::All && draw.random_range(0..100) < settings.transactions;
         let mut value = || client.memory.value_generator.next_value(context.me(), settings.clients);
-        let operation = if transacts {
+        let what = if transacts {
             ClientOperation::Transact([value(), value()].into())
         } else {
             ClientOperation::Send(value())
         };
-        Some(PartitionRequest { partition, what: operation })
+        Some(PartitionRequest { partition, what })
     }
 
     fn begin(&mut self, request: &PartitionRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
@@ -150,24 +149,18 @@ impl Requests for ClientState {
         let key = format!("p{partition}");
         match &request.what {
             ClientOperation::Send(value) => {
-                let sequence = context
-                    .settings()
-                    .uses_sequence_numbers(acks)
-                    .then(|| self.non_transactional_sequences.next_sequence(partition, false));
+                let is_idempotent = context.settings().uses_sequence_numbers(acks);
+                let sequence =
+                    is_idempotent.then(|| self.non_transactional_sequences.next_sequence(partition, false));
                 let ask = BrokerRequest::Send { value: Arc::clone(value), sequence, acks };
-                let id =
-                    context.invoke_operation("send", &key, [Value::Text(Arc::clone(value))], ask.label());
+                let id = context.invoke_operation("send", &key, [Value::Text(value.clone())], ask.label());
                 (id, self.begin_request(partition, ask, context.settings()))
             }
             ClientOperation::Poll(offset) => {
                 let offset = offset.or(self.positions.get(&partition).copied()).unwrap_or(0);
                 let ask = BrokerRequest::Poll { offset, waits: false };
-                let id = context.invoke_operation(
-                    "poll",
-                    &key,
-                    [Value::from(offset)],
-                    current_wording(&ask.label()).into_owned(),
-                );
+                let label = current_wording(&ask.label()).into_owned();
+                let id = context.invoke_operation("poll", &key, [Value::from(offset)], label);
                 (id, self.begin_request(partition, ask, context.settings()))
             }
             ClientOperation::Transact(values) => {
@@ -175,20 +168,15 @@ impl Requests for ClientState {
                 let steps = values.iter().enumerate().map(|(at, value)| {
                     history_send_step(
                         request.partition_for_record(at, partitions),
-                        Value::Text(Arc::clone(value)),
+                        Value::Text(value.clone()),
                     )
                 });
                 let label = current_wording(&request.label()).into_owned();
                 let id = context.invoke_operation("txn", "", [Value::List(steps.collect())], label);
-                let node = self.begin_request(
-                    COORDINATOR_PARTITION,
-                    BrokerRequest::BeginTransaction,
-                    context.settings(),
-                );
-                self.transaction = Some(OpenTransaction {
-                    begin_request_id: self.pending_id_and_partition.0,
-                    acked_offsets: Vec::new(),
-                });
+                let ask = BrokerRequest::BeginTransaction;
+                let node = self.begin_request(COORDINATOR_PARTITION, ask, context.settings());
+                let begin_request_id = self.pending_id_and_partition.0;
+                self.transaction = Some(OpenTransaction { begin_request_id, acked_offsets: Vec::new() });
                 (id, node)
             }
         }
@@ -208,8 +196,8 @@ impl Requests for ClientState {
             context.report_fact(Fact::Retried { text, node: pending.node });
         } else {
             let transaction = self.transaction.as_ref().map(|transaction| transaction.begin_request_id);
-            let sends =
-                matches!(ask, BrokerRequest::Send { .. }).then_some(SentRecord { request_id, transaction });
+            let is_send = matches!(ask, BrokerRequest::Send { .. });
+            let sends = is_send.then_some(SentRecord { request_id, transaction });
             context.report_fact(Fact::Asked { text, node: pending.node, sends });
         }
         if let BrokerRequest::Send { value, sequence, .. } = &ask {
@@ -235,36 +223,34 @@ impl Requests for ClientState {
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
+        use BrokerResponse::{NotEnoughReplicas, NotLeader, OutOfOrderSequence, TransactionPending};
         let Message::Reply { number, answer } = message else { return };
         if client.open_request().is_none() || number != client.memory.pending_id_and_partition.0 {
             return context.note_decision(|| format!("ignores a late response to request {number}"));
         }
         match answer {
             // The transaction has ended or is missing a record. The coordinator knows which.
-            BrokerResponse::OutOfOrderSequence if client.memory.transaction.is_some() => {
-                let ask = BrokerRequest::End {
-                    epoch: client.memory.transactional_sequences.producer_epoch,
-                    commit: false,
-                };
-                send_transaction_step(client, COORDINATOR_PARTITION, ask, context);
+            OutOfOrderSequence if client.memory.transaction.is_some() => {
+                let epoch = client.memory.transactional_sequences.producer_epoch;
+                send_step(
+                    client,
+                    COORDINATOR_PARTITION,
+                    BrokerRequest::End { epoch, commit: false },
+                    context,
+                );
             }
-            BrokerResponse::NotLeader { .. }
-            | BrokerResponse::NotEnoughReplicas
-            | BrokerResponse::OutOfOrderSequence
-            | BrokerResponse::TransactionPending => {
+            NotLeader { .. } | NotEnoughReplicas | OutOfOrderSequence | TransactionPending => {
                 on_error_response(client, from, &answer, context);
             }
-            answer if client.memory.transaction.is_some() => {
-                on_transaction_response(client, from, &answer, context)
-            }
-            answer => on_record_response(client, from, answer, context),
+            _ if client.memory.transaction.is_some() => on_step_response(client, from, &answer, context),
+            _ => on_record_response(client, from, answer, context),
         }
     }
 }
 
 /// Schedules a retry after an error response: almost immediately if it names another broker, otherwise after a delay.
 fn on_error_response(
-    client: &mut Client<ClientState>,
+    client: &mut LogClient,
     from: ActorId,
     answer: &BrokerResponse,
     context: &mut Context<'_>,
@@ -284,9 +270,20 @@ fn on_error_response(
     context.set_timer(Timer::Retry, if elsewhere { Span::millis(2) } else { context.settings().fetch });
 }
 
+/// Returns what a producer learns from the acknowledgement of a record.
+fn acked_record(partition: u16, offset: u64, producer_and_request: (ActorId, u64)) -> ObservedRecord {
+    ObservedRecord {
+        partition,
+        poll_start_offset: offset,
+        offset,
+        producer_and_request,
+        is_produce_ack: true,
+    }
+}
+
 fn on_record_response(
-    client: &mut Client<ClientState>,
-    poll_start_offset: ActorId,
+    client: &mut LogClient,
+    from: ActorId,
     answer: BrokerResponse,
     context: &mut Context<'_>,
 ) {
@@ -294,51 +291,35 @@ fn on_record_response(
     let (text, answer_label) = (pending.request.label().into(), answer.label().into());
     let memory = &mut client.memory;
     let (number, partition) = memory.pending_id_and_partition;
-    memory.known_leader_by_partition.insert(partition, poll_start_offset);
-    let (me, mut learned) = (context.me(), None);
-    let outcome = if matches!(answer, BrokerResponse::NoSuch { .. }) {
-        OperationOutcome::Failed
-    } else {
-        OperationOutcome::Ok
-    };
+    memory.known_leader_by_partition.insert(partition, from);
+    let mut learned = None;
+    let failed = matches!(answer, BrokerResponse::NoSuch { .. });
+    let outcome = if failed { OperationOutcome::Failed } else { OperationOutcome::Ok };
     let output: Vec<Value> = match answer {
         BrokerResponse::Stored { offset } => {
             *memory.non_transactional_sequences.next_sequence_by_partition.entry(partition).or_default() += 1;
-            learned = Some(ObservedRecord {
-                partition,
-                poll_start_offset: offset,
-                offset,
-                producer_and_request: (me, number),
-                is_produce_ack: true,
-            });
+            learned = Some(acked_record(partition, offset, (context.me(), number)));
             vec![offset.into()]
         }
-        BrokerResponse::Found { offset, value, by: producer_and_request } => {
+        BrokerResponse::Found { offset, value, by } => {
             memory.positions.insert(partition, offset + 1);
-            let poll_start_offset = if let Some(BrokerRequest::Poll { offset, .. }) = memory.pending_request {
-                offset
-            } else {
-                offset
-            };
-            learned = Some(ObservedRecord {
-                partition,
-                poll_start_offset,
-                offset,
-                producer_and_request,
-                is_produce_ack: false,
-            });
+            let mut record = ObservedRecord { is_produce_ack: false, ..acked_record(partition, offset, by) };
+            if let Some(BrokerRequest::Poll { offset, .. }) = memory.pending_request {
+                record.poll_start_offset = offset;
+            }
+            learned = Some(record);
             vec![Value::Text(value), offset.into()]
         }
         // An empty poll proves nothing, because the leader may not yet know that a record is committed.
         _ => Vec::new(),
     };
-    context.report_fact(Fact::Answered { text, answer: answer_label, node: poll_start_offset, learned });
-    client.complete_request(pending.id, outcome, output, poll_start_offset, context);
+    context.report_fact(Fact::Answered { text, answer: answer_label, node: from, learned });
+    client.complete_request(pending.id, outcome, output, from, context);
 }
 
 /// Handles the response to one step of the open transaction, and sends the next step or completes the operation.
-fn on_transaction_response(
-    client: &mut Client<ClientState>,
+fn on_step_response(
+    client: &mut LogClient,
     from: ActorId,
     answer: &BrokerResponse,
     context: &mut Context<'_>,
@@ -355,35 +336,21 @@ fn on_transaction_response(
         BrokerResponse::Stored { offset } => {
             *memory.transactional_sequences.next_sequence_by_partition.entry(partition).or_default() += 1;
             transaction.acked_offsets.push((partition, offset));
-            let learned = Some(ObservedRecord {
-                partition,
-                poll_start_offset: offset,
-                offset,
-                producer_and_request: (context.me(), number),
-                is_produce_ack: true,
-            });
+            let learned = Some(acked_record(partition, offset, (context.me(), number)));
             let text = memory.pending_request.as_ref().map(sim::Message::label).unwrap_or_default().into();
             context.report_fact(Fact::Answered { text, answer: answer.label().into(), node: from, learned });
         }
         _ => {
             let committed = matches!(answer, BrokerResponse::Ended { committed: true });
             let places = values.iter().zip(&transaction.acked_offsets).map(|(value, (partition, offset))| {
-                history_send_step(
-                    *partition,
-                    Value::List([Value::from(*offset), Value::Text(Arc::clone(value))].into()),
-                )
+                let sent = [Value::from(*offset), Value::Text(Arc::clone(value))];
+                history_send_step(*partition, Value::List(sent.into()))
             });
             let outcome = if committed { OperationOutcome::Ok } else { OperationOutcome::Failed };
             let output = committed.then(|| Value::List(places.collect()));
-            let (text, answer_label) = (pending.request.label().into(), answer.label().into());
+            let (text, answer) = (pending.request.label().into(), answer.label().into());
             let began = transaction.begin_request_id;
-            context.report_fact(Fact::Transacted {
-                text,
-                answer: answer_label,
-                node: from,
-                began,
-                committed,
-            });
+            context.report_fact(Fact::Transacted { text, answer, node: from, began, committed });
             memory.transaction = None;
             return client.complete_request(pending.id, outcome, output, from, context);
         }
@@ -398,16 +365,11 @@ fn on_transaction_response(
         }
         None => (COORDINATOR_PARTITION, BrokerRequest::End { epoch, commit: true }),
     };
-    send_transaction_step(client, partition, ask, context);
+    send_step(client, partition, ask, context);
 }
 
-/// Sends the next request of the current operation.
-fn send_transaction_step(
-    client: &mut Client<ClientState>,
-    partition: u16,
-    ask: BrokerRequest,
-    context: &mut Context<'_>,
-) {
+/// Sends the next request of the open transaction.
+fn send_step(client: &mut LogClient, partition: u16, ask: BrokerRequest, context: &mut Context<'_>) {
     let node = client.memory.begin_request(partition, ask, context.settings());
     client.redirect(node, context);
 }
@@ -418,18 +380,13 @@ fn history_send_step(partition: u16, sent: Value) -> Value {
 }
 
 /// Completes sends with acks=0 immediately, because they never get a response.
-pub(super) fn complete_acks_zero_sends(client: &mut Client<ClientState>, context: &mut Context<'_>) {
+pub(super) fn complete_acks_zero_sends(client: &mut LogClient, context: &mut Context<'_>) {
     while let Some(BrokerRequest::Send { acks: Acks::None, .. }) = &client.memory.pending_request
         && let Some(pending) = client.open_request().cloned()
     {
         client.memory.pending_request = None;
-        let text = pending.request.label().into();
-        context.report_fact(Fact::Answered {
-            text,
-            answer: ACKS_ZERO_RESPONSE.into(),
-            node: pending.node,
-            learned: None,
-        });
+        let (text, answer) = (pending.request.label().into(), ACKS_ZERO_RESPONSE.into());
+        context.report_fact(Fact::Answered { text, answer, node: pending.node, learned: None });
         client.complete_request(pending.id, OperationOutcome::Ok, None, pending.node, context);
     }
 }
@@ -442,37 +399,28 @@ fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<PartitionRequest,
         [ref rest @ .., last] if is_partition_name(last) => (rest, parse_partition(last)?),
         ref all => (all, 1),
     };
+    let fits = |value: &&str| value.len() <= MAX_VALUE_BYTES;
     let operation = match (verb, rest) {
-        ("send", [value]) if value.len() <= MAX_VALUE_BYTES => ClientOperation::Send((*value).into()),
-        ("send", [_]) => return Err(format!("a record can have at most {MAX_VALUE_BYTES} characters")),
-        ("send", _) => {
-            return Err("expected one record, as in “send c1 milk” or “send c1 milk to p2”".to_owned());
-        }
-        ("transact", [_, _, ..])
-            if rest.len() <= MAX_TRANSACTION_RECORDS
-                && rest.iter().all(|value| value.len() <= MAX_VALUE_BYTES) =>
-        {
-            ClientOperation::Transact(rest.iter().map(|value| (*value).into()).collect())
+        ("send", [value]) if fits(value) => Ok(ClientOperation::Send((*value).into())),
+        ("send", [_]) => Err(format!("a record can have at most {MAX_VALUE_BYTES} characters")),
+        ("send", _) => Err("expected one record, as in “send c1 milk” or “send c1 milk to p2”".to_owned()),
+        ("transact", [_, _, ..]) if rest.len() <= MAX_TRANSACTION_RECORDS && rest.iter().all(fits) => {
+            Ok(ClientOperation::Transact(rest.iter().map(|value| (*value).into()).collect()))
         }
         ("transact", _) => {
-            return Err(format!(
-                "expected 2 to {MAX_TRANSACTION_RECORDS} records, as in “transact c1 milk tea”"
-            ));
+            Err(format!("expected 2 to {MAX_TRANSACTION_RECORDS} records, as in “transact c1 milk tea”"))
         }
-        (_, []) => ClientOperation::Poll(None),
-        (_, [word]) => {
-            let invalid =
-                || format!("“{}” is not a valid offset; use a whole number such as 0 or 1", excerpt(word));
-            ClientOperation::Poll(Some(
-                word.parse::<u64>().ok().filter(|offset| *offset < 1 << 40).ok_or_else(invalid)?,
-            ))
-        }
-        _ => return Err(
+        (_, []) => Ok(ClientOperation::Poll(None)),
+        (_, [word]) => match word.parse::<u64>() {
+            Ok(offset) if offset < 1 << 40 => Ok(ClientOperation::Poll(Some(offset))),
+            _ => Err(format!("“{}” is not a valid offset; use a whole number such as 0 or 1", excerpt(word))),
+        },
+        _ => Err(
             "expected at most an offset and a partition, as in “poll c1”, “poll c1 3” or “poll c1 3 of p2”"
                 .to_owned(),
         ),
     };
-    Ok(PartitionRequest { partition, what: operation })
+    Ok(PartitionRequest { partition, what: operation? })
 }
 
 fn is_partition_name(word: &str) -> bool {

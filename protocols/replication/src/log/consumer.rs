@@ -72,36 +72,23 @@ impl Consumer {
 
     // --- requests ---
 
-    fn start_request(&mut self, subject_partition: u16, request: BrokerRequest, context: &mut Context<'_>) {
+    fn start_request(&mut self, partition: u16, request: BrokerRequest, context: &mut Context<'_>) {
         self.last_request_id += 1;
-        let routing_partition = if matches!(request, BrokerRequest::Poll { .. }) {
-            subject_partition
-        } else {
-            COORDINATOR_PARTITION
-        };
-        self.pending_requests.insert(
-            subject_partition,
-            PendingRequest {
-                request_id: self.last_request_id,
-                routing_partition,
-                request,
-                was_redirected: false,
-            },
-        );
-        self.send_pending_request(subject_partition, context);
+        let (request_id, is_poll) = (self.last_request_id, matches!(request, BrokerRequest::Poll { .. }));
+        let routing_partition = if is_poll { partition } else { COORDINATOR_PARTITION };
+        let pending = PendingRequest { request_id, routing_partition, request, was_redirected: false };
+        self.pending_requests.insert(partition, pending);
+        self.send_pending_request(partition, context);
     }
 
-    fn send_pending_request(&self, subject_partition: u16, context: &mut Context<'_>) {
-        let Some(PendingRequest { request_id, routing_partition, request, .. }) =
-            self.pending_requests.get(&subject_partition).cloned()
-        else {
-            return;
-        };
-        context.send(
-            self.presumed_leader(routing_partition, context),
-            Message::Request { number: request_id, partition: routing_partition, ask: request },
-        );
-        context.set_timer(Timer::Ask(subject_partition), context.settings().timeout);
+    fn send_pending_request(&self, partition: u16, context: &mut Context<'_>) {
+        let Some(pending) = self.pending_requests.get(&partition).cloned() else { return };
+        self.send_to_leader(pending.routing_partition, pending.request_id, pending.request, context);
+        context.set_timer(Timer::Ask(partition), context.settings().timeout);
+    }
+
+    fn send_to_leader(&self, partition: u16, number: u64, ask: BrokerRequest, context: &mut Context<'_>) {
+        context.send(self.presumed_leader(partition, context), Message::Request { number, partition, ask });
     }
 
     fn presumed_leader(&self, partition: u16, context: &Context<'_>) -> ActorId {
@@ -120,10 +107,8 @@ impl Consumer {
     }
 
     fn guess_next_broker_as_leader(&mut self, partition: u16, context: &Context<'_>) {
-        self.known_leader_by_partition.insert(
-            partition,
-            next_node(self.presumed_leader(partition, context), context.settings().brokers),
-        );
+        let next = next_node(self.presumed_leader(partition, context), context.settings().brokers);
+        self.known_leader_by_partition.insert(partition, next);
     }
 
     /// Sends a heartbeat to the coordinator. Heartbeats have no request ID, so any response counts for all of them.
@@ -139,26 +124,14 @@ impl Consumer {
             self.guess_next_broker_as_leader(COORDINATOR_PARTITION, context);
         }
         let ask = BrokerRequest::Alive { generation: self.generation };
-        context.send(
-            self.presumed_leader(COORDINATOR_PARTITION, context),
-            Message::Request { number: 0, partition: COORDINATOR_PARTITION, ask },
-        );
+        self.send_to_leader(COORDINATOR_PARTITION, 0, ask, context);
     }
 
     // --- responses ---
 
-    fn on_response(
-        &mut self,
-        from: ActorId,
-        request_id: u64,
-        answer: BrokerResponse,
-        context: &mut Context<'_>,
-    ) {
-        let subject_partition = self
-            .pending_requests
-            .iter()
-            .find(|(_, open)| open.request_id == request_id)
-            .map(|(subject_partition, _)| *subject_partition);
+    fn on_response(&mut self, from: ActorId, number: u64, answer: BrokerResponse, context: &mut Context<'_>) {
+        let pending = self.pending_requests.iter().find(|(_, open)| open.request_id == number);
+        let subject_partition = pending.map(|(partition, _)| *partition);
         match (answer, subject_partition) {
             (BrokerResponse::NoChanges, Some(partition)) => self.poll_partition(partition, context),
             (BrokerResponse::NoChanges, None) => self.unanswered_heartbeat_count = 0,
@@ -172,13 +145,11 @@ impl Consumer {
                     self.prepare_to_rejoin(context);
                 }
             }
-            (BrokerResponse::NotLeader { leader: Some(leader) }, None) if request_id == 0 => {
+            (BrokerResponse::NotLeader { leader: Some(leader) }, None) if number == 0 => {
                 self.known_leader_by_partition.insert(COORDINATOR_PARTITION, leader);
             }
             (BrokerResponse::NotLeader { leader }, Some(subject_partition)) => {
-                let Some(open) = self.pending_requests.get_mut(&subject_partition) else {
-                    return;
-                };
+                let Some(open) = self.pending_requests.get_mut(&subject_partition) else { return };
                 let mut wait = context.settings().fetch;
                 if let Some(other) = leader.filter(|leader| *leader != from) {
                     (open.was_redirected, wait) = (true, Span::millis(2));
@@ -195,10 +166,8 @@ impl Consumer {
                 task.record = Some((offset, value));
                 if context.settings().potholes.commit_before_work {
                     context.rule("consume", || {
-                        format!(
-                            "commits offset {} before processing the record at offset {offset}",
-                            offset + 1
-                        )
+                        let next = offset + 1;
+                        format!("commits offset {next} before processing the record at offset {offset}")
                     });
                     self.commit_offset(partition, context);
                 } else {
@@ -213,16 +182,14 @@ impl Consumer {
                     self.advance_past_record(partition, context);
                 }
             }
-            (BrokerResponse::NotEnoughReplicas, Some(_)) => {
-                context.note_decision(|| {
-                    format!(
-                        "will retry request {}, because too few replicas are in sync",
-                        strip_incarnation(request_id)
-                    )
-                });
-            }
+            (BrokerResponse::NotEnoughReplicas, Some(_)) => context.note_decision(|| {
+                format!(
+                    "will retry request {}, because too few replicas are in sync",
+                    strip_incarnation(number)
+                )
+            }),
             _ => context.note_decision(|| {
-                format!("ignores a late response to request {}", strip_incarnation(request_id))
+                format!("ignores a late response to request {}", strip_incarnation(number))
             }),
         }
     }
@@ -237,10 +204,8 @@ impl Consumer {
     fn on_joined(&mut self, generation: u64, assignment: &[(u16, u64)], context: &mut Context<'_>) {
         self.clear_request(COORDINATOR_PARTITION, context);
         (self.generation, self.must_rejoin_group, self.unanswered_heartbeat_count) = (generation, false, 0);
-        self.tasks = assignment
-            .iter()
-            .map(|(partition, next)| (*partition, ConsumerPartitionProgress { next: *next, record: None }))
-            .collect();
+        let idle_at = |next| ConsumerPartitionProgress { next, record: None };
+        self.tasks = assignment.iter().map(|&(partition, next)| (partition, idle_at(next))).collect();
         let label = super::message::format_assignment(assignment);
         context.report_fact(Fact::Joined { generation, share: label.into() });
         for (partition, offset) in assignment {
@@ -268,10 +233,8 @@ impl Consumer {
     }
 
     fn join_group_when_idle(&mut self, context: &mut Context<'_>) {
-        if self.must_rejoin_group
-            && self.tasks.is_empty()
-            && !self.pending_requests.contains_key(&COORDINATOR_PARTITION)
-        {
+        let is_joining = self.pending_requests.contains_key(&COORDINATOR_PARTITION);
+        if self.must_rejoin_group && self.tasks.is_empty() && !is_joining {
             context.rule("rejoin", || format!("asks to rejoin the group, because generation {} is ending and it has no record in progress", self.generation));
             self.start_request(COORDINATOR_PARTITION, BrokerRequest::JoinGroup, context);
         }
@@ -292,12 +255,9 @@ impl Consumer {
     }
 
     fn on_record_processed(&mut self, partition: u16, context: &mut Context<'_>) {
-        let Some(ConsumerPartitionProgress { next, record: Some((offset, value)) }) =
-            self.tasks.get(&partition).cloned()
-        else {
-            return;
-        };
-        context.report_fact(Fact::Done { value, partition, offset, from: next });
+        let Some(task) = self.tasks.get(&partition) else { return };
+        let Some((offset, value)) = task.record.clone() else { return };
+        context.report_fact(Fact::Done { value, partition, offset, from: task.next });
         if context.settings().potholes.commit_before_work {
             context
                 .rule("consume", || format!("has processed offset {offset}, which it committed in advance"));

@@ -19,18 +19,14 @@ pub struct Controller {
 impl Controller {
     /// Recovers the controller. Every broker gets a full session timeout, as if its heartbeat had just arrived.
     pub fn start(durable: &Durable, context: &mut Context<'_>) -> Self {
-        let metadata =
-            durable.map.clone().unwrap_or_else(|| ClusterMetadata::initial(context.settings()).into());
+        let initial = || ClusterMetadata::initial(context.settings()).into();
+        let metadata = durable.map.clone().unwrap_or_else(initial);
         let now = context.monotonic_time();
         let last_heartbeat_times = metadata.brokers.keys().map(|broker| (*broker, now)).collect();
         context.report_fact(Fact::ControllerStarted);
         context.set_timer(Timer::CheckBrokerSessions, context.settings().heartbeat);
-        Self {
-            metadata,
-            unsynced_writes: UnsyncedWrites::default(),
-            last_heartbeat_times,
-            last_broadcast_at: Time::ZERO,
-        }
+        let unsynced_writes = UnsyncedWrites::default();
+        Self { metadata, unsynced_writes, last_heartbeat_times, last_broadcast_at: Time::ZERO }
     }
 
     pub fn metadata(&self) -> &ClusterMetadata {
@@ -82,13 +78,7 @@ impl Controller {
 
     /// Handles a broker's heartbeat. A restarted broker has lost its leader state, so it is fenced first, which makes the next
     /// leader start a new epoch.
-    fn on_heartbeat(
-        &mut self,
-        from: ActorId,
-        incarnation: u32,
-        metadata_version: u64,
-        context: &mut Context<'_>,
-    ) {
+    fn on_heartbeat(&mut self, from: ActorId, incarnation: u32, version: u64, context: &mut Context<'_>) {
         let Some(known) = self.metadata.brokers.get(&from).copied() else { return };
         if incarnation < known.life {
             return context
@@ -103,7 +93,7 @@ impl Controller {
             metadata.brokers.insert(from, BrokerRegistration { life: incarnation, fenced: false });
             context.report_fact(Fact::Registered { node: from });
             self.elect_and_publish(metadata, context);
-        } else if metadata_version < self.metadata.version
+        } else if version < self.metadata.version
             && context.monotonic_time().since(self.last_broadcast_at) > context.settings().heartbeat * 2
         {
             // The metadata update was probably lost, so resend it.
@@ -131,38 +121,29 @@ impl Controller {
             return;
         }
         metadata.version += 1;
-        for (number, new) in &metadata.partitions {
-            let Some(old) = self.metadata.partitions.get(number) else { continue };
+        for (&partition, new) in &metadata.partitions {
+            let Some(old) = self.metadata.partitions.get(&partition) else { continue };
             match new.leader {
                 Some(leader) if new.epoch != old.epoch => {
                     let clean = old.in_sync.contains(&leader);
-                    context.report_fact(Fact::Elected {
-                        partition: *number,
-                        leader,
-                        epoch: new.epoch,
-                        clean,
-                    });
+                    context.report_fact(Fact::Elected { partition, leader, epoch: new.epoch, clean });
                     context.rule("elect", || {
                         let reason = if clean { "because it is in" } else { "although it is not in" };
-                        format!(
-                            "elects {leader} to lead p{number}, {reason} the ISR ({})",
-                            join_and(old.in_sync.iter())
-                        )
+                        let isr = join_and(old.in_sync.iter());
+                        format!("elects {leader} to lead p{partition}, {reason} the ISR ({isr})")
                     });
                 }
                 None if old.leader.is_some() => {
-                    context.report_fact(Fact::Leaderless { partition: *number });
+                    context.report_fact(Fact::Leaderless { partition });
                     context.rule("elect", || {
-                        format!(
-                            "leaves p{number} offline, because no broker in its ISR ({}) is live",
-                            join_and(new.in_sync.iter())
-                        )
+                        let isr = join_and(new.in_sync.iter());
+                        format!("leaves p{partition} offline, because no broker in its ISR ({isr}) is live")
                     });
                 }
                 _ => {}
             }
             if new.in_sync != old.in_sync {
-                context.report_fact(Fact::InSync { partition: *number, in_sync: new.in_sync.clone().into() });
+                context.report_fact(Fact::InSync { partition, in_sync: new.in_sync.clone().into() });
             }
         }
         self.metadata = metadata.into();

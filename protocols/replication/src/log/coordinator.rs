@@ -23,10 +23,9 @@ impl CoordinatorSnapshot {
 
     /// Returns a short summary for display.
     pub fn summary(&self) -> String {
-        let group =
-            Some(format!("generation {}", self.group.generation)).filter(|_| self.group.generation > 0);
-        let offsets =
-            self.group.offsets.iter().map(|(partition, offset)| format!("p{partition} at {offset}"));
+        let super::group::ConsumerGroup { generation, offsets, .. } = &self.group;
+        let group = (*generation > 0).then(|| format!("generation {generation}"));
+        let offsets = offsets.iter().map(|(partition, offset)| format!("p{partition} at {offset}"));
         let transactions =
             self.transactions.iter().filter(|(_, it)| !it.marked).map(|(producer, it)| match it.end {
                 None => format!("{producer} open"),
@@ -40,52 +39,33 @@ impl CoordinatorSnapshot {
 impl Broker {
     /// Returns the latest coordinator state, which may not be committed yet.
     pub(super) fn coordinator_state(&self) -> Arc<CoordinatorSnapshot> {
-        CoordinatorSnapshot::latest_before_offset(
-            &self.partition_log(COORDINATOR_PARTITION),
-            self.log_end_offset(COORDINATOR_PARTITION),
-        )
+        let log = self.partition_log(COORDINATOR_PARTITION);
+        CoordinatorSnapshot::latest_before_offset(&log, log.end_offset())
     }
 
     /// Appends `state` to the coordinator's log. Returns false, without appending, if too few replicas are in sync.
-    pub(super) fn try_persist_state(
-        &mut self,
-        state: CoordinatorSnapshot,
-        context: &mut Context<'_>,
-    ) -> bool {
+    pub(super) fn try_persist(&mut self, state: CoordinatorSnapshot, context: &mut Context<'_>) -> bool {
         if self.is_below_min_insync(COORDINATOR_PARTITION, context) {
             context.note_decision(|| {
                 "cannot persist the coordinator's state, because too few replicas are in sync".to_owned()
             });
             return false;
         }
-        self.append_record(
-            COORDINATOR_PARTITION,
-            (self.id, self.log_end_offset(COORDINATOR_PARTITION)),
-            None,
-            RecordContent::State(state.into()),
-            context,
-        );
+        let by = (self.id, self.log_end_offset(COORDINATOR_PARTITION));
+        self.append_record(COORDINATOR_PARTITION, by, None, RecordContent::State(state.into()), context);
         true
     }
 
     /// Sends `answer` once the current coordinator state is committed.
-    pub(super) fn respond_once_committed(
-        &mut self,
-        caller: Caller,
-        answer: BrokerResponse,
-        context: &mut Context<'_>,
-    ) {
-        let Caller { client, request_id } = caller;
+    pub(super) fn reply_on_commit(&mut self, to: Caller, answer: BrokerResponse, context: &mut Context<'_>) {
+        let Caller { client, request_id: number } = to;
         let upto = self.log_end_offset(COORDINATOR_PARTITION);
         if let Some(leader) = self.leader_state_mut(COORDINATOR_PARTITION) {
             // A producer has one pending request at a time, but a consumer may have several.
-            let is_replaced = |waiting: &DeferredRequest| {
-                waiting.client == client && (client.is_client() || waiting.number == request_id)
-            };
-            leader.waiting.retain(|waiting| !is_replaced(waiting));
+            leader.waiting.retain(|it| it.client != client || (!client.is_client() && it.number != number));
             leader.waiting.push(DeferredRequest {
                 client,
-                number: request_id,
+                number,
                 upto,
                 wants: DeferredKind::Answer(answer),
             });

@@ -4,9 +4,8 @@ use super::names::current_wording;
 use sim::prelude::*;
 use std::sync::Arc;
 
-pub(super) const CONTROLLER_ROLE: Role =
-    Role { rank: RoleCategory::Learner, label: "controller", version: 0 };
-pub(super) const CONSUMER_ROLE: Role = Role { rank: RoleCategory::Learner, label: "consumer", version: 0 };
+pub(super) const CONTROLLER_ROLE: Role = Role::new(RoleCategory::Learner, "controller", 0);
+pub(super) const CONSUMER_ROLE: Role = Role::new(RoleCategory::Learner, "consumer", 0);
 
 /// What a response tells a client about a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -153,13 +152,8 @@ fn describe_record(value: &str, partition: u16) -> String {
     }
 }
 
-fn describe_response(
-    request: &str,
-    answer: &str,
-    node: ActorId,
-    observed: Option<&ObservedRecord>,
-) -> String {
-    match observed {
+fn describe_response(request: &str, answer: &str, node: ActorId, record: Option<&ObservedRecord>) -> String {
+    match record {
         Some(ObservedRecord { is_produce_ack: true, offset, .. }) => {
             format!("receives {node}'s acknowledgement of “{request}”, stored at offset {offset}")
         }
@@ -169,11 +163,10 @@ fn describe_response(
         None if answer == ACKS_ZERO_RESPONSE => {
             format!("treats “{request}” as complete without waiting for {node} (acks=0)")
         }
-        None => format!(
-            "receives “{}” from {node} in response to “{}”",
-            current_wording(answer),
-            current_wording(request)
-        ),
+        None => {
+            let (answer, request) = (current_wording(answer), current_wording(request));
+            format!("receives “{answer}” from {node} in response to “{request}”")
+        }
     }
 }
 

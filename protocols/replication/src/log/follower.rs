@@ -26,21 +26,17 @@ impl Broker {
     /// Returns true if `fetch_id` is the ID of the pending fetch for `partition`.
     fn is_pending_fetch(&self, partition: u16, fetch_id: u64, context: &mut Context<'_>) -> bool {
         let role = self.replica_by_partition.get(&partition).map(|replica| &replica.role);
-        let is_pending_fetch =
-            matches!(role, Some(PartitionRole::Follower { asked, .. }) if *asked == fetch_id);
-        if !is_pending_fetch {
-            context.note_decision(|| {
-                format!("ignores a late response to fetch {}", strip_incarnation(fetch_id))
-            });
+        let is_pending = matches!(role, Some(PartitionRole::Follower { asked, .. }) if *asked == fetch_id);
+        if !is_pending {
+            let number = strip_incarnation(fetch_id);
+            context.note_decision(|| format!("ignores a late response to fetch {number}"));
         }
-        is_pending_fetch
+        is_pending
     }
 
     pub(super) fn on_fetch_response(&mut self, message: Message, context: &mut Context<'_>) {
-        let Message::Records { partition, number: fetch_id, records, watermark, .. } = message else {
-            return;
-        };
-        if !self.is_pending_fetch(partition, fetch_id, context) {
+        let Message::Records { partition, number, records, watermark, .. } = message else { return };
+        if !self.is_pending_fetch(partition, number, context) {
             return;
         }
         if !records.is_empty() {
@@ -72,9 +68,8 @@ let rule = if alone { "ignores" } else { "takes the lower of that and" };
 format!("learns that epoch {epoch} ends at offset {end} in the leader's log, and {rule} its own end of that epoch, offset {own}")
 });
         self.truncate_log(partition, if alone { end } else { end.min(own) }, context);
-        if let Some(PartitionRole::Follower { cut, .. }) =
-            self.replica_by_partition.get_mut(&partition).map(|it| &mut it.role)
-        {
+        let role = self.replica_by_partition.get_mut(&partition).map(|replica| &mut replica.role);
+        if let Some(PartitionRole::Follower { cut, .. }) = role {
             *cut = true;
         }
         self.send_fetch(partition, false, context);

@@ -37,23 +37,20 @@ impl Broker {
         let Caller { client: from, request_id } = caller;
         let (now, state) = (context.monotonic_time(), self.coordinator_state());
         let group = &state.group;
-        let MemberSessions { last_heard_time_by_member, join_request_id_by_consumer, rebalance_started_at } =
-            &mut self.volatile_coordinator.members;
-        last_heard_time_by_member.insert(from, now);
-        let is_current =
-            |generation: u64| generation == group.generation && group.members.contains_key(&from);
+        let sessions = &mut self.volatile_coordinator.members;
+        sessions.last_heard_time_by_member.insert(from, now);
+        let is_stable = sessions.rebalance_started_at.is_none();
+        let is_current = |generation| generation == group.generation && group.members.contains_key(&from);
         let answer = match *ask {
             BrokerRequest::JoinGroup if group.members.get(&from) == Some(&request_id) => {
                 group.assignment_response(from, context.settings().partitions)
             }
             BrokerRequest::JoinGroup => {
-                join_request_id_by_consumer.insert(from, request_id);
-                rebalance_started_at.get_or_insert(now);
+                sessions.join_request_id_by_consumer.insert(from, request_id);
+                sessions.rebalance_started_at.get_or_insert(now);
                 return self.try_complete_rebalance(context);
             }
-            BrokerRequest::Alive { generation }
-                if is_current(generation) && rebalance_started_at.is_none() =>
-            {
+            BrokerRequest::Alive { generation } if is_current(generation) && is_stable => {
                 BrokerResponse::NoChanges
             }
             BrokerRequest::Commit { generation, partition, offset } if is_current(generation) => {
@@ -62,7 +59,7 @@ impl Broker {
                 // A delayed duplicate of an earlier commit has no effect.
                 if offset > *known {
                     *known = offset;
-                    if !self.try_persist_state(next, context) {
+                    if !self.try_persist(next, context) {
                         return;
                     }
                     context.report_fact(Fact::Committed { partition, offset, node: from });
@@ -78,34 +75,28 @@ impl Broker {
             BrokerRequest::Alive { generation } => BrokerResponse::Over { generation },
             _ => return,
         };
-        self.respond_once_committed(caller, answer, context);
+        self.reply_on_commit(caller, answer, context);
     }
 
     /// Starts the next generation once every live member has rejoined or, after a session timeout, with those that have.
     fn try_complete_rebalance(&mut self, context: &mut Context<'_>) {
-        let (now, session, state) =
-            (context.monotonic_time(), context.settings().session, self.coordinator_state());
-        let MemberSessions { last_heard_time_by_member, join_request_id_by_consumer, rebalance_started_at } =
-            &mut self.volatile_coordinator.members;
-        let is_live = |member: &ActorId| {
-            last_heard_time_by_member
-                .get(member)
-                .is_some_and(|last_heard_time_by_member| now.since(*last_heard_time_by_member) <= session)
-        };
-        let mut live_members = state.group.members.keys().filter(|member| is_live(member));
-        let all = live_members.all(|member| join_request_id_by_consumer.contains_key(member));
-        let is_late = rebalance_started_at
-            .is_some_and(|rebalance_started_at| now.since(rebalance_started_at) > session);
-        if join_request_id_by_consumer.is_empty() || !(all || is_late) {
+        let (now, session) = (context.monotonic_time(), context.settings().session);
+        let (state, sessions) = (self.coordinator_state(), &self.volatile_coordinator.members);
+        let (last_heard, joined) =
+            (&sessions.last_heard_time_by_member, &sessions.join_request_id_by_consumer);
+        let is_live = |member: &&ActorId| last_heard.get(member).is_some_and(|at| now.since(*at) <= session);
+        let all = state.group.members.keys().filter(is_live).all(|member| joined.contains_key(member));
+        let is_late = sessions.rebalance_started_at.is_some_and(|at| now.since(at) > session);
+        if joined.is_empty() || !(all || is_late) {
             return;
         }
-        let members = join_request_id_by_consumer.clone();
+        let members = joined.clone();
         let mut next = CoordinatorSnapshot::clone(&state);
         next.group.generation += 1;
         next.group.members = members.clone();
         let group = next.group.clone();
         // If too few replicas are in sync, try again at the next periodic check.
-        if !self.try_persist_state(next, context) {
+        if !self.try_persist(next, context) {
             return;
         }
         self.volatile_coordinator.members.join_request_id_by_consumer.clear();
@@ -119,22 +110,20 @@ impl Broker {
         });
         for (member, request_id) in &members {
             let share = group.assignment_response(*member, context.settings().partitions);
-            self.respond_once_committed(Caller { client: *member, request_id: *request_id }, share, context);
+            self.reply_on_commit(Caller { client: *member, request_id: *request_id }, share, context);
         }
     }
 
     /// Starts a rebalance if a member's session has expired, so that the others take over its partitions.
     pub(super) fn expire_member_sessions(&mut self, context: &mut Context<'_>) {
-        let (now, session, state) =
-            (context.monotonic_time(), context.settings().session, self.coordinator_state());
-        let MemberSessions { last_heard_time_by_member, rebalance_started_at, .. } =
-            &mut self.volatile_coordinator.members;
-        for member in state.group.members.keys().filter(|_| rebalance_started_at.is_none()) {
+        let (now, session) = (context.monotonic_time(), context.settings().session);
+        let (state, sessions) = (self.coordinator_state(), &mut self.volatile_coordinator.members);
+        for member in state.group.members.keys().filter(|_| sessions.rebalance_started_at.is_none()) {
             // A new coordinator gives every member a full session timeout.
-            if now.since(*last_heard_time_by_member.entry(*member).or_insert(now)) > session {
+            if now.since(*sessions.last_heard_time_by_member.entry(*member).or_insert(now)) > session {
                 context.report_fact(Fact::Silent { node: *member });
                 context.rule("rebalance", || format!("starts a rebalance, because {member} has been silent for longer than the session timeout of {session}"));
-                *rebalance_started_at = Some(now);
+                sessions.rebalance_started_at = Some(now);
                 break;
             }
         }

@@ -52,17 +52,13 @@ fn tolerated_faults() -> ToleratedFaults {
 /// loses its page cache: one such fault is enough if that broker is the last in-sync replica (KIP-966).
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     let loses_cache = [FaultClass::Crash, FaultClass::FailingDisk, FaultClass::FullDisk];
-    if settings.fsync == FsyncPolicy::AtCheckpoint {
-        tolerated_faults().without(&loses_cache)
-    } else {
-        tolerated_faults()
-    }
+    tolerated_faults().without(if settings.fsync == FsyncPolicy::AtCheckpoint { &loses_cache } else { &[] })
 }
 
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (brokers, controller) = (node_ids(1, settings.brokers), [settings.controller_id()]);
-    let (clients, consumers) =
-        (client_ids(settings.clients), node_ids(settings.brokers + 2, settings.consumers));
+    let clients = client_ids(settings.clients);
+    let consumers = node_ids(settings.brokers + 2, settings.consumers);
     let cast = Roster::default()
         .with_kind("producer", ActorIcon::Client, &clients)
         .with_kind("broker", ActorIcon::Log, &brokers)
@@ -95,11 +91,8 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
         );
     }
     if settings.acks != Acks::All && settings.transactions > 0 {
-        notes.note_if_overridden(
-            "transactions",
-            "acks",
-            "the background load includes transactions only with acks=all",
-        );
+        let behaviour = "the background load includes transactions only with acks=all";
+        notes.note_if_overridden("transactions", "acks", behaviour);
     }
     // Only the potholes named below make the effective settings differ from those that the user chose.
     let effective = Settings::of(parameters);
@@ -118,26 +111,18 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
 /// Returns the guarantees claimed under `settings`. With acks=1 or acks=0, acknowledged records may be lost, and retries may
 /// create duplicates because producers use no sequence numbers.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
+    use Invariant::*;
     let tolerated = fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), &tolerated);
     let mut claims = Vec::new();
     if settings.acks == Acks::All {
         claims.extend(
-            [
-                Invariant::AckedRecordSurvives,
-                Invariant::RecordsAppendedOnce,
-                Invariant::Linearizable,
-                Invariant::ReplicatedBeforeAck,
-            ]
-            .map(always),
+            [AckedRecordSurvives, RecordsAppendedOnce, Linearizable, ReplicatedBeforeAck].map(always),
         );
     }
-    claims.extend(
-        [Invariant::CommittedLogsAgree, Invariant::TransactionsAtomic, Invariant::NoRecordSkipped]
-            .map(always),
-    );
+    claims.extend([CommittedLogsAgree, TransactionsAtomic, NoRecordSkipped].map(always));
     if settings.potholes.commit_before_work {
-        claims.push(always(Invariant::RecordProcessedAtMostOnce));
+        claims.push(always(RecordProcessedAtMostOnce));
     }
     let enough = settings.acks != Acks::All || settings.min_insync <= settings.brokers;
     if enough && settings.can_guarantee_progress() {

@@ -35,9 +35,8 @@ impl LeaderState {
     /// Returns the last stable offset, where consumers must stop: the start of the earliest open transaction, or else the high
     /// watermark.
     fn last_stable_offset(&mut self, records: &PartitionLog, watermark: u64) -> u64 {
-        for (offset, record) in (self.transactions_scanned_up_to..watermark)
-            .zip(records.range(self.transactions_scanned_up_to, watermark))
-        {
+        let from = self.transactions_scanned_up_to;
+        for (offset, record) in (from..watermark).zip(records.range(from, watermark)) {
             if let Some(producer) = record.transactional_producer() {
                 self.open_transaction_offsets.entry(producer).or_insert(offset);
             } else if let RecordContent::End { producer, .. } = record.content {
@@ -61,26 +60,20 @@ impl Broker {
         ask: BrokerRequest,
         context: &mut Context<'_>,
     ) {
+        use BrokerRequest::*;
+        use BrokerResponse::{NoSuch, NotLeader};
         if self.leader_state_mut(partition).is_none() {
             let is_here = self.replica_by_partition.contains_key(&partition);
             let leader = self.partition_metadata(partition).and_then(|partition| partition.leader);
-            let answer = if is_here {
-                BrokerResponse::NotLeader { leader }
-            } else {
-                BrokerResponse::NoSuch { partition }
-            };
+            let answer = if is_here { NotLeader { leader } } else { NoSuch { partition } };
             return reply_to_caller(caller, answer, context);
         }
         match ask {
-            BrokerRequest::Send { .. } => self.on_produce(caller, partition, ask, context),
-            BrokerRequest::Poll { .. } => self.on_poll(caller, partition, &ask, context),
-            BrokerRequest::BeginTransaction | BrokerRequest::End { .. } => {
-                self.on_transaction_request(caller, &ask, context)
-            }
-            BrokerRequest::JoinGroup | BrokerRequest::Alive { .. } | BrokerRequest::Commit { .. } => {
-                self.on_group_request(caller, &ask, context)
-            }
-            BrokerRequest::Mark(marker) => self.on_write_marker(caller.client, partition, marker, context),
+            Send { .. } => self.on_produce(caller, partition, ask, context),
+            Poll { .. } => self.on_poll(caller, partition, &ask, context),
+            BeginTransaction | End { .. } => self.on_transaction_request(caller, &ask, context),
+            JoinGroup | Alive { .. } | Commit { .. } => self.on_group_request(caller, &ask, context),
+            Mark(marker) => self.on_write_marker(caller.client, partition, marker, context),
         }
     }
 
@@ -93,12 +86,9 @@ impl Broker {
         let Some(leader) = self.leader_state_mut(partition) else { return };
         let stable = leader.last_stable_offset(&records, watermark);
         let answer = match records.first_readable_record(offset, stable) {
-            Some(found) => {
+            Some(found @ (at, _)) => {
                 context.rule("poll", || {
-                    format!(
-                        "returns offset {} to {client}, because it is below the last stable offset, {stable}",
-                        found.0
-                    )
+            format!("returns offset {at} to {client}, because it is below the last stable offset, {stable}")
                 });
                 BrokerResponse::from_polled_record(found)
             }
@@ -128,9 +118,8 @@ impl Broker {
         });
         let offset = match admission {
             SequenceCheckResult::InOrder => {
-                let content = RecordContent::Value(Arc::clone(&value));
-                let offset =
-                    self.append_record(partition, (client, caller.request_id), sequence, content, context);
+                let (by, content) = ((client, caller.request_id), RecordContent::Value(Arc::clone(&value)));
+                let offset = self.append_record(partition, by, sequence, content, context);
                 let syncs = context.settings().syncs_each_record();
                 context.rule("produce", || {
                     let check = sequence.map_or("without checking for a duplicate".to_owned(), |it| {
@@ -183,35 +172,20 @@ impl Broker {
     /// Handles a follower's fetch. The logs have diverged if the epoch of the follower's last record is missing from the leader's
     /// log or ends earlier there (rule 2, KRP 3.2).
     pub(super) fn on_fetch(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
-        let Message::Fetch {
-            partition,
-            number: fetch_id,
-            life: incarnation,
-            end,
-            last: last_epoch,
-            watermark,
-            ..
-        } = message
-        else {
-            return;
-        };
-        let (records, epoch, now) =
-            (self.partition_log(partition), self.leader_epoch(partition), context.monotonic_time());
+        let Message::Fetch { partition, number, life, end, last, watermark, .. } = message else { return };
+        let (records, epoch) = (self.partition_log(partition), self.leader_epoch(partition));
+        let now = context.monotonic_time();
         let Some(leader) = self.leader_state_mut(partition) else { return };
-        let differs = last_epoch.map(|last_epoch| (last_epoch, records.end_offset_for_epoch(last_epoch)));
-        if let Some((_, (last_epoch, end))) =
-            differs.filter(|(last_epoch, (epoch, at))| epoch < last_epoch || *at < end)
-        {
-            return context
-                .send(from, Message::Differs { partition, epoch, number: fetch_id, last: last_epoch, end });
+        if let Some(followers_epoch) = last {
+            let (last, epoch_end) = records.end_offset_for_epoch(followers_epoch);
+            if last < followers_epoch || epoch_end < end {
+                return context
+                    .send(from, Message::Differs { partition, epoch, number, last, end: epoch_end });
+            }
         }
-        let Some(progress) =
-            leader.others.get_mut(&from).filter(|progress| incarnation >= progress.incarnation)
-        else {
-            return;
-        };
-        let known = progress.end.filter(|_| incarnation == progress.incarnation);
-        (progress.incarnation, progress.end) = (incarnation, known.max(Some(end)));
+        let Some(progress) = leader.others.get_mut(&from).filter(|it| life >= it.incarnation) else { return };
+        let known = progress.end.filter(|_| life == progress.incarnation);
+        (progress.incarnation, progress.end) = (life, known.max(Some(end)));
         // The follower is caught up as of now, or as of its previous fetch.
         if end >= records.end_offset() {
             progress.last_caught_up_at = now;
@@ -219,7 +193,7 @@ impl Broker {
             progress.last_caught_up_at = progress.last_caught_up_at.max(progress.last_fetch_and_log_end.0);
         }
         progress.last_fetch_and_log_end = (now, records.end_offset());
-        progress.parked_fetch = Some((fetch_id, end, watermark));
+        progress.parked_fetch = Some((number, end, watermark));
         self.maybe_expand_isr(from, partition, context);
         self.advance_watermark(partition, context);
     }
@@ -230,6 +204,7 @@ impl Broker {
     /// The watermark may pass a write because the ISR shrank. If fewer than `min_insync` replicas are left, the write is not
     /// acknowledged (Kafka's `NOT_ENOUGH_REPLICAS_AFTER_APPEND`).
     pub(super) fn advance_watermark(&mut self, partition: u16, context: &mut Context<'_>) {
+        use BrokerResponse::{NotEnoughReplicas, Stored};
         let Some(metadata) = self.metadata.partitions.get(&partition) else { return };
         let (id, epoch, records) = (self.id, metadata.epoch, self.partition_log(partition));
         let Some(replica) = self.replica_by_partition.get_mut(&partition) else { return };
@@ -263,27 +238,24 @@ impl Broker {
         let enough = members.len() >= usize::from(context.settings().min_insync);
         let stable = leader.last_stable_offset(&records, watermark);
         leader.waiting.retain(|DeferredRequest { client, number, upto, wants }| {
+            let is_under_replicated = *upto <= watermark && !enough;
             let answer = match wants {
-                DeferredKind::Ok(Acks::All) if *upto <= watermark && !enough => {
-                    Some(BrokerResponse::NotEnoughReplicas)
-                }
-                DeferredKind::Answer(answer) if *upto <= watermark && !enough && answer.confirms_write() => {
-                    Some(BrokerResponse::NotEnoughReplicas)
+                DeferredKind::Ok(Acks::All) if is_under_replicated => Some(NotEnoughReplicas),
+                DeferredKind::Answer(it) if is_under_replicated && it.confirms_write() => {
+                    Some(NotEnoughReplicas)
                 }
                 DeferredKind::Ok(acks) => {
                     let kept = if *acks == Acks::All { watermark } else { durable };
-                    (*upto <= kept).then(|| BrokerResponse::Stored { offset: upto.saturating_sub(1) })
+                    (*upto <= kept).then(|| Stored { offset: upto.saturating_sub(1) })
                 }
                 DeferredKind::Record => {
                     records.first_readable_record(*upto, stable).map(BrokerResponse::from_polled_record)
                 }
                 DeferredKind::Answer(answer) => (*upto <= watermark).then(|| answer.clone()),
             };
-            let waits = answer.is_none();
-            if let Some(answer) = answer {
-                context.send(*client, Message::Reply { number: *number, answer });
-            }
-            waits
+            let Some(answer) = answer else { return true };
+            context.send(*client, Message::Reply { number: *number, answer });
+            false
         });
         for (other, progress) in leader.others.iter_mut() {
             let news = |(_, end, known): &mut (u64, u64, u64)| {
@@ -331,10 +303,8 @@ format!("finds that {follower} can rejoin the ISR of p{partition}, because it ha
         let numbers: Vec<u16> = self.replica_by_partition.keys().copied().collect();
         for number in numbers {
             let (end, map) = (self.log_end_offset(number), Arc::clone(&self.metadata));
-            let (Some(it), Some(leader)) = (map.partitions.get(&number), self.leader_state_mut(number))
-            else {
-                continue;
-            };
+            let Some(it) = map.partitions.get(&number) else { continue };
+            let Some(leader) = self.leader_state_mut(number) else { continue };
             let is_late = |member: &ActorId| {
                 let progress = leader.others.get(member);
                 progress.is_some_and(|it| it.end != Some(end) && now.since(it.last_caught_up_at) > lag)
@@ -355,22 +325,17 @@ format!("finds that {follower} can rejoin the ISR of p{partition}, because it ha
     pub(super) fn expire_long_polls(&mut self, context: &mut Context<'_>) {
         for replica in self.replica_by_partition.values_mut() {
             let PartitionRole::Leader(leader) = &mut replica.role else { continue };
-            for poll in leader.waiting.extract_if(.., |waiting| matches!(waiting.wants, DeferredKind::Record))
-            {
-                context.send(
-                    poll.client,
-                    Message::Reply { number: poll.number, answer: BrokerResponse::NoChanges },
-                );
+            for poll in leader.waiting.extract_if(.., |it| matches!(it.wants, DeferredKind::Record)) {
+                let answer = BrokerResponse::NoChanges;
+                context.send(poll.client, Message::Reply { number: poll.number, answer });
             }
         }
     }
 
     fn send_isr_proposal(&mut self, partition: u16, context: &mut Context<'_>) {
         let version = self.partition_metadata(partition).map_or(0, |partition| partition.version);
-        let Some(in_sync) = self.leader_state_mut(partition).and_then(|leader| leader.proposed.clone())
-        else {
-            return;
-        };
+        let Some(leader) = self.leader_state_mut(partition) else { return };
+        let Some(in_sync) = leader.proposed.clone() else { return };
         context.rule("isr", || {
             let replicas = join_and(in_sync.keys());
             format!("asks the controller to set the in-sync replicas of partition p{partition} to {replicas}")

@@ -36,34 +36,34 @@ impl ReconstructedPartition {
             next = earlier.map(|(source, length)| (*source, end.min(*length)));
         }
         let survives = move |epoch, offset| ends.get(&epoch).is_some_and(|end| offset < *end);
-        let kept =
-            self.appended_records.into_iter().filter(move |(epoch, offset, _)| survives(*epoch, *offset));
-        kept.map(|(.., value)| value)
+        let records = self.appended_records.into_iter();
+        records.filter_map(move |(epoch, offset, value)| survives(epoch, offset).then_some(value))
     }
 }
 
 fn reconstruct_partitions(trace: &Trace) -> BTreeMap<u16, ReconstructedPartition> {
+    use Fact::{Appended, Copied, Follows, Leads};
     let mut partitions: BTreeMap<u16, ReconstructedPartition> = BTreeMap::new();
     for (_, broker, fact) in trace.facts_of_type() {
-        let (Fact::Leads { partition, .. }
-        | Fact::Follows { partition, .. }
-        | Fact::Copied { partition, .. }
-        | Fact::Appended { partition, .. }) = fact
+        let (Leads { partition, .. }
+        | Follows { partition, .. }
+        | Copied { partition, .. }
+        | Appended { partition, .. }) = fact
         else {
             continue;
         };
         let partition = partitions.entry(*partition).or_default();
         let replica = partition.replicas.entry(broker).or_default();
         match fact {
-            Fact::Leads { epoch, end, .. } => {
+            Leads { epoch, end, .. } => {
                 partition.parent_by_epoch.insert(*epoch, (replica.matching_leader_epoch, *end));
                 *replica = ReconstructedReplica { epoch: *epoch, matching_leader_epoch: *epoch };
             }
-            Fact::Follows { epoch, .. } => replica.epoch = *epoch,
-            Fact::Appended { value, offset, .. } => {
+            Follows { epoch, .. } => replica.epoch = *epoch,
+            Appended { value, offset, .. } => {
                 partition.appended_records.push((replica.epoch, *offset, Value::Text(value.clone())))
             }
-            Fact::Copied { .. } => replica.matching_leader_epoch = replica.epoch,
+            Copied { .. } => replica.matching_leader_epoch = replica.epoch,
             _ => {}
         }
     }

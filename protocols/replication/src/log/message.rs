@@ -90,8 +90,8 @@ impl BrokerRequest {
             Self::Poll { offset, .. } => format!("read partition p{partition} from offset {offset}"),
             Self::JoinGroup => "join the consumer group".to_owned(),
             Self::Alive { generation } => format!("consumer heartbeat in generation {generation}"),
-            Self::Commit { partition, offset, .. } => {
-                format!("commit offset {offset} for partition p{partition}")
+            Self::Commit { partition: of, offset, .. } => {
+                format!("commit offset {offset} for partition p{of}")
             }
             Self::BeginTransaction | Self::End { .. } => format!("{} the transaction", self.label()),
             Self::Mark(TransactionMarker { committed, producer, .. }) => {
@@ -119,9 +119,8 @@ impl BrokerResponse {
             Self::Stored { offset } => format!("the record is stored at offset {offset}"),
             Self::Found { offset, value, .. } => format!("offset {offset} holds {value}"),
             Self::NotEnoughReplicas => "too few replicas are in sync".to_owned(),
-            Self::Joined { generation, share: assignment } => {
-                let assigned =
-                    sim::kit::join_and(format_assignment(assignment).split(", ").map(current_wording));
+            Self::Joined { generation, share } => {
+                let assigned = join_and(format_assignment(share).split(", ").map(current_wording));
                 format!("the consumer is assigned {assigned} in generation {generation}")
             }
             Self::OffsetCommitted => "the offset is committed".to_owned(),
@@ -139,14 +138,10 @@ impl BrokerResponse {
 
     /// Returns true if this response tells its receiver that a write is stored.
     pub fn confirms_write(&self) -> bool {
+        use BrokerResponse::*;
         matches!(
             self,
-            Self::Stored { .. }
-                | Self::Joined { .. }
-                | Self::OffsetCommitted
-                | Self::Begun { .. }
-                | Self::Ended { .. }
-                | Self::Marked { .. }
+            Stored { .. } | Joined { .. } | OffsetCommitted | Begun { .. } | Ended { .. } | Marked { .. }
         )
     }
 
@@ -228,29 +223,20 @@ pub(super) fn format_assignment(assignment: &[(u16, u64)]) -> String {
 }
 
 fn describe_metadata(map: &ClusterMetadata) -> String {
-    let partitions = map.partitions.iter().map(|(number, partition)| {
-        let (epoch, in_sync) =
-            (partition.epoch, pluralize(partition.in_sync.len() as u64, "in-sync replica"));
-        let leader =
-            partition.leader.map_or_else(|| "no leader".to_owned(), |leader| format!("leader {leader}"));
-        format!(
-            "p{number} has {leader} in epoch {epoch} and {in_sync} ({})",
-            join_node_ids(&partition.in_sync)
-        )
+    let partitions = map.partitions.iter().map(|(number, it)| {
+        let (epoch, in_sync) = (it.epoch, pluralize(it.in_sync.len() as u64, "in-sync replica"));
+        let leader = it.leader.map_or_else(|| "no leader".to_owned(), |leader| format!("leader {leader}"));
+        format!("p{number} has {leader} in epoch {epoch} and {in_sync} ({})", join_node_ids(&it.in_sync))
     });
     join_with(partitions, "; ")
 }
 
 fn describe_records(records: &[Record], partition: u16) -> String {
+    let count = |noun| pluralize(records.len() as u64, noun);
     match records {
         [] => summarize_records(records),
-        _ if partition == COORDINATOR_PARTITION => {
-            format!(
-                "{updates} to the coordinator's state",
-                updates = pluralize(records.len() as u64, "update")
-            )
-        }
-        _ => format!("{} ({})", pluralize(records.len() as u64, "record"), summarize_records(records)),
+        _ if partition == COORDINATOR_PARTITION => format!("{} to the coordinator's state", count("update")),
+        _ => format!("{} ({})", count("record"), summarize_records(records)),
     }
 }
 

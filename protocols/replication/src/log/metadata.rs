@@ -105,9 +105,8 @@ impl ClusterMetadata {
             self.brokers.get(id) == Some(&BrokerRegistration { life: *incarnation, fenced: false })
         };
         let allowed = in_sync.iter().all(is_same_incarnation) && in_sync.contains_key(&leader);
-        let partition = self.partitions.get_mut(&partition_number);
-        let Some(partition) = partition.filter(|it| it.leader == Some(leader) && it.version == version)
-        else {
+        let is_current = |it: &&mut PartitionMetadata| it.leader == Some(leader) && it.version == version;
+        let Some(partition) = self.partitions.get_mut(&partition_number).filter(is_current) else {
             return false;
         };
         partition.version += 1;
@@ -119,8 +118,7 @@ impl ClusterMetadata {
 
     /// Returns the reason why [`ClusterMetadata::elect_preferred_leader`] would have no effect for `node`, or `None` if it would have one.
     pub fn election_refusal_reason(&self, node: ActorId) -> Option<String> {
-        let mut others =
-            self.partitions.values().filter(|partition| partition.leader != Some(node)).peekable();
+        let mut others = self.partitions.values().filter(|it| it.leader != Some(node)).peekable();
         let reason = if !self.brokers.contains_key(&node) {
             "is not a broker, and only brokers can lead a partition"
         } else if !self.is_live(node) {

@@ -90,22 +90,16 @@ impl sim::Monitor<KafkaLogLab> for Monitor {
     ) {
         match happening {
             MonitorEvent::Crashed | MonitorEvent::Fact(Fact::Joined { .. }) => {
+                let consumer = state.and_then(Actor::consumer);
                 for (partition, history) in self.partitions.iter_mut() {
-                    let task =
-                        state.and_then(Actor::consumer).and_then(|consumer| consumer.tasks.get(partition));
-                    let resumes = task.map(|task| task.next);
-                    history.processing_checker.on_consumer_restarted(
-                        actor,
-                        (*partition, resumes),
-                        &history.is_offset_visible,
-                        report,
-                    );
+                    let resumes = consumer.and_then(|it| it.tasks.get(partition)).map(|task| task.next);
+                    let (checker, visible) = (&mut history.processing_checker, &history.is_offset_visible);
+                    checker.on_consumer_restarted(actor, (*partition, resumes), visible, report);
                 }
             }
             MonitorEvent::Fact(fact) => {
                 let broker = state.and_then(Actor::broker);
-                let log =
-                    |partition| broker.map(|broker| broker.partition_log(partition)).unwrap_or_default();
+                let log = |partition| broker.map(|it| it.partition_log(partition)).unwrap_or_default();
                 self.check_fact(at, actor, fact, log, report);
             }
             // The broker may have lost the tail of its log.
@@ -132,23 +126,19 @@ impl Monitor {
         match fact {
             Fact::Leads { partition, epoch, watermark, .. } => {
                 let history = self.partitions.entry(*partition).or_default();
-                report.goal_reached_if(
-                    *watermark < history.committed_records.len(),
-                    Invariant::WatermarkLagObserved,
-                );
+                let lags = *watermark < history.committed_records.len();
+                report.goal_reached_if(lags, Invariant::WatermarkLagObserved);
                 if history.newest_leader.as_ref().is_none_or(|(_, newest, _)| newest < epoch) {
                     history.newest_leader = Some((actor, *epoch, log_of_partition(*partition)));
                     history.check_new_leader(*partition, report);
                 }
             }
             Fact::Appended { partition, .. } => {
-                let (history, log_of_partition) =
+                let (history, log) =
                     (self.partitions.entry(*partition).or_default(), log_of_partition(*partition));
-                self.ack_checker.on_records_stored(actor, &log_of_partition, 1);
-                if let Some((_, _, known)) =
-                    history.newest_leader.as_mut().filter(|(leader, ..)| *leader == actor)
-                {
-                    *known = log_of_partition;
+                self.ack_checker.on_records_stored(actor, &log, 1);
+                if let Some((.., known)) = history.newest_leader.as_mut().filter(|(id, ..)| *id == actor) {
+                    *known = log;
                 }
             }
             Fact::Copied { partition: COORDINATOR_PARTITION, .. } | Fact::Decided { .. } => {
@@ -160,8 +150,8 @@ impl Monitor {
             Fact::Asked { sends, .. } => {
                 let is_plain_record = sends.is_some_and(|sent| sent.transaction.is_none());
                 let waits_for_all = !is_plain_record || self.settings.acks == Acks::All;
-                self.ack_checker
-                    .on_request_sent(actor, if waits_for_all { self.settings.min_insync } else { 0 });
+                let required = if waits_for_all { self.settings.min_insync } else { 0 };
+                self.ack_checker.on_request_sent(actor, required);
                 let Some(sent) = sends else { return };
                 self.unobserved_send_times.insert((actor, sent.request_id), at);
                 if let Some(transaction) = sent.transaction {
@@ -170,78 +160,42 @@ impl Monitor {
             }
             Fact::Transacted { began, committed, .. } => {
                 self.transactions.check_outcome((actor, *began), *committed, "the producer", report);
-                if *committed
-                    && let Some(sentence) =
-                        self.ack_checker.check_acknowledgement(actor, WriteKind::TransactionCommit, *began)
-                {
-                    report.violation(Invariant::ReplicatedBeforeAck, sentence);
+                if *committed {
+                    self.ack_checker.check_ack(actor, WriteKind::TransactionCommit, *began, report);
                 }
             }
             Fact::Committed { partition, offset, node } => {
-                self.partitions
-                    .entry(*partition)
-                    .or_default()
-                    .processing_checker
-                    .on_offset_committed(*node, *offset);
+                let history = self.partitions.entry(*partition).or_default();
+                history.processing_checker.on_offset_committed(*node, *offset);
             }
             Fact::Done { value, partition, offset, from } => {
                 let history = self.partitions.entry(*partition).or_default();
-                history.check_read_committed(
-                    actor,
-                    (*partition, *offset),
-                    |record| record.display_text() == *value,
-                    report,
-                );
-                history.processing_checker.on_record_processed(
-                    actor,
-                    value,
-                    (*partition, *from, *offset),
-                    &history.is_offset_visible,
-                    report,
-                );
+                let was_read = |record: &Record| record.display_text() == *value;
+                history.check_read_committed(actor, (*partition, *offset), was_read, report);
+                let (checker, visible) = (&mut history.processing_checker, &history.is_offset_visible);
+                checker.on_record_processed(actor, value, (*partition, *from, *offset), visible, report);
             }
             Fact::Answered { learned: Some(observed), node, .. } => {
-                let history = self.partitions.entry(observed.partition).or_default();
+                let ObservedRecord { partition, offset, producer_and_request: key, .. } = *observed;
+                let history = self.partitions.entry(partition).or_default();
                 if observed.is_produce_ack {
                     history.on_acknowledged(observed, *node, report);
-                    if let Some(sentence) = self.ack_checker.check_acknowledgement(
-                        actor,
-                        WriteKind::Record,
-                        observed.producer_and_request.1,
-                    ) {
-                        report.violation(Invariant::ReplicatedBeforeAck, sentence);
-                    }
+                    self.ack_checker.check_ack(actor, WriteKind::Record, key.1, report);
                 } else {
-                    let was_read = |record: &Record| record.by == observed.producer_and_request;
-                    history.check_read_committed(
-                        actor,
-                        (observed.partition, observed.offset),
-                        was_read,
-                        report,
-                    );
+                    history.check_read_committed(actor, (partition, offset), |it| it.by == key, report);
                 }
-                let sent = self.unobserved_send_times.remove(&observed.producer_and_request);
+                let sent = self.unobserved_send_times.remove(&key);
                 history.check_linearizable(at, actor, observed, sent, report);
             }
             Fact::Watermark { partition, offset } => {
-                let (history, log_of_partition) =
-                    (self.partitions.entry(*partition).or_default(), log_of_partition(*partition));
-                history.check_committed_prefix(
-                    *partition,
-                    actor,
-                    &log_of_partition,
-                    *offset,
-                    &mut self.transactions,
-                    report,
-                );
+                let history = self.partitions.entry(*partition).or_default();
+                let (log, transactions) = (log_of_partition(*partition), &mut self.transactions);
+                history.check_committed_prefix(*partition, actor, &log, *offset, transactions, report);
             }
             Fact::Cut { partition, end, .. } => {
                 report.goal_reached(Invariant::LogTruncationObserved);
                 let history = self.partitions.entry(*partition).or_default();
-                history
-                    .verified_offsets
-                    .entry(actor)
-                    .and_modify(|compared| *compared = (*compared).min(*end));
+                history.verified_offsets.entry(actor).and_modify(|verified| *verified = *end.min(verified));
             }
             Fact::InSync { partition, in_sync } => {
                 let (history, now) = (self.partitions.entry(*partition).or_default(), in_sync.len() as u64);
@@ -258,10 +212,8 @@ impl PartitionHistory {
     /// Checks that a newly elected leader has every acknowledged record.
     fn check_new_leader(&self, partition: u16, report: &mut MonitorReport) {
         let Some((leader, epoch, log)) = &self.newest_leader else { return };
-        let has = |(offset, request_key): &&(u64, RequestKey)| {
-            log.get(*offset).is_some_and(|record| record.by == *request_key)
-        };
-        let mut gone = self.acked_records.iter().filter(|acknowledged| !has(acknowledged));
+        let has = |offset, key| log.get(offset).is_some_and(|record| record.by == key);
+        let mut gone = self.acked_records.iter().filter(|(offset, key)| !has(*offset, *key));
         if let Some((offset, (client, _))) = gone.next() {
             let sentence = format!(
                 "{client} got an acknowledgement for offset {offset} of partition p{partition}, but {leader}, \
@@ -280,12 +232,12 @@ impl PartitionHistory {
         let ObservedRecord { partition, offset, producer_and_request: request_key, .. } = *observed;
         self.acked_records.push((offset, request_key));
         let Some((leader, epoch, log)) = &self.newest_leader else { return };
-        report.violation_if(log.get(offset).is_none_or(|record| record.by != request_key), Invariant::AckedRecordSurvives, || {
-format!(
-                "{broker} acknowledged {}'s record at offset {offset} of partition p{partition}, but {leader}, the \
-                 leader in epoch {epoch}, is missing that record",
-                request_key.0
-            )
+        let (producer, is_lost) = (request_key.0, log.get(offset).is_none_or(|it| it.by != request_key));
+        report.violation_if(is_lost, Invariant::AckedRecordSurvives, || {
+        format!(
+                        "{broker} acknowledged {producer}'s record at offset {offset} of partition p{partition}, but {leader}, \
+                         the leader in epoch {epoch}, is missing that record"
+        )
         });
     }
 
@@ -300,14 +252,11 @@ format!(
         report: &mut MonitorReport,
     ) {
         let ObservedRecord { partition, poll_start_offset, offset, producer_and_request, .. } = *observed;
-        while self.first_observations.len() <= offset {
-            self.first_observations.push(None);
-        }
+        self.first_observations.pad_to(offset + 1);
         let passed = first_visible_offset(&self.is_offset_visible, poll_start_offset, offset);
-        let mut broken = |violates_ordering: &str| {
-            let sentence = format!(
-                "the response to {client} for offset {offset} of partition p{partition} {violates_ordering}"
-            );
+        let mut broken = |how: &str| {
+            let sentence =
+                format!("the response to {client} for offset {offset} of partition p{partition} {how}");
             report.violation(Invariant::Linearizable, sentence);
         };
         if let Some(passed) = passed {
@@ -322,9 +271,8 @@ format!(
                 broken("contradicts an earlier response, which had the same record at a different offset")
             }
             (None, Some(sent_at)) => {
-                let later =
-                    self.first_observations.range(offset + 1, self.first_observations.len()).flatten();
-                if later.map(|(_, since)| *since).any(|since| since < sent_at) {
+                let later = self.first_observations.range(offset + 1, self.first_observations.len());
+                if later.flatten().any(|(_, since)| *since < sent_at) {
                     broken("contains a record that was sent after a higher offset had already been written");
                 }
                 self.first_observations.set(offset, Some((producer_and_request, at)));
@@ -347,11 +295,8 @@ format!(
             let Some(record) = log.get(offset) else { continue };
             match self.committed_records.get(offset) {
                 Some(known) if (known.epoch, known.by) != (record.epoch, record.by) => {
-                    let kind = if partition == COORDINATOR_PARTITION {
-                        "the coordinator state"
-                    } else {
-                        "the record"
-                    };
+                    let is_state = partition == COORDINATOR_PARTITION;
+                    let kind = if is_state { "the coordinator state" } else { "the record" };
                     let sentence = format!(
                         "at offset {offset} of partition p{partition}, broker {broker} has committed {kind} “{}” from \
                          epoch {}, but “{}” from epoch {} was already committed there",
@@ -386,16 +331,13 @@ format!(
             } else {
                 format!("{place} after a record that was sent later")
             };
-            report.violation(
-                Invariant::RecordsAppendedOnce,
-                format!("{client} sent {value} once, but it appears {how}"),
-            );
+            let sentence = format!("{client} sent {value} once, but it appears {how}");
+            report.violation(Invariant::RecordsAppendedOnce, sentence);
         }
         self.last_commit_by_producer.insert(client, number);
         self.committed_records.push(record.clone());
-        self.is_offset_visible.push(
-            matches!(record.content, RecordContent::Value(_)) && record.transactional_producer().is_none(),
-        );
+        let is_value = matches!(record.content, RecordContent::Value(_));
+        self.is_offset_visible.push(is_value && record.transactional_producer().is_none());
         if let RecordContent::End { producer, committed, .. } = record.content {
             let open = self.open_transaction_records.remove(&producer).unwrap_or_default();
             for (part, at) in &open {
@@ -408,9 +350,8 @@ format!(
             }
         } else if record.transactional_producer().is_some() {
             let transaction = transactions.transaction_id_by_record.get(&record.by);
-            if transaction
-                .is_some_and(|it| self.last_ended_transactions.get(&client).is_some_and(|ended| it <= ended))
-            {
+            let ended = self.last_ended_transactions.get(&client);
+            if transaction.is_some() && transaction <= ended {
                 let sentence = format!(
                     "{client}'s record {} reached offset {offset} of partition p{partition} after its \
                      transaction had ended there, so the transaction completed without it",
@@ -450,22 +391,18 @@ impl TransactionTracker {
     /// Checks that the transaction outcome that `observer` learned agrees with the first one reported.
     fn check_outcome(
         &mut self,
-        request_key: RequestKey,
+        key: RequestKey,
         committed: bool,
         observer: &str,
         report: &mut MonitorReport,
     ) {
-        let known = *self.transaction_outcomes.entry(request_key).or_insert(committed);
+        let known = *self.transaction_outcomes.entry(key).or_insert(committed);
         report.violation_if(known != committed, Invariant::TransactionsAtomic, || {
             let [first, second] = [known, committed].map(|it| if it { "committed" } else { "aborted" });
-            format!(
-                "{}'s transaction was {first}, but {observer} was told that it was {second}",
-                request_key.0
-            )
+            format!("{}'s transaction was {first}, but {observer} was told that it was {second}", key.0)
         });
         // Forget transactions that ended long ago, which will not be reported again.
-        self.transaction_outcomes
-            .retain(|(producer, began), _| *producer != request_key.0 || began + 100 > request_key.1);
+        self.transaction_outcomes.retain(|(producer, began), _| *producer != key.0 || began + 100 > key.1);
     }
 }
 

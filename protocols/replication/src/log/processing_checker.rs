@@ -38,37 +38,27 @@ impl ConsumerProcessingChecker {
     ) {
         let describe =
             || format!("consumer {consumer} processed {value} at offset {offset} of partition p{partition}");
+        let end = self.processed_end_offset();
         if let Some(passed) = first_visible_offset(is_offset_visible, from, offset) {
-            let sentence = format!(
-                "offset {passed} was never processed: {} without first processing offset {passed}",
-                describe()
-            );
-            report.violation(Invariant::NoRecordSkipped, sentence);
-        } else if from > self.processed_end_offset() {
-            let sentence = format!(
-                "offset {} was never processed: {}, so the group has skipped the earlier record",
-                self.processed_end_offset(),
-                describe()
-            );
-            report.violation(Invariant::NoRecordSkipped, sentence);
+            let how = format!("{} without first processing offset {passed}", describe());
+            report
+                .violation(Invariant::NoRecordSkipped, format!("offset {passed} was never processed: {how}"));
+        } else if from > end {
+            let how = format!("{}, so the group has skipped the earlier record", describe());
+            report.violation(Invariant::NoRecordSkipped, format!("offset {end} was never processed: {how}"));
         }
         if self.latest_processing_consumer.replace(consumer).is_some_and(|latest| latest != consumer) {
             report.goal_reached(Invariant::ReassignmentObserved);
         }
-        while self.first_consumer_by_offset.len() <= offset {
-            self.first_consumer_by_offset.push(None);
-        }
-        match self.first_consumer_by_offset.get(offset) {
-            Some(Some((first, earlier))) if earlier == value => {
-                let sentence = format!(
-                    "offset {offset} was processed twice: {}, although {first} had already done so",
-                    describe()
-                );
-                report.violation(Invariant::RecordProcessedAtMostOnce, sentence);
-            }
-            _ => {
-                self.first_consumer_by_offset.set(offset, Some((consumer, Arc::clone(value))));
-            }
+        self.first_consumer_by_offset.pad_to(offset + 1);
+        if let Some(Some((first, earlier))) = self.first_consumer_by_offset.get(offset)
+            && earlier == value
+        {
+            let how = format!("{}, although {first} had already done so", describe());
+            let sentence = format!("offset {offset} was processed twice: {how}");
+            report.violation(Invariant::RecordProcessedAtMostOnce, sentence);
+        } else {
+            self.first_consumer_by_offset.set(offset, Some((consumer, Arc::clone(value))));
         }
     }
 
@@ -90,14 +80,13 @@ impl ConsumerProcessingChecker {
     ) {
         self.early_committer.take_if(|holder| *holder == consumer);
         self.max_resume_offset = self.max_resume_offset.max(resume_offset.unwrap_or(0));
+        let (end, resumed) = (self.processed_end_offset(), self.max_resume_offset);
         if self.early_committer.is_none()
-            && let Some(passed) =
-                first_visible_offset(is_offset_visible, self.processed_end_offset(), self.max_resume_offset)
+            && let Some(passed) = first_visible_offset(is_offset_visible, end, resumed)
         {
             let sentence = format!(
-                "offset {passed} was never processed: the consumer group skipped it by resuming at offset {} of \
-                 partition p{partition}",
-                self.max_resume_offset
+                "offset {passed} was never processed: the consumer group skipped it by resuming at offset {resumed} of \
+                         partition p{partition}"
             );
             report.violation(Invariant::NoRecordSkipped, sentence);
         }

@@ -8,6 +8,9 @@ use std::sync::Arc;
 /// How many of a producer's latest records are checked for duplicates.
 const PRODUCER_DEDUP_WINDOW: usize = 5;
 
+/// The offsets and sequence numbers of a producer's latest records.
+type LatestSequences = SmallVec<[(u64, ProducerSequence); PRODUCER_DEDUP_WINDOW]>;
+
 /// A record's producer epoch and its sequence number within the partition. A producer that gives up on a record bumps its epoch
 /// and restarts at 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -115,9 +118,8 @@ impl PartitionLog {
     /// one, or be 0 in a later epoch. Any sequence number is accepted from a producer that has no records here.
     pub fn check_sequence(&self, producer: ActorId, sequence: ProducerSequence) -> SequenceCheckResult {
         if sequence.in_transaction
-            && self.latest_transactional_record(producer).is_some_and(
-                |newest| matches!(newest.content, RecordContent::End { epoch, .. } if sequence.epoch < epoch),
-            )
+            && let Some(newest) = self.latest_transactional_record(producer)
+            && matches!(newest.content, RecordContent::End { epoch, .. } if sequence.epoch < epoch)
         {
             return SequenceCheckResult::OutOfOrder;
         }
@@ -136,12 +138,8 @@ impl PartitionLog {
     }
 
     /// Returns the offsets and sequence numbers of a producer's latest records in its latest epoch, newest first.
-    fn latest_sequences_of(
-        &self,
-        producer: ActorId,
-        in_transaction: bool,
-    ) -> SmallVec<[(u64, ProducerSequence); PRODUCER_DEDUP_WINDOW]> {
-        let mut latest: SmallVec<[(u64, ProducerSequence); PRODUCER_DEDUP_WINDOW]> = SmallVec::new();
+    fn latest_sequences_of(&self, producer: ActorId, in_transaction: bool) -> LatestSequences {
+        let mut latest = LatestSequences::new();
         let own = |offset| Some((offset, self.get(offset)?.sequence_if_from(producer, in_transaction)?));
         for (offset, sequence) in (0..self.end_offset()).rev().filter_map(own) {
             if latest.first().is_some_and(|(_, newest)| newest.epoch != sequence.epoch) {
@@ -175,12 +173,8 @@ impl PartitionLog {
             end == Some(true)
         };
         (from..last_stable_offset).zip(self.range(from, last_stable_offset)).find(|(offset, record)| {
-            match record.content {
-                RecordContent::Value(_) => {
-                    record.transactional_producer().is_none_or(|producer| is_committed(*offset, producer))
-                }
-                _ => false,
-            }
+            matches!(record.content, RecordContent::Value(_))
+                && record.transactional_producer().is_none_or(|producer| is_committed(*offset, producer))
         })
     }
 }

@@ -1,8 +1,8 @@
 //! Checks that a write reached `min_insync` brokers before it was acknowledged. It looks at the brokers' logs, and not at
 //! watermarks or in-sync sets.
 
-use super::PartitionLog;
 use super::coordinator::CoordinatorSnapshot;
+use super::{Invariant, PartitionLog};
 use sim::prelude::*;
 
 /// The brokers that have stored one write.
@@ -47,9 +47,7 @@ impl ReplicatedBeforeAckChecker {
 
     /// Handles a change of `min_insync`. Pending requests may be acknowledged under the old value or the new one.
     pub fn lower_required_replicas(&mut self, min_insync: u16) {
-        self.required_replicas_by_client
-            .values_mut()
-            .for_each(|required_replicas| *required_replicas = min_insync.min(*required_replicas));
+        self.required_replicas_by_client.values_mut().for_each(|count| *count = min_insync.min(*count));
     }
 
     /// Records that `broker` has stored the last `count` records of `log`.
@@ -57,39 +55,33 @@ impl ReplicatedBeforeAckChecker {
         for record in log.range(log.end_offset().saturating_sub(count), log.end_offset()) {
             let (sender, request_id) = record.by;
             if sender.is_client() {
-                self.holders_by_write
-                    .entry((sender, WriteKind::Record))
-                    .or_default()
-                    .add_holder(request_id, broker);
+                self.holders(sender, WriteKind::Record).add_holder(request_id, broker);
             }
         }
     }
 
     /// Records that `broker` has stored the commit decisions in its replica of the coordinator's log.
     pub fn on_commit_decisions_stored(&mut self, broker: ActorId, log: &PartitionLog) {
-        for (producer, transaction) in
-            CoordinatorSnapshot::latest_before_offset(log, log.end_offset()).transactions.iter()
-        {
-            if transaction.end == Some(true) {
-                self.holders_by_write
-                    .entry((*producer, WriteKind::TransactionCommit))
-                    .or_default()
-                    .add_holder(transaction.begin_request_id, broker);
-            }
+        let state = CoordinatorSnapshot::latest_before_offset(log, log.end_offset());
+        for (producer, it) in state.transactions.iter().filter(|(_, it)| it.end == Some(true)) {
+            self.holders(*producer, WriteKind::TransactionCommit).add_holder(it.begin_request_id, broker);
         }
     }
 
-    /// Checks an acknowledgement that a client received. Returns a description of the violation if too few brokers have stored
-    /// the write.
-    pub fn check_acknowledgement(&self, client: ActorId, kind: WriteKind, request_id: u64) -> Option<String> {
-        let required_replicas = usize::from(*self.required_replicas_by_client.get(&client)?);
+    fn holders(&mut self, client: ActorId, kind: WriteKind) -> &mut WriteHolders {
+        self.holders_by_write.entry((client, kind)).or_default()
+    }
+
+    /// Checks an acknowledgement that a client received, and reports a violation if too few brokers have stored the write.
+    pub fn check_ack(&self, client: ActorId, kind: WriteKind, request_id: u64, report: &mut MonitorReport) {
+        let Some(&required) = self.required_replicas_by_client.get(&client) else { return };
         let stored =
-            self.holders_by_write.get(&(client, kind)).filter(|stored| stored.write_request_id == request_id);
-        let count = stored.map_or(0, |stored| stored.brokers.len());
+            self.holders_by_write.get(&(client, kind)).filter(|it| it.write_request_id == request_id);
+        let count = stored.map_or(0, |stored| stored.brokers.len() as u64);
         let what = if kind == WriteKind::Record { "a record" } else { "a transaction commit" };
-        (count < required_replicas).then(|| {
-            let brokers = if count == 0 { "no broker".to_owned() } else { format!("only {}", sim::kit::pluralize(count as u64, "broker")) };
-            format!("{client} got an acknowledgement for {what} when {brokers} had stored it, although min_insync is {required_replicas}")
-        })
+        report.violation_if(count < required.into(), Invariant::ReplicatedBeforeAck, || {
+        let brokers = if count == 0 { "no broker".to_owned() } else { format!("only {}", pluralize(count, "broker")) };
+        format!("{client} got an acknowledgement for {what} when {brokers} had stored it, although min_insync is {required}")
+        });
     }
 }

@@ -1,10 +1,7 @@
 //! The lab's settings and potholes (injected bugs), and the node IDs and time bounds derived from them.
 
 use super::coordinator_state::COORDINATOR_PARTITION;
-use super::invariants::Invariant::{
-    AckedRecordSurvives, CommittedLogsAgree, Linearizable, NoRecordSkipped, RecordsAppendedOnce,
-    ReplicatedBeforeAck, TransactionsAtomic,
-};
+use super::invariants::Invariant::*;
 use sim::prelude::*;
 
 /// When a producer considers a record written.

@@ -30,63 +30,39 @@ impl Broker {
         ask: &BrokerRequest,
         context: &mut Context<'_>,
     ) {
-        let Caller { client: from, request_id } = caller;
+        use BrokerRequest::{BeginTransaction, End};
+        let Caller { client: from, request_id: begin_request_id } = caller;
         let state = self.coordinator_state();
-        let latest = state.transactions.get(&from).copied();
-        let answer = match (ask, latest) {
-            (BrokerRequest::BeginTransaction, Some(transaction))
-                if transaction.begin_request_id == request_id =>
-            {
-                match transaction.end {
-                    None => BrokerResponse::Begun { epoch: transaction.epoch },
-                    Some(committed) => BrokerResponse::Ended { committed },
-                }
-            }
-            (BrokerRequest::BeginTransaction, Some(transaction))
-                if transaction.begin_request_id > request_id =>
-            {
-                return;
-            }
+        let answer = match (ask, state.transactions.get(&from).copied()) {
+            (BeginTransaction, Some(last)) if last.begin_request_id == begin_request_id => match last.end {
+                None => BrokerResponse::Begun { epoch: last.epoch },
+                Some(committed) => BrokerResponse::Ended { committed },
+            },
+            (BeginTransaction, Some(last)) if last.begin_request_id > begin_request_id => return,
             // The producer gave up on its previous transaction, so abort it.
-            (BrokerRequest::BeginTransaction, Some(transaction)) if transaction.end.is_none() => {
-                self.try_log_outcome(from, transaction.aborted(), context);
+            (BeginTransaction, Some(last)) if last.end.is_none() => {
+                self.try_log_outcome(from, last.aborted(), context);
                 BrokerResponse::TransactionPending
             }
-            (BrokerRequest::BeginTransaction, Some(transaction)) if !transaction.marked => {
-                BrokerResponse::TransactionPending
-            }
-            (BrokerRequest::BeginTransaction, last) => {
+            (BeginTransaction, Some(last)) if !last.marked => BrokerResponse::TransactionPending,
+            (BeginTransaction, last) => {
                 let epoch = last.map_or(1, |last| last.next_epoch);
-                let begun = Transaction {
-                    begin_request_id: request_id,
-                    epoch,
-                    next_epoch: epoch,
-                    end: None,
-                    marked: false,
-                };
-                let mut next_epoch = CoordinatorSnapshot::clone(&state);
-                next_epoch.transactions.insert(from, begun);
-                if !self.try_persist_state(next_epoch, context) {
+                let begun =
+                    Transaction { begin_request_id, epoch, next_epoch: epoch, end: None, marked: false };
+                if !self.try_log_transaction(from, begun, context) {
                     return;
                 }
                 BrokerResponse::Begun { epoch }
             }
-            (BrokerRequest::End { epoch, commit }, Some(transaction)) if transaction.epoch == *epoch => {
-                if transaction.end.is_none() {
-                    let next_epoch = if context.settings().potholes.one_epoch {
-                        transaction.epoch
-                    } else {
-                        transaction.epoch + 1
-                    };
-                    if !self.try_log_outcome(
-                        from,
-                        Transaction { next_epoch, end: Some(*commit), ..transaction },
-                        context,
-                    ) {
+            (&End { epoch, commit }, Some(last)) if last.epoch == epoch => {
+                if last.end.is_none() {
+                    let next_epoch = if context.settings().potholes.one_epoch { epoch } else { epoch + 1 };
+                    let ended = Transaction { next_epoch, end: Some(commit), ..last };
+                    if !self.try_log_outcome(from, ended, context) {
                         return;
                     }
                 }
-                BrokerResponse::Ended { committed: transaction.end.unwrap_or(*commit) }
+                BrokerResponse::Ended { committed: last.end.unwrap_or(commit) }
             }
             _ => {
                 return context.rule("transaction", || {
@@ -94,26 +70,31 @@ impl Broker {
                 });
             }
         };
-        self.respond_once_committed(caller, answer, context);
+        self.reply_on_commit(caller, answer, context);
+    }
+
+    /// Logs `latest` as the producer's latest transaction. Returns false if too few replicas are in sync to log it.
+    fn try_log_transaction(
+        &mut self,
+        producer: ActorId,
+        latest: Transaction,
+        context: &mut Context<'_>,
+    ) -> bool {
+        let mut state = CoordinatorSnapshot::clone(&self.coordinator_state());
+        state.transactions.insert(producer, latest);
+        self.try_persist(state, context)
     }
 
     /// Logs a transaction's outcome, which is final once that record is committed. Returns false if too few replicas are in sync
     /// to log it.
-    fn try_log_outcome(
-        &mut self,
-        producer: ActorId,
-        transaction: Transaction,
-        context: &mut Context<'_>,
-    ) -> bool {
-        let (next_epoch, committed) = (transaction.next_epoch, transaction.end == Some(true));
-        let mut state = CoordinatorSnapshot::clone(&self.coordinator_state());
-        state.transactions.insert(producer, Transaction { marked: false, ..transaction });
-        if !self.try_persist_state(state, context) {
+    fn try_log_outcome(&mut self, producer: ActorId, ended: Transaction, context: &mut Context<'_>) -> bool {
+        let (next_epoch, committed) = (ended.next_epoch, ended.end == Some(true));
+        if !self.try_log_transaction(producer, Transaction { marked: false, ..ended }, context) {
             return false;
         }
         self.volatile_coordinator.marking.confirmed_partitions.remove(&producer);
         context.report_fact(Fact::Decided { producer, committed });
-        context.rule("transaction", || format!("logs the outcome of {producer}'s transaction in producer epoch {}; the next one will use epoch {next_epoch}", transaction.epoch));
+        context.rule("transaction", || format!("logs the outcome of {producer}'s transaction in producer epoch {}; the next one will use epoch {next_epoch}", ended.epoch));
         self.advance_watermark(COORDINATOR_PARTITION, context);
         true
     }
@@ -125,10 +106,9 @@ impl Broker {
         if self.is_below_min_insync(COORDINATOR_PARTITION, context) {
             return;
         }
-        let decided = CoordinatorSnapshot::latest_before_offset(
-            &self.partition_log(COORDINATOR_PARTITION),
-            self.high_watermark(COORDINATOR_PARTITION),
-        );
+        let log = self.partition_log(COORDINATOR_PARTITION);
+        let decided =
+            CoordinatorSnapshot::latest_before_offset(&log, self.high_watermark(COORDINATOR_PARTITION));
         let markers = &mut self.volatile_coordinator.marking.confirmed_partitions;
         for (producer, it) in decided.transactions.iter().filter(|(_, it)| !it.marked) {
             let Some(committed) = it.end else { continue };
@@ -138,44 +118,30 @@ impl Broker {
             let marked = markers.entry(*producer).or_default();
             let marker =
                 TransactionMarker { producer: *producer, epoch: it.epoch, next: it.next_epoch, committed };
-            for (partition, it) in
-                self.metadata.topic_partitions().filter(|(partition, _)| !marked.contains(partition))
-            {
+            for (partition, it) in self.metadata.topic_partitions().filter(|(it, _)| !marked.contains(it)) {
                 if let Some(leader) = it.leader {
-                    context.send(
-                        leader,
-                        Message::Request { number: 0, partition, ask: BrokerRequest::Mark(marker) },
-                    );
+                    let ask = BrokerRequest::Mark(marker);
+                    context.send(leader, Message::Request { number: 0, partition, ask });
                 }
             }
         }
     }
 
     /// Handles a partition's confirmation of a marker. Once all have confirmed, the producer may begin its next transaction.
-    pub(super) fn on_marker_confirmed(
-        &mut self,
-        partition: u16,
-        marker: TransactionMarker,
-        context: &mut Context<'_>,
-    ) {
-        let (state, partitions) = (self.coordinator_state(), context.settings().partitions);
-        let Some(transaction) = state.transactions.get(&marker.producer).copied() else { return };
-        if (transaction.epoch, transaction.end, transaction.marked)
-            != (marker.epoch, Some(marker.committed), false)
-        {
+    pub(super) fn on_marked(&mut self, partition: u16, marker: TransactionMarker, context: &mut Context<'_>) {
+        let TransactionMarker { producer, epoch, committed, .. } = marker;
+        let Some(latest) = self.coordinator_state().transactions.get(&producer).copied() else { return };
+        if latest.epoch != epoch || latest.end != Some(committed) || latest.marked {
             return;
         }
-        let marked =
-            self.volatile_coordinator.marking.confirmed_partitions.entry(marker.producer).or_default();
+        let marked = self.volatile_coordinator.marking.confirmed_partitions.entry(producer).or_default();
         marked.insert(partition);
-        if marked.len() == usize::from(partitions) {
-            let mut next = CoordinatorSnapshot::clone(&state);
-            next.transactions.insert(marker.producer, Transaction { marked: true, ..transaction });
-            if self.try_persist_state(next, context) {
+        if marked.len() == usize::from(context.settings().partitions) {
+            if self.try_log_transaction(producer, Transaction { marked: true, ..latest }, context) {
                 self.advance_watermark(COORDINATOR_PARTITION, context);
             } else {
                 // Resend the markers until their completion can be logged.
-                self.volatile_coordinator.marking.confirmed_partitions.remove(&marker.producer);
+                self.volatile_coordinator.marking.confirmed_partitions.remove(&producer);
             }
         }
     }
@@ -183,22 +149,15 @@ impl Broker {
     /// Aborts transactions that have timed out, so that a failed producer cannot block consumers, and resends unconfirmed
     /// markers.
     pub(super) fn abort_expired_transactions(&mut self, context: &mut Context<'_>) {
-        let (now, give_up, state) =
-            (context.monotonic_time(), context.settings().give_up, self.coordinator_state());
-        for (producer, transaction) in
-            state.transactions.iter().filter(|(_, transaction)| transaction.end.is_none())
-        {
-            let since = self
-                .volatile_coordinator
-                .marking
-                .transaction_starts
-                .entry(*producer)
-                .or_insert((transaction.begin_request_id, now));
-            if since.0 != transaction.begin_request_id {
-                *since = (transaction.begin_request_id, now);
+        let (now, state) = (context.monotonic_time(), self.coordinator_state());
+        for (producer, open) in state.transactions.iter().filter(|(_, it)| it.end.is_none()) {
+            let starts = &mut self.volatile_coordinator.marking.transaction_starts;
+            let since = starts.entry(*producer).or_insert((open.begin_request_id, now));
+            if since.0 != open.begin_request_id {
+                *since = (open.begin_request_id, now);
             }
-            if now.since(since.1) > give_up {
-                self.try_log_outcome(*producer, transaction.aborted(), context);
+            if now.since(since.1) > context.settings().give_up {
+                self.try_log_outcome(*producer, open.aborted(), context);
             }
         }
         self.send_transaction_markers(true, context);
@@ -213,8 +172,8 @@ impl Broker {
         marker: TransactionMarker,
         context: &mut Context<'_>,
     ) {
-        let (TransactionMarker { producer, epoch, next, committed }, records) =
-            (marker, self.partition_log(partition));
+        let TransactionMarker { producer, epoch, next, committed } = marker;
+        let records = self.partition_log(partition);
         let newest = records.latest_transactional_record(producer);
         let is_there = match newest.map(|record| (&record.content, record.sequence)) {
             Some((RecordContent::End { epoch, .. }, _)) => *epoch >= next,
@@ -232,17 +191,10 @@ impl Broker {
         let upto = self.log_end_offset(partition);
         if let Some(leader) = self.leader_state_mut(partition) {
             let answer = BrokerResponse::Marked { partition, marker };
-            let is_retried = |waiting: &DeferredRequest| {
-                waiting.client == from
-                    && matches!(&waiting.wants, DeferredKind::Answer(other) if *other == answer)
-            };
-            if !leader.waiting.iter().any(is_retried) {
-                leader.waiting.push(DeferredRequest {
-                    client: from,
-                    number: 0,
-                    upto,
-                    wants: DeferredKind::Answer(answer),
-                });
+            let mut awaited = leader.waiting.iter().filter(|it| it.client == from).map(|it| &it.wants);
+            if !awaited.any(|it| matches!(it, DeferredKind::Answer(other) if *other == answer)) {
+                let wants = DeferredKind::Answer(answer);
+                leader.waiting.push(DeferredRequest { client: from, number: 0, upto, wants });
             }
         }
         self.advance_watermark(partition, context);

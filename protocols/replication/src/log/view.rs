@@ -23,8 +23,10 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Durabl
     match state {
         Some(Actor::Broker(broker)) => describe_broker(broker, view),
         Some(Actor::Controller(controller)) => {
-            view.role = Some(fact::CONTROLLER_ROLE);
-            view.headline = "Controller, which elects leaders and tracks in-sync replicas".to_owned();
+            view.introduce(
+                fact::CONTROLLER_ROLE,
+                "Controller, which elects leaders and tracks in-sync replicas",
+            );
             view.badge = format!("metadata v{}", controller.metadata().version);
 
             describe_cluster_metadata(controller.metadata(), view);
@@ -38,9 +40,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Durabl
             }
         }
         None => {
-            for (partition, kept) in
-                durable.logs.iter().filter(|(partition, _)| **partition != COORDINATOR_PARTITION)
-            {
+            for (partition, kept) in durable.logs.iter().filter(|(it, _)| **it != COORDINATOR_PARTITION) {
                 let value = format!("{} in p{partition}", kept.records.end_offset());
                 view.add_field("end", "records on disk", value, "");
             }
@@ -55,55 +55,41 @@ fn describe_cluster_metadata(map: &ClusterMetadata, view: &mut ActorView) {
     }
     for (number, partition) in map.topic_partitions() {
         let leader = partition.leader.map_or_else(|| "none".to_owned(), |leader| leader.to_string());
-        view.add_field("leader", "leader", with_partition_prefix(number, map, leader), "elected");
-        view.add_field(
-            "epoch",
-            "leader epoch",
-            with_partition_prefix(number, map, partition.epoch),
-            "elected",
-        );
-        let in_sync = with_partition_prefix(number, map, join_node_ids(&partition.in_sync));
-        view.add_field("in-sync", "in-sync replicas", in_sync, "in-sync");
+        let shown = |value: &dyn Display| with_partition_prefix(number, map, value);
+        view.add_field("leader", "leader", shown(&leader), "elected");
+        view.add_field("epoch", "leader epoch", shown(&partition.epoch), "elected");
+        view.add_field("in-sync", "in-sync replicas", shown(&join_node_ids(&partition.in_sync)), "in-sync");
     }
     let coordinator = map.partitions.get(&COORDINATOR_PARTITION).and_then(|log| log.leader);
     view.add_field_if_some("coordinator", "coordinator", coordinator, "elected");
 }
 
 /// Formats a per-partition value, prefixed with the partition's name if there are several.
-fn with_partition_prefix(partition: u16, map: &ClusterMetadata, value: impl ToString) -> String {
-    if map.topic_partitions().count() == 1 {
-        value.to_string()
-    } else {
-        format!("p{partition}: {}", value.to_string())
-    }
+fn with_partition_prefix(partition: u16, map: &ClusterMetadata, value: impl Display) -> String {
+    if map.topic_partitions().count() == 1 { value.to_string() } else { format!("p{partition}: {value}") }
 }
 
 fn describe_broker(broker: &Broker, view: &mut ActorView) {
-    let (leads, map) = (broker.highest_epoch_as_leader(), &broker.metadata);
+    use PartitionRole::{Follower, Idle, Leader};
+    let map = &broker.metadata;
     view.role = Some(broker.display_role());
     let mut roles: Vec<String> = Vec::new();
     let mut behind = false;
-    for (number, replica) in
-        broker.replica_by_partition.iter().filter(|(number, _)| **number != COORDINATOR_PARTITION)
-    {
+    for (number, replica) in broker.replica_by_partition.range(COORDINATOR_PARTITION + 1..) {
         let Some(partition) = map.partitions.get(number) else { continue };
         let in_sync = partition.in_sync.contains(&view.id);
         behind |= !in_sync;
         roles.push(match &replica.role {
-            PartitionRole::Leader(_) => format!("leader of p{number} in epoch {}", partition.epoch),
-            PartitionRole::Follower { leader, .. } if in_sync => {
-                format!("follower of {leader} for p{number}")
-            }
-            PartitionRole::Follower { leader, .. } => {
-                format!("out-of-sync follower of {leader} for p{number}")
-            }
-            PartitionRole::Idle => format!("replica of p{number}, which has no known leader"),
+            Leader(_) => format!("leader of p{number} in epoch {}", partition.epoch),
+            Follower { leader, .. } if in_sync => format!("follower of {leader} for p{number}"),
+            Follower { leader, .. } => format!("out-of-sync follower of {leader} for p{number}"),
+            Idle => format!("replica of p{number}, which has no known leader"),
         });
         let shown = |value: &dyn Display| with_partition_prefix(*number, map, value);
         view.add_field("end", "log end offset", shown(&broker.log_end_offset(*number)), "appended");
         view.add_field("watermark", "high watermark", shown(&replica.watermark), "watermark");
         view.add_field("in-sync", "in-sync replicas", shown(&join_node_ids(&partition.in_sync)), "");
-        if let PartitionRole::Leader(leader) = &replica.role {
+        if let Leader(leader) = &replica.role {
             let ends = leader.others.iter().map(|(other, progress)| {
                 progress.end.map_or_else(|| format!("{other} ?"), |end| format!("{other} {end}"))
             });
@@ -117,12 +103,8 @@ fn describe_broker(broker: &Broker, view: &mut ActorView) {
         view.add_field("group", "group members", join_node_ids(state.group.members.keys()), "generation");
         view.add_field("generation", "generation", state.group.generation, "generation");
         for (partition, offset) in &state.group.offsets {
-            view.add_field(
-                "done",
-                "committed offset",
-                with_partition_prefix(*partition, map, offset),
-                "committed",
-            );
+            let offset = with_partition_prefix(*partition, map, offset);
+            view.add_field("done", "committed offset", offset, "committed");
         }
         for (producer, transaction) in state.transactions.iter().filter(|(_, it)| it.end.is_none()) {
             let value = format!("{producer}, epoch {}", transaction.epoch);
@@ -131,22 +113,19 @@ fn describe_broker(broker: &Broker, view: &mut ActorView) {
     }
     view.headline =
         if roles.is_empty() { "Unregistered broker".to_owned() } else { capitalized(&roles.join("; ")) };
-    let leads = leads.map(|epoch| {
-        if map.topic_partitions().count() == 1 { format!("epoch {epoch}") } else { "leader".to_owned() }
-    });
-    view.badge = leads.unwrap_or_else(|| if behind { "lagging".to_owned() } else { "in sync".to_owned() });
+    view.badge = match broker.highest_epoch_as_leader() {
+        Some(epoch) if map.topic_partitions().count() == 1 => format!("epoch {epoch}"),
+        Some(_) => "leader".to_owned(),
+        None => if behind { "lagging" } else { "in sync" }.to_owned(),
+    };
 }
 
 fn describe_consumer(consumer: &Consumer, view: &mut ActorView) {
     view.role = Some(fact::CONSUMER_ROLE);
     let mut works = Vec::new();
     for (partition, task) in &consumer.tasks {
-        view.add_field(
-            "next",
-            "next offset to process",
-            format!("offset {} of p{partition}", task.next),
-            "done",
-        );
+        let position = format!("offset {} of p{partition}", task.next);
+        view.add_field("next", "next offset to process", position, "done");
         works.push(match &task.record {
             Some((offset, value)) => {
                 view.add_field("record", "current record", value, "");
@@ -174,23 +153,18 @@ pub(super) fn state_strips(cluster: &Cluster<'_, KafkaLogLab>) -> Vec<StatePanel
     let legend = "The number and colour show the leader epoch in which a record was appended. Filled records are \
                   below the broker's high watermark.";
     let partitions = (1..=cluster.settings.partitions).zip(PARTITION_LOG_TITLES);
-    let logs =
-        partitions.map(|(partition, title)| StatePanel::cells(title, legend, log_rows(cluster, partition)));
+    let logs = partitions.map(|(it, title)| StatePanel::cells(title, legend, log_rows(cluster, it)));
     let group = (cluster.settings.consumers > 0).then(|| consumer_group_strip(cluster));
     logs.chain([replica_status_strip(cluster)]).chain(group).collect()
 }
 
 /// The coordinator's state, according to the most up-to-date replica of its log.
 pub(super) fn coordinator_state(cluster: &Cluster<'_, KafkaLogLab>) -> Arc<CoordinatorSnapshot> {
-    let brokers = cluster.nodes_with_disks(Actor::broker);
-    let copies = brokers.map(|(_, broker, disk)| {
-        broker.map_or_else(
-            || disk.partition_log(COORDINATOR_PARTITION),
-            |it| it.partition_log(COORDINATOR_PARTITION),
-        )
+    let logs = cluster.nodes_with_disks(Actor::broker).map(|(_, broker, disk)| match broker {
+        Some(broker) => broker.partition_log(COORDINATOR_PARTITION),
+        None => disk.partition_log(COORDINATOR_PARTITION),
     });
-    let newest =
-        copies.max_by_key(|records| (records.last_epoch(), records.end_offset())).unwrap_or_default();
+    let newest = logs.max_by_key(|log| (log.last_epoch(), log.end_offset())).unwrap_or_default();
     CoordinatorSnapshot::latest_before_offset(&newest, newest.end_offset())
 }
 
@@ -210,9 +184,7 @@ fn consumer_group_strip(cluster: &Cluster<'_, KafkaLogLab>) -> StatePanel {
         };
         TableRow::for_actor(id, partitions.clone().map(entry))
     };
-    let committed = |partition: u16| {
-        TableEntry::new(state.group.offsets.get(&partition).copied().unwrap_or(0).to_string())
-    };
+    let committed = |it: u16| TableEntry::new(state.group.offsets.get(&it).unwrap_or(&0).to_string());
     let committed = TableRow::with_label(None, "committed", partitions.clone().map(committed));
     let rows = cluster.settings.consumer_ids().map(consumer).chain([committed]);
     let legend = "Each column shows the record that a consumer is processing in that partition, and the group's \
@@ -237,13 +209,13 @@ fn log_rows(cluster: &Cluster<'_, KafkaLogLab>, partition: u16) -> Vec<LogRow> {
             _ => LogCellState::Written,
         };
         let first = records.end_offset().saturating_sub(MAX_SHOWN_RECORDS);
-        let cells =
-            (first..).zip(records.range(first, records.end_offset())).map(|(offset, record)| LogCell {
-                column: offset,
-                version: record.epoch,
-                text: record.display_text(),
-                state: state(offset),
-            });
+        let shown = (first..).zip(records.range(first, records.end_offset()));
+        let cells = shown.map(|(column, record)| LogCell {
+            column,
+            version: record.epoch,
+            text: record.display_text(),
+            state: state(column),
+        });
         LogRow { actor: *id, cells: cells.collect(), first: 0 }
     };
     brokers.map(row).collect()
@@ -263,9 +235,10 @@ fn replica_status_strip(cluster: &Cluster<'_, KafkaLogLab>) -> StatePanel {
     let map = current_metadata(cluster);
     let rows = cluster.settings.broker_ids().map(|id| {
         let broker = cluster.actor_state(id).and_then(Actor::broker);
-        let entries =
-            map.topic_partitions().map(|(number, partition)| replica_cell(id, number, partition, broker));
-        TableRow::for_actor(id, entries)
+        TableRow::for_actor(
+            id,
+            map.topic_partitions().map(|(number, it)| replica_cell(id, number, it, broker)),
+        )
     });
     let legend = "Each column shows a partition's leader and in-sync replicas. The numbers are the broker's high \
                   watermark and log end offset. Outlined replicas are out of sync.";
@@ -274,7 +247,7 @@ fn replica_status_strip(cluster: &Cluster<'_, KafkaLogLab>) -> StatePanel {
 
 fn replica_cell(
     id: ActorId,
-    partition_number: u16,
+    number: u16,
     partition: &PartitionMetadata,
     broker: Option<&Broker>,
 ) -> TableEntry {
@@ -287,7 +260,7 @@ fn replica_cell(
     let Some(broker) = broker else {
         return TableEntry::new(what).emphasised(tone).with_tooltip(format!("{id} is down"));
     };
-    let (end, watermark) = (broker.log_end_offset(partition_number), broker.high_watermark(partition_number));
+    let (end, watermark) = (broker.log_end_offset(number), broker.high_watermark(number));
     let detail = format!("{id} has {}, and its high watermark is {watermark}", pluralize(end, "record"));
     let entry =
         TableEntry::new(format!("{what} ({watermark} of {end})")).emphasised(tone).with_tooltip(detail);

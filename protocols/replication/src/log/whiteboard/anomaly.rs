@@ -59,9 +59,8 @@ impl WhiteboardScene<'_> {
                     "Offset {offset} ({value}) was processed twice, by {first} and then by {second}. The group \
                      rebalanced while that record was still uncommitted."
                 );
-                let (partition, offset) = (*partition, *offset);
-                found =
-                    Some(Anomaly { kind: AnomalyKind::ReprocessedAt(*at), partition, offset, explanation });
+                let kind = AnomalyKind::ReprocessedAt(*at);
+                found = Some(Anomaly { kind, partition: *partition, offset: *offset, explanation });
             }
             *end = (*end).max(offset + 1);
         }

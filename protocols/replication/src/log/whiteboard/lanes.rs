@@ -3,16 +3,22 @@
 use super::super::coordinator::COORDINATOR_PARTITION;
 use super::{Actor, AnomalyKind, Fact, WhiteboardScene, produced_value};
 use crate::whiteboard_helpers::draw_leadership_lane;
-use sim::prelude::*;
-use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Lane, Panel, Swimlanes};
+use sim::prelude::drawing::*;
+use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Plain, Violation};
 
-/// A bar whose end is not known yet.
-type OpenBar = Option<(Time, DiagramItem)>;
+/// A lane that is being drawn from left to right.
+struct LaneBuilder {
+    lane: Lane,
+    /// The bar whose end is not known yet, and its start.
+    open_bar: Option<(Time, DiagramItem)>,
+}
 
-/// Ends the open bar at this time, and opens the next one if there is one.
-fn replace_open_bar(lane: &mut Lane, open_bar: &mut OpenBar, at: Time, next: Option<DiagramItem>) {
-    if let Some((from, item)) = std::mem::replace(open_bar, next.map(|item| (at, item))) {
-        lane.add_bar(from, at, item);
+impl LaneBuilder {
+    /// Ends the open bar at this time, and opens the next one if there is one.
+    fn replace_bar(&mut self, at: Time, next: Option<DiagramItem>) {
+        if let Some((from, item)) = std::mem::replace(&mut self.open_bar, next.map(|item| (at, item))) {
+            self.lane.add_bar(from, at, item);
+        }
     }
 }
 
@@ -23,8 +29,8 @@ fn group_generation_bar(number: u64, members: &str) -> Option<DiagramItem> {
 
 impl WhiteboardScene<'_> {
     fn timeline_period(&self) -> (Time, Time) {
-        let (from, to) =
-            self.past.time_window(Span::secs(if self.cluster.settings.consumers == 0 { 3 } else { 2 }));
+        let seconds = if self.cluster.settings.consumers == 0 { 3 } else { 2 };
+        let (from, to) = self.past.time_window(Span::secs(seconds));
         // What directly follows a violation helps to explain it.
         (from, to.max(self.past.now().min(to + Span::millis(400))))
     }
@@ -35,90 +41,73 @@ impl WhiteboardScene<'_> {
         lanes.lanes.extend(self.cluster.settings.consumer_ids().map(|id| self.consumer_lane(id)));
         self.past.add_partition_bars(&mut lanes);
         let note = "A consumer's dots are the records that it finishes processing.";
-        Panel::new("Consumer group over time", Diagram::Lanes(lanes)).with_note(note, ItemStyle::Faint)
+        Panel::new("Consumer group over time", Diagram::Lanes(lanes)).with_note(note, Faint)
     }
 
     fn coordinator_lane(&self) -> Lane {
         let broker =
-            self.leader_of(COORDINATOR_PARTITION).map_or("offline".to_owned(), |id| format!("broker {id}"));
-        let mut lane = Lane::new(DiagramItem::new(&format!("coordinator\n{broker}"), ItemStyle::Plain));
-        let (period, mut open_bar) = (self.timeline_period(), None);
+            self.leader_of(COORDINATOR_PARTITION).map_or("offline".into(), |id| format!("broker {id}"));
+        let lane = Lane::new(DiagramItem::new(&format!("coordinator\n{broker}"), Plain));
+        let (period, mut builder) = (self.timeline_period(), LaneBuilder { lane, open_bar: None });
         for (at, _, fact) in &self.recent_facts {
             match fact {
-                Fact::Generation { generation: number, members } => {
-                    replace_open_bar(
-                        &mut lane,
-                        &mut open_bar,
-                        *at,
-                        group_generation_bar(*number, &join_and(members.iter())),
-                    );
+                Fact::Generation { generation, members } => {
+                    builder.replace_bar(*at, group_generation_bar(*generation, &join_and(members.iter())));
                 }
                 Fact::Silent { node } => {
-                    replace_open_bar(
-                        &mut lane,
-                        &mut open_bar,
-                        *at,
-                        Some(DiagramItem::new("rebalance", ItemStyle::InTransition)),
-                    );
+                    builder.replace_bar(*at, Some(DiagramItem::new("rebalance", InTransition)));
                     // Labels are placed in order, and a timeout matters more than a commit.
-                    lane.points.insert(
-                        0,
-                        (*at, DiagramItem::new(&format!("{node} timed out"), ItemStyle::InTransition)),
-                    );
+                    let timeout = DiagramItem::new(&format!("{node} timed out"), InTransition);
+                    builder.lane.points.insert(0, (*at, timeout));
                 }
                 Fact::Committed { offset, .. } if (period.0..=period.1).contains(at) => {
-                    lane.points.push((*at, DiagramItem::new(&format!("commit {offset}"), ItemStyle::Faint)));
+                    builder.lane.points.push((*at, DiagramItem::new(&format!("commit {offset}"), Faint)));
                 }
                 _ => {}
             }
         }
         let group = &self.coordinator_state.group;
-        if open_bar.is_none() && group.generation > 0 {
-            open_bar = group_generation_bar(group.generation, &join_and(group.members.keys()))
-                .map(|item| (period.0, item));
+        if builder.open_bar.is_none() && group.generation > 0 {
+            builder.replace_bar(
+                period.0,
+                group_generation_bar(group.generation, &join_and(group.members.keys())),
+            );
         }
-        replace_open_bar(&mut lane, &mut open_bar, self.past.now(), None);
-        lane
+        builder.replace_bar(self.past.now(), None);
+        builder.lane
     }
 
     fn consumer_lane(&self, id: ActorId) -> Lane {
-        let (period, mut open_bar) = (self.timeline_period(), None);
-        let mut lane = self.past.lane_with_downtime(&format!("consumer {id}"), id, period);
+        let period = self.timeline_period();
+        let lane = self.past.lane_with_downtime(&format!("consumer {id}"), id, period);
+        let mut builder = LaneBuilder { lane, open_bar: None };
         for (at, actor, fact) in &self.recent_facts {
             match fact {
                 Fact::Joined { share, .. } if *actor == id => {
-                    let text = format!("reads {share}");
-                    let owns = share.starts_with('p').then(|| DiagramItem::new(&text, ItemStyle::Leader));
-                    replace_open_bar(
-                        &mut lane,
-                        &mut open_bar,
-                        *at,
-                        owns.or(Some(DiagramItem::new("idle", ItemStyle::Faint))),
-                    );
+                    let owns =
+                        share.starts_with('p').then(|| DiagramItem::new(&format!("reads {share}"), Leader));
+                    builder.replace_bar(*at, owns.or(Some(DiagramItem::new("idle", Faint))));
                 }
-                Fact::Generation { .. } => replace_open_bar(&mut lane, &mut open_bar, *at, None),
-                Fact::Silent { node } if *node == id => replace_open_bar(&mut lane, &mut open_bar, *at, None),
+                Fact::Generation { .. } => builder.replace_bar(*at, None),
+                Fact::Silent { node } if *node == id => builder.replace_bar(*at, None),
                 _ if !(period.0..=period.1).contains(at) => {}
                 Fact::Done { value, partition, offset, .. } if *actor == id => {
                     let item = match self.anomaly_at(*partition, *offset) {
                         Some(AnomalyKind::ReprocessedAt(again)) if again == *at => {
-                            DiagramItem::new(&format!("{value} again"), ItemStyle::Violation)
+                            DiagramItem::new(&format!("{value} again"), Violation)
                         }
-                        Some(AnomalyKind::ReprocessedAt(_)) => DiagramItem::new(value, ItemStyle::Violation),
-                        _ => DiagramItem::new(value, ItemStyle::Plain),
+                        Some(AnomalyKind::ReprocessedAt(_)) => DiagramItem::new(value, Violation),
+                        _ => DiagramItem::new(value, Plain),
                     };
-                    lane.points
-                        .push((*at, item.tooltip(&format!("Processed offset {offset} of p{partition}."))));
+                    let tooltip = format!("Processed offset {offset} of p{partition}.");
+                    builder.lane.points.push((*at, item.tooltip(&tooltip)));
                 }
                 Fact::Outdated { node, .. } if *node == id => {
-                    match lane.points.last_mut().filter(|(done, _)| at.since(*done) < Span::millis(200)) {
-                        Some((_, record)) if !record.text.ends_with("rejected") => {
-                            record.text += ", commit rejected"
-                        }
-                        Some(_) => {}
-                        None => lane
-                            .points
-                            .push((*at, DiagramItem::new("commit rejected", ItemStyle::InTransition))),
+                    let points = &mut builder.lane.points;
+                    match points.last_mut().filter(|(done, _)| at.since(*done) < Span::millis(200)) {
+                        Some((_, record)) if record.text.ends_with("rejected") => {}
+                        Some((_, record)) => record.text += ", commit rejected",
+                        None => points.push((*at, DiagramItem::new("commit rejected", InTransition))),
                     }
                 }
                 _ => {}
@@ -130,28 +119,30 @@ impl WhiteboardScene<'_> {
             && !self.recent_facts.iter().any(|(.., fact)| is_rebalance(fact))
         {
             let partitions = join_and(consumer.tasks.keys().map(|partition| format!("p{partition}")));
-            open_bar = Some((period.0, DiagramItem::new(&format!("reads {partitions}"), ItemStyle::Leader)));
+            builder.open_bar = Some((period.0, DiagramItem::new(&format!("reads {partitions}"), Leader)));
         }
-        replace_open_bar(&mut lane, &mut open_bar, self.past.now(), None);
-        lane
+        builder.replace_bar(self.past.now(), None);
+        builder.lane
     }
 
     /// Draws a timeline of the producers' acknowledgements, and of when each broker was the leader or out of sync.
     pub(super) fn draw_leaders_timeline(&self, partition: u16) -> Panel {
         let period = self.timeline_period();
         let mut lanes = Swimlanes::new(period);
-        let mut producers = Lane::new(DiagramItem::new("producers", ItemStyle::Plain));
+        let mut producers = Lane::new(DiagramItem::new("producers", Plain));
         for (at, _, fact) in self.recent_facts.iter().filter(|(at, ..)| (period.0..=period.1).contains(at)) {
             let item = match fact {
                 Fact::Answered { text, learned: Some(it), .. }
                     if it.is_produce_ack && it.partition == partition =>
                 {
                     let is_lost = self.anomaly_at(partition, it.offset) == Some(AnomalyKind::AckedRecordLost);
-                    let style = if is_lost { ItemStyle::Violation } else { ItemStyle::Plain };
-                    DiagramItem::new(&format!("{} acked", produced_value(text)), style)
+                    DiagramItem::new(
+                        &format!("{} acked", produced_value(text)),
+                        if is_lost { Violation } else { Plain },
+                    )
                 }
                 Fact::Retried { text, .. } if text.starts_with("send") => {
-                    DiagramItem::new("retry", ItemStyle::InTransition)
+                    DiagramItem::new("retry", InTransition)
                 }
                 _ => continue,
             };
@@ -163,36 +154,31 @@ impl WhiteboardScene<'_> {
         Panel::new("Leaders and in-sync replicas over time", Diagram::Lanes(lanes))
     }
 
-    fn broker_lane(&self, id: ActorId, partition_number: u16) -> Lane {
-        let (period, mut open_bar) = (self.timeline_period(), None);
-        let mut lane = draw_leadership_lane(self.past, &format!("broker {id}"), id, period, "epoch");
+    fn broker_lane(&self, id: ActorId, number: u16) -> Lane {
+        let lane =
+            draw_leadership_lane(self.past, &format!("broker {id}"), id, self.timeline_period(), "epoch");
+        let mut builder = LaneBuilder { lane, open_bar: None };
         for (at, actor, fact) in &self.recent_facts {
+            let lags = builder.open_bar.is_some();
             match fact {
                 Fact::InSync { partition, in_sync }
-                    if *partition == partition_number && in_sync.contains(&id) == open_bar.is_some() =>
+                    if *partition == number && in_sync.contains(&id) == lags =>
                 {
-                    let lags =
-                        open_bar.is_none().then(|| DiagramItem::new("out of sync", ItemStyle::InTransition));
-                    replace_open_bar(&mut lane, &mut open_bar, *at, lags);
+                    builder.replace_bar(*at, (!lags).then(|| DiagramItem::new("out of sync", InTransition)));
                 }
-                Fact::Cut { partition, .. } if (*partition, *actor) == (partition_number, id) => {
-                    lane.points.push((*at, DiagramItem::new("truncates", ItemStyle::InTransition)));
+                Fact::Cut { partition, .. } if (*partition, *actor) == (number, id) => {
+                    builder.lane.points.push((*at, DiagramItem::new("truncates", InTransition)));
                 }
-                Fact::Appended { value, offset, partition }
-                    if (*partition, *actor) == (partition_number, id)
-                        && self.anomaly_at(partition_number, *offset).is_some() =>
-                {
-                    let is_repeated = matches!(
-                        self.anomaly_at(partition_number, *offset),
-                        Some(AnomalyKind::DuplicateOfOffset(_))
-                    );
-                    let style = if is_repeated { ItemStyle::Violation } else { ItemStyle::Plain };
-                    lane.points.push((*at, DiagramItem::new(&format!("appends {value}"), style)));
+                Fact::Appended { value, offset, partition } if (*partition, *actor) == (number, id) => {
+                    let Some(kind) = self.anomaly_at(number, *offset) else { continue };
+                    let style =
+                        if matches!(kind, AnomalyKind::DuplicateOfOffset(_)) { Violation } else { Plain };
+                    builder.lane.points.push((*at, DiagramItem::new(&format!("appends {value}"), style)));
                 }
                 _ => {}
             }
         }
-        replace_open_bar(&mut lane, &mut open_bar, self.past.now(), None);
-        lane
+        builder.replace_bar(self.past.now(), None);
+        builder.lane
     }
 }

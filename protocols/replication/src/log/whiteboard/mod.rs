@@ -12,6 +12,7 @@ use super::{Actor, Fact, KafkaLogLab};
 use crate::whiteboard_helpers::{describe_focused_violation, lookback_period};
 use anomaly::{Anomaly, AnomalyKind};
 use sim::prelude::drawing::*;
+use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -30,10 +31,9 @@ struct WhiteboardScene<'a> {
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, KafkaLogLab>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let is_drawn =
-        |fact: &Fact| !matches!(fact, Fact::Copied { .. } | Fact::Watermark { .. } | Fact::Asked { .. });
-    let recent_facts =
-        past.facts::<Fact>(lookback_period(past)).filter(|(.., fact)| is_drawn(fact)).collect();
+    let mut recent_facts: Vec<_> = past.facts::<Fact>(lookback_period(past)).collect();
+    recent_facts
+        .retain(|(.., it)| !matches!(it, Fact::Copied { .. } | Fact::Watermark { .. } | Fact::Asked { .. }));
     let (metadata, coordinator_state) = (current_metadata(cluster), coordinator_state(cluster));
     let mut scene =
         WhiteboardScene { cluster, past, metadata, coordinator_state, recent_facts, anomaly: None };
@@ -41,24 +41,21 @@ pub(super) fn draw(cluster: &Cluster<'_, KafkaLogLab>, past: &TraceSoFar<'_>) ->
 
     let first = scene.anomaly.as_ref().map_or(1, |anomaly| anomaly.partition);
     let mut partition = scene.draw_partition_panel(first);
-    if let Some(note) =
-        scene.anomaly.as_ref().map(|it| it.explanation.clone()).or_else(|| describe_focused_violation(past))
-    {
-        partition.notes = vec![DiagramItem::new(&note, ItemStyle::Violation)];
+    let explanation = scene.anomaly.as_ref().map(|it| it.explanation.clone());
+    if let Some(note) = explanation.or_else(|| describe_focused_violation(past)) {
+        partition.notes = vec![DiagramItem::new(&note, Violation)];
     }
-    let concerns_brokers = scene.anomaly.as_ref().is_some_and(|it| {
-        matches!(it.kind, AnomalyKind::AckedRecordLost | AnomalyKind::DuplicateOfOffset(_))
-    });
+    let kind = scene.anomaly.as_ref().map(|it| it.kind);
+    let concerns_brokers =
+        matches!(kind, Some(AnomalyKind::AckedRecordLost | AnomalyKind::DuplicateOfOffset(_)));
     let lanes = if cluster.settings.consumers == 0 || concerns_brokers {
         scene.draw_leaders_timeline(first)
     } else {
         scene.draw_group_timeline()
     };
-    let mut panels = vec![partition, lanes];
-    panels.extend(
-        (1..=cluster.settings.partitions).filter(|it| *it != first).map(|it| scene.draw_partition_panel(it)),
-    );
-    Whiteboard { panels }
+    let others = (1..=cluster.settings.partitions).filter(|it| *it != first);
+    let panels = [partition, lanes].into_iter().chain(others.map(|it| scene.draw_partition_panel(it)));
+    Whiteboard { panels: panels.collect() }
 }
 
 impl WhiteboardScene<'_> {
@@ -84,11 +81,8 @@ impl WhiteboardScene<'_> {
 
     fn draw_partition_panel(&self, partition: u16) -> Panel {
         let settings = self.cluster.settings;
-        let end = settings
-            .broker_ids()
-            .map(|id| self.log_and_watermark(id, partition).0.end_offset())
-            .max()
-            .unwrap_or(0);
+        let ends = settings.broker_ids().map(|id| self.log_and_watermark(id, partition).0.end_offset());
+        let end = ends.max().unwrap_or(0);
         let committed = self.coordinator_state.group.offsets.get(&partition).copied().unwrap_or(0);
         let focus = match &self.anomaly {
             Some(anomaly) if anomaly.partition == partition => anomaly.offset,
@@ -108,41 +102,31 @@ impl WhiteboardScene<'_> {
             grid.column_markers.push((column_of_offset(&shown_offsets, offset), item));
         };
         if let Some(watermark) = watermark {
-            let detail = "Every in-sync replica has the earlier records.";
-            mark(watermark, "high watermark", ItemStyle::Leader, detail);
+            mark(watermark, "high watermark", Leader, "Every in-sync replica has the earlier records.");
         }
         if settings.consumers > 0 {
-            mark(
-                committed,
-                "committed offset",
-                ItemStyle::InTransition,
-                "The group resumes here after a rebalance.",
-            );
+            mark(committed, "committed offset", InTransition, "The group resumes here after a rebalance.");
         }
         let mut key = "Dashed records are not known to be replicated.".to_owned();
         if let Some(watermark) = watermark.filter(|_| settings.consumers > 0) {
             key += &format!(" Consumer lag: {}.", watermark.saturating_sub(committed));
         }
-        Panel::new(&format!("Log of partition p{partition}"), Diagram::Grid(grid))
-            .with_note(&key, ItemStyle::Faint)
+        Panel::new(&format!("Log of partition p{partition}"), Diagram::Grid(grid)).with_note(&key, Faint)
     }
 
     /// Builds the row of records that were acknowledged to their producers.
     fn acked_records_row(&self, partition: u16, shown_offsets: &Range<u64>) -> GridRow {
-        let mut row = empty_row(DiagramItem::new("acked to producer", ItemStyle::Faint), shown_offsets);
+        let mut row = empty_row(DiagramItem::new("acked to producer", Faint), shown_offsets);
         for (_, client, fact) in &self.recent_facts {
             if let Fact::Answered { text, learned: Some(learned), .. } = fact
                 && learned.is_produce_ack
                 && learned.partition == partition
                 && let Some(cell) = cell_at_offset(&mut row, shown_offsets, learned.offset)
-                && cell.as_ref().is_none_or(|it| it.style != ItemStyle::Violation)
+                && cell.as_ref().is_none_or(|it| it.style != Violation)
             {
                 let is_lost =
                     self.anomaly_at(partition, learned.offset) == Some(AnomalyKind::AckedRecordLost);
-                let item = DiagramItem::new(
-                    produced_value(text),
-                    if is_lost { ItemStyle::Violation } else { ItemStyle::Faint },
-                );
+                let item = DiagramItem::new(produced_value(text), if is_lost { Violation } else { Faint });
                 *cell = Some(item.tooltip(&format!("Producer {client} received an acknowledgement.")));
             }
         }
@@ -152,22 +136,22 @@ impl WhiteboardScene<'_> {
     fn broker_row(&self, id: ActorId, partition: u16, shown_offsets: &Range<u64>) -> GridRow {
         let is_leader = self.leader_of(partition) == Some(id);
         let (status, style) = match self.metadata.partitions.get(&partition) {
-            _ if self.cluster.actor_state(id).is_none() => ("down", ItemStyle::Down),
-            _ if is_leader => ("leader", ItemStyle::Leader),
-            Some(it) if it.in_sync.contains(&id) => ("in sync", ItemStyle::Plain),
-            _ => ("out of sync", ItemStyle::InTransition),
+            _ if self.cluster.actor_state(id).is_none() => ("down", Down),
+            _ if is_leader => ("leader", Leader),
+            Some(it) if it.in_sync.contains(&id) => ("in sync", Plain),
+            _ => ("out of sync", InTransition),
         };
         let (records, watermark) = self.log_and_watermark(id, partition);
         let cell = |offset: u64| {
             let wrong = self.anomaly_at(partition, offset);
             let Some(record) = records.get(offset) else {
                 return (is_leader && wrong == Some(AnomalyKind::AckedRecordLost))
-                    .then(|| DiagramItem::new("lost", ItemStyle::Violation));
+                    .then(|| DiagramItem::new("lost", Violation));
             };
             let style = match wrong {
-                Some(AnomalyKind::DuplicateOfOffset(_)) => ItemStyle::Violation,
-                Some(AnomalyKind::AckedRecordLost) if is_leader => ItemStyle::Violation,
-                _ if offset >= watermark && style != ItemStyle::Down => ItemStyle::Pending,
+                Some(AnomalyKind::DuplicateOfOffset(_)) => Violation,
+                Some(AnomalyKind::AckedRecordLost) if is_leader => Violation,
+                _ if offset >= watermark && style != Down => Pending,
                 _ => ItemStyle::series_colour_for(record.epoch),
             };
             Some(record_cell(record, style))
@@ -179,26 +163,22 @@ impl WhiteboardScene<'_> {
     /// Builds the row of records that a consumer has processed, with its position.
     fn consumer_row(&self, id: ActorId, partition: u16, shown_offsets: &Range<u64>) -> GridRow {
         let (status, style) = match self.cluster.actor_state(id) {
-            None => (", down", ItemStyle::Down),
-            _ if self.past.is_paused(id) => (", paused", ItemStyle::Down),
-            _ => ("", ItemStyle::Plain),
+            None => (", down", Down),
+            _ if self.past.is_paused(id) => (", paused", Down),
+            _ => ("", Plain),
         };
-        let mut row = empty_row(
-            DiagramItem::new(&format!("consumer {id}{status}"), style).selecting(id),
-            shown_offsets,
-        );
+        let head = DiagramItem::new(&format!("consumer {id}{status}"), style).selecting(id);
+        let mut row = empty_row(head, shown_offsets);
         if let Some(Actor::Consumer(consumer)) = self.cluster.actor_state(id)
             && let Some(task) = consumer.tasks.get(&partition)
         {
-            let position = DiagramItem::new(&format!("position {}", task.next), ItemStyle::Plain);
-            row.column_pointers.push((
-                column_of_offset(shown_offsets, task.next),
-                position.tooltip("The next offset to process."),
-            ));
-            if let Some(cell) =
-                task.record.as_ref().and_then(|(offset, _)| cell_at_offset(&mut row, shown_offsets, *offset))
+            let position = DiagramItem::new(&format!("position {}", task.next), Plain);
+            let column = column_of_offset(shown_offsets, task.next);
+            row.column_pointers.push((column, position.tooltip("The next offset to process.")));
+            if let Some((offset, _)) = task.record
+                && let Some(cell) = cell_at_offset(&mut row, shown_offsets, offset)
             {
-                *cell = Some(DiagramItem::new("working", ItemStyle::Pending));
+                *cell = Some(DiagramItem::new("working", Pending));
             }
         }
         for (_, _, fact) in self.recent_facts.iter().filter(|(_, actor, _)| *actor == id) {
@@ -208,17 +188,14 @@ impl WhiteboardScene<'_> {
             {
                 let is_repeated =
                     matches!(self.anomaly_at(partition, *offset), Some(AnomalyKind::ReprocessedAt(_)));
-                *cell = Some(DiagramItem::new(
-                    "processed",
-                    if is_repeated { ItemStyle::Violation } else { ItemStyle::Plain },
-                ));
+                *cell = Some(DiagramItem::new("processed", if is_repeated { Violation } else { Plain }));
             }
         }
         if let Some(anomaly) = &self.anomaly
             && (anomaly.partition, anomaly.kind) == (partition, AnomalyKind::SkippedBy(id))
             && let Some(cell) = cell_at_offset(&mut row, shown_offsets, anomaly.offset)
         {
-            *cell = Some(DiagramItem::new("skipped", ItemStyle::Violation));
+            *cell = Some(DiagramItem::new("skipped", Violation));
         }
         row
     }
@@ -227,7 +204,7 @@ impl WhiteboardScene<'_> {
 fn record_cell(record: &Record, style: ItemStyle) -> DiagramItem {
     let item = match record.content {
         RecordContent::Value(_) => DiagramItem::new(&record.display_text(), style),
-        _ => DiagramItem::new(&format!("[{}]", record.display_text()), ItemStyle::Faint),
+        _ => DiagramItem::new(&format!("[{}]", record.display_text()), Faint),
     };
     item.tooltip(&format!("Appended in leader epoch {}.", record.epoch))
 }
@@ -248,8 +225,8 @@ fn column_of_offset(shown_offsets: &Range<u64>, offset: u64) -> usize {
 
 fn cell_at_offset<'a>(
     row: &'a mut GridRow,
-    shown_offsets: &Range<u64>,
-    offset: u64,
+    shown: &Range<u64>,
+    at: u64,
 ) -> Option<&'a mut Option<DiagramItem>> {
-    row.cells.get_mut(usize::try_from(offset.checked_sub(shown_offsets.start)?).ok()?)
+    row.cells.get_mut(usize::try_from(at.checked_sub(shown.start)?).ok()?)
 }
