@@ -13,9 +13,9 @@ use super::node::ring_from_members;
 use super::ring::key_ring_position;
 use super::settings::Workload;
 use super::{
-    ClientResponse, ConflictResolution, Context, Dot, DynamoLab, Fact, Key, MembershipView, Message,
-    QuorumGuarantees, ResponseVersion, Settings, Timer, VectorClock,
+    ClientResponse, Context, Dot, Fact, Key, Message, ResponseVersion, Settings, Timer, VectorClock,
 };
+use super::{ConflictResolution, DynamoLab, MembershipView, QuorumGuarantees};
 use crate::arguments::{parse_key_value, require_non_empty, split_off_target_node};
 use sim::client::{UniqueValues, next_node, random_among};
 use sim::prelude::*;
@@ -126,33 +126,23 @@ impl ClientState {
     /// Adds the result of a read to the client's causal context.
     fn record_read(&mut self, key: &Key, values: &Arc<[Arc<str>]>, clock: &VectorClock) {
         self.contexts.entry(Arc::clone(key)).or_default().merge(clock);
-        self.values_to_overwrite_by_key.entry(Arc::clone(key)).or_default().last_read_values =
-            Arc::clone(values);
+        let known = self.values_to_overwrite_by_key.entry(Arc::clone(key)).or_default();
+        known.last_read_values = Arc::clone(values);
     }
 
     /// Builds the operation to send. A write's ID and context stay the same across retries.
     fn build_operation(&self, me: ActorId, request: &ClientRequest) -> KeyOperation {
-        let key = &request.key;
-        match &request.what {
-            ClientOperation::Get { .. } => KeyOperation::Get,
-            ClientOperation::Put(value) => {
-                let count = self.write_counter_by_key.get(key).copied().unwrap_or_default();
-                let past = self.contexts.get(key).cloned().unwrap_or_default();
-                KeyOperation::Put { value: value.clone(), name: Dot { who: me, count }, past }
-            }
-        }
+        let ClientOperation::Put(value) = &request.what else { return KeyOperation::Get };
+        let count = self.write_counter_by_key.get(&request.key).copied().unwrap_or_default();
+        let past = self.contexts.get(&request.key).cloned().unwrap_or_default();
+        KeyOperation::Put { value: value.clone(), name: Dot { who: me, count }, past }
     }
 
     /// Returns a write's input for the history. With siblings, it also lists the values that the write replaces; otherwise a
     /// write replaces everything.
-    fn history_arguments(
-        &mut self,
-        key: &Key,
-        value: Option<&Arc<str>>,
-        conflicts: ConflictResolution,
-    ) -> Vec<Value> {
+    fn history_input(&mut self, key: &Key, value: Option<&Arc<str>>, settings: &Settings) -> Vec<Value> {
         let mut input: Vec<Value> = value.cloned().map(Value::Text).into_iter().collect();
-        if conflicts == ConflictResolution::KeepSiblings {
+        if settings.conflicts == ConflictResolution::KeepSiblings {
             let known = self.values_to_overwrite_by_key.entry(Arc::clone(key)).or_default();
             input.extend(known.to_history_values());
             known.record_write(value);
@@ -184,9 +174,8 @@ impl Requests for ClientState {
             return Some(request(ClientOperation::Get { merge: settings.reconcile }));
         }
         let deletes = !probes && kind < settings.reads_share + settings.deletes_share;
-        let value =
-            (!deletes).then(|| client.memory.value_generator.next_value(context.me(), settings.clients));
-        let put = request(ClientOperation::Put(value));
+        let next_value = || client.memory.value_generator.next_value(context.me(), settings.clients);
+        let put = request(ClientOperation::Put((!deletes).then(next_value)));
         if probes {
             return Some(put);
         }
@@ -200,7 +189,7 @@ impl Requests for ClientState {
             ("get", Vec::new())
         } else {
             self.assign_write_id(key, context.me());
-            let input = self.history_arguments(key, value, context.settings().conflicts);
+            let input = self.history_input(key, value, context.settings());
             (if value.is_some() { "put" } else { "delete" }, input)
         };
         let id = context.invoke_operation(function, key, input, request.label());
@@ -229,9 +218,8 @@ impl Requests for ClientState {
             let (key, value) = (Arc::clone(&key), value.cloned());
             context.report_fact(Fact::Asked { text, node: pending.node, key, reads, value });
         }
-        let ask = self.build_operation(context.me(), request);
-        context
-            .send(pending.node, Message::Request(message::KeyRequest { number: pending.number, key, ask }));
+        let (number, ask) = (pending.number, self.build_operation(context.me(), request));
+        context.send(pending.node, Message::Request(message::KeyRequest { number, key, ask }));
         request.only.is_none().then_some(context.settings().timeout)
     }
 
@@ -246,42 +234,26 @@ impl Requests for ClientState {
             let Some(pending) = client.open_request_if_current(number, context) else { return };
             context.report_fact(Fact::Refused { text: pending.request.label().into(), node: from });
             // Some nodes may have stored the write, so it has not definitely failed. Retry on another node.
-            let retry_delay = context.settings().patience;
-            return context.set_timer(Timer::Retry, retry_delay);
+            return context.set_timer(Timer::Retry, context.settings().patience);
         }
         let Some(pending) = client.take_request_if_current(number, context) else { return };
         let (text, key) = (pending.request.label().into(), Arc::clone(&pending.request.key));
-        let (answer_label, promised) =
-            (answer.label().into(), QuorumGuarantees::from_settings(context.settings()));
-        let answered = |learned| {
-            context.report_fact(Fact::Answered {
-                text,
-                answer: answer_label,
-                node: from,
-                key,
-                learned,
-                promised,
-            });
-        };
+        let (label, promised) = (answer.label().into(), QuorumGuarantees::from_settings(context.settings()));
+        let answered = |learned| Fact::Answered { text, answer: label, node: from, key, learned, promised };
         match answer {
             ClientResponse::Stored { dot } => {
-                answered(ResponseVersion::Wrote(dot));
+                context.report_fact(answered(ResponseVersion::Wrote(dot)));
                 client.memory.record_ack(&pending.request, dot);
                 on_write_acknowledged(client, &pending, from, context);
             }
             ClientResponse::Found { values, clock } => {
-                answered(ResponseVersion::Saw(clock.clone(), Arc::clone(&values)));
+                context.report_fact(answered(ResponseVersion::Saw(clock.clone(), Arc::clone(&values))));
                 client.memory.record_read(&pending.request.key, &values, &clock);
                 if pending.request.what == (ClientOperation::Get { merge: true }) && values.len() > 1 {
                     client.push_request_to_front(reconciling_request(&pending.request.key, &values, context));
                 }
-                client.complete_request(
-                    pending.id,
-                    OperationOutcome::Ok,
-                    [read_result_for_history(&values)],
-                    from,
-                    context,
-                );
+                let output = [read_result_for_history(&values)];
+                client.complete_request(pending.id, OperationOutcome::Ok, output, from, context);
             }
             ClientResponse::Unavailable { .. } => {}
         }
@@ -318,11 +290,8 @@ fn reconciling_request(key: &Key, siblings: &[Arc<str>], context: &mut Context<'
 /// Makes a probing client read back the value that it wrote.
 pub(super) fn read_back_own_write(client: &mut Client<ClientState>, context: &mut Context<'_>) {
     if client.open_request().is_none() {
-        let operation = ClientOperation::Get { merge: false };
-        client.start_request(
-            ClientRequest { key: read_back_probe_key(context.me()), what: operation, only: None },
-            context,
-        );
+        let (key, what) = (read_back_probe_key(context.me()), ClientOperation::Get { merge: false });
+        client.start_request(ClientRequest { key, what, only: None }, context);
     }
 }
 
@@ -372,24 +341,22 @@ fn pick_contact_node(key: &str, context: &mut Context<'_>) -> ActorId {
 
 /// Parses a command's arguments: `list=milk` or `x`, optionally followed by `to n1`.
 fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<ClientRequest, String> {
+    use ClientOperation::{Get, Put};
     let (arguments, only) = split_off_target_node(arguments)?;
     let key = || match arguments {
         [] => Ok(DEFAULT_KEY.into()),
         [key] => require_non_empty(key),
         _ => Err(format!("expected at most one key, as in “{verb} c1 list” or “{verb} c1 list to n1”")),
     };
-    let (key, operation) = match (verb, arguments) {
-        ("get", _) => (key()?, ClientOperation::Get { merge: false }),
-        ("merge", _) => (key()?, ClientOperation::Get { merge: true }),
-        ("del", _) => (key()?, ClientOperation::Put(None)),
-        ("put", [word]) => {
-            parse_key_value(word).map(|(key, value)| (key, ClientOperation::Put(Some(value))))?
-        }
+    let (key, what) = match (verb, arguments) {
+        ("get" | "merge", _) => (key()?, Get { merge: verb == "merge" }),
+        ("del", _) => (key()?, Put(None)),
+        ("put", [word]) => parse_key_value(word).map(|(key, value)| (key, Put(Some(value))))?,
         _ => {
             return Err("expected one KEY=VALUE, as in “put c1 list=milk” or “put c1 list=milk to n1”".into());
         }
     };
-    Ok(ClientRequest { key, what: operation, only })
+    Ok(ClientRequest { key, what, only })
 }
 
 crate::deprecated::aliases!(dynamo::client);

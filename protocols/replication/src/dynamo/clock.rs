@@ -103,8 +103,8 @@ impl VectorClock {
     fn entry_mut(&mut self, actor: ActorId) -> &mut ClockEntry {
         let index = self.all.partition_point(|entry| entry.actor < actor);
         if self.all.get(index).is_none_or(|entry| entry.actor != actor) {
-            self.all
-                .insert(index, ClockEntry { actor, contiguous_up_to: 0, counters_past_gap: SmallVec::new() });
+            let empty = ClockEntry { actor, contiguous_up_to: 0, counters_past_gap: SmallVec::new() };
+            self.all.insert(index, empty);
         }
         &mut self.all[index]
     }
@@ -142,11 +142,9 @@ impl VectorClock {
         self.all.iter().flat_map(move |ours| {
             let theirs = other.entry(ours.actor);
             let reached = theirs.map_or(0, |theirs| theirs.contiguous_up_to);
-            let actor = ours.actor;
-            let below = (reached + 1..=ours.contiguous_up_to).chain(ours.counters_past_gap.iter().copied());
-            below
-                .filter(move |count| theirs.is_none_or(|theirs| !theirs.contains(*count)))
-                .map(move |count| Dot { who: actor, count })
+            let counts = (reached + 1..=ours.contiguous_up_to).chain(ours.counters_past_gap.iter().copied());
+            let missing = counts.filter(move |count| theirs.is_none_or(|theirs| !theirs.contains(*count)));
+            missing.map(|count| Dot { who: ours.actor, count })
         })
     }
 
@@ -180,10 +178,9 @@ impl VectorClock {
 impl ToValue for VectorClock {
     fn to_value(&self) -> Value {
         let one = |entry: &ClockEntry| {
-            let counts = std::iter::once(entry.contiguous_up_to)
-                .chain(entry.counters_past_gap.iter().copied())
-                .map(Value::from);
-            Value::List(std::iter::once(Value::Actor(entry.actor)).chain(counts).collect())
+            let start = [Value::Actor(entry.actor), Value::from(entry.contiguous_up_to)];
+            let past_gap = entry.counters_past_gap.iter().copied().map(Value::from);
+            Value::List(start.into_iter().chain(past_gap).collect())
         };
         Value::List(self.all.iter().map(one).collect())
     }

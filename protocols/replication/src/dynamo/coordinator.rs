@@ -18,6 +18,9 @@ use std::sync::Arc;
 
 pub use super::in_flight::{CoordinatedRequest, LatestRequest, QuorumOperation, ReplicaRequest};
 
+/// A request's state for each of the key's owners.
+type Legs = SmallVec<[ReplicaRequest; 3]>;
+
 impl ReplicaRequest {
     fn record_response_from(&mut self, node: ActorId) {
         if self.owner == node {
@@ -29,12 +32,9 @@ impl ReplicaRequest {
 
     /// Returns true unless this leg's node is known to have everything in `merged_result`.
     fn is_stale(&self, merged_result: &VersionSet, context: &Context<'_>) -> bool {
-        let conflicts = context.settings().conflicts;
-        !self.is_repair_acked
-            && self
-                .returned_versions
-                .as_ref()
-                .is_none_or(|entry| entry.would_change_by_merging(merged_result, conflicts))
+        let lacks =
+            |entry: &VersionSet| entry.would_change_by_merging(merged_result, context.settings().conflicts);
+        !self.is_repair_acked && self.returned_versions.as_deref().is_none_or(lacks)
     }
 
     fn has_response(&self) -> bool {
@@ -43,14 +43,17 @@ impl ReplicaRequest {
 }
 
 impl CoordinatedRequest {
-    fn new(
-        client: ActorId,
-        request: &KeyRequest,
-        operation: QuorumOperation,
-        replica_requests: SmallVec<[ReplicaRequest; 3]>,
-    ) -> Self {
+    fn new(client: ActorId, request: &KeyRequest, operation: QuorumOperation, legs: Legs) -> Self {
         let (request_id, key, label) = (request.number, Arc::clone(&request.key), request.label().into());
-        Self { client, request_id, key, label, operation, replica_requests, has_replied_to_client: false }
+        Self {
+            client,
+            request_id,
+            key,
+            label,
+            operation,
+            replica_requests: legs,
+            has_replied_to_client: false,
+        }
     }
 
     /// Returns true if the client has its response and every replica, or its fallback, has responded.
@@ -111,8 +114,8 @@ impl Node {
 
     /// Creates one leg per owner of `key`. If fallbacks count towards the quorum, a suspected owner is replaced by one
     /// immediately.
-    fn plan_replica_requests(&self, key: &Key, context: &Context<'_>) -> SmallVec<[ReplicaRequest; 3]> {
-        let mut legs: SmallVec<[ReplicaRequest; 3]> = SmallVec::new();
+    fn plan_replica_requests(&self, key: &Key, context: &Context<'_>) -> Legs {
+        let mut legs = Legs::new();
         for owner in self.replicas_of(key, context) {
             let mut leg = ReplicaRequest {
                 owner,
@@ -136,25 +139,21 @@ impl Node {
 
     /// Returns the first node after the owners in the preference list that is neither suspected nor already used by `legs`.
     fn next_fallback(&self, key: &Key, legs: &[ReplicaRequest], context: &Context<'_>) -> Option<ActorId> {
-        let mut candidates = self
-            .ring
-            .preference_list(key_ring_position(key))
-            .into_iter()
-            .skip(usize::from(context.settings().n));
-        candidates
-            .find(|node| !self.suspected_peers.contains(node) && legs.iter().all(|leg| leg.node != *node))
+        let preference_list = self.ring.preference_list(key_ring_position(key));
+        let mut candidates = preference_list.into_iter().skip(usize::from(context.settings().n));
+        candidates.find(|it| !self.suspected_peers.contains(it) && legs.iter().all(|leg| leg.node != *it))
     }
 
-    fn track_request(&mut self, message_id: u64, pending: CoordinatedRequest, context: &mut Context<'_>) {
-        self.in_flight_requests.insert(message_id, pending);
-        context.set_timer(Timer::Patience(message_id), context.settings().patience);
-        context.set_timer(Timer::Deadline(message_id), context.settings().deadline);
+    fn track_request(&mut self, id: u64, pending: CoordinatedRequest, context: &mut Context<'_>) {
+        self.in_flight_requests.insert(id, pending);
+        context.set_timer(Timer::Patience(id), context.settings().patience);
+        context.set_timer(Timer::Deadline(id), context.settings().deadline);
     }
 
-    fn forget_request(&mut self, message_id: u64, context: &mut Context<'_>) {
-        self.in_flight_requests.remove(&message_id);
-        context.cancel_timer(Timer::Patience(message_id));
-        context.cancel_timer(Timer::Deadline(message_id));
+    fn forget_request(&mut self, id: u64, context: &mut Context<'_>) {
+        self.in_flight_requests.remove(&id);
+        context.cancel_timer(Timer::Patience(id));
+        context.cancel_timer(Timer::Deadline(id));
     }
 
     /// Returns true if `leg` has a response that counts towards the quorum.
@@ -169,37 +168,28 @@ impl Node {
 
     /// Returns the quorum size: R or W, capped at the key's number of owners.
     fn quorum_size(pending: &CoordinatedRequest, context: &Context<'_>) -> u16 {
-        let settings = context.settings();
-        let wanted =
-            if matches!(pending.operation, QuorumOperation::Put { .. }) { settings.w } else { settings.r };
+        let writes = matches!(pending.operation, QuorumOperation::Put { .. });
+        let wanted = if writes { context.settings().w } else { context.settings().r };
         wanted.min(u16::try_from(pending.replica_requests.len()).unwrap_or(u16::MAX)).max(1)
     }
 
     // --- put ---
 
     fn coordinate_put(&mut self, client: ActorId, request: &KeyRequest, context: &mut Context<'_>) {
-        let KeyOperation::Put { value, name: client_dot, past: causal_context } = request.ask.clone() else {
-            return;
-        };
+        let KeyOperation::Put { value, name, past: read } = request.ask.clone() else { return };
         let key = Arc::clone(&request.key);
         let potholes = context.settings().potholes;
         // With these potholes the coordinator assigns the ID, so a write retried elsewhere becomes a different write.
         let new_write_counter = (potholes.retries_anew || potholes.no_dots)
             .then(|| self.durable.issued.get(&key).copied().unwrap_or(0) + 1);
-        let dot = new_write_counter.map_or(client_dot, |count| Dot { who: self.id, count });
-        let mut past = causal_context.clone();
+        let dot = new_write_counter.map_or(name, |count| Dot { who: self.id, count });
+        let mut past = read.clone();
         // With one counter per coordinator, the new version appears to supersede all earlier writes through this node.
         if potholes.no_dots {
             past.fill_gaps_before(dot);
         }
         let text: Arc<str> = value.clone().unwrap_or_else(|| TOMBSTONE_TEXT.into());
-        context.report_fact(Fact::Made {
-            key: Arc::clone(&key),
-            text,
-            dot,
-            read: causal_context,
-            past: past.clone(),
-        });
+        context.report_fact(Fact::Made { key: Arc::clone(&key), text, dot, read, past: past.clone() });
         let (stamp, by) = (context.wall_time(), (client, request.number));
         context.rule("put", || {
             let source = if new_write_counter.is_some() { "its own counter" } else { "the client" };
@@ -207,7 +197,7 @@ impl Node {
             format!("takes the ID {dot} from {source}, and records that the version supersedes {replaces}")
         });
         let entry = Arc::new(VersionSet::from(Version { dot, past, value, stamp, by }));
-        let (message_id, legs) = (self.next_message_id(), self.plan_replica_requests(&key, context));
+        let (id, legs) = (self.next_message_id(), self.plan_replica_requests(&key, context));
         let own_leg = legs.iter().find(|leg| leg.node == self.id);
         let stores_locally = own_leg.is_some();
         if let Some(leg) = own_leg {
@@ -219,23 +209,20 @@ impl Node {
         self.start_sync(context);
         for leg in &legs {
             if leg.node != self.id {
-                self.store_on_replica(message_id, leg.node, leg.owner, &key, &entry, context);
+                self.store_on_replica(id, leg.node, leg.owner, &key, &entry, context);
             }
         }
-        self.track_request(
-            message_id,
-            CoordinatedRequest::new(client, request, QuorumOperation::Put { dot, entry }, legs),
-            context,
-        );
+        let pending = CoordinatedRequest::new(client, request, QuorumOperation::Put { dot, entry }, legs);
+        self.track_request(id, pending, context);
         if stores_locally {
-            self.defer_until_synced(DeferredAction::AckOwnWrite(message_id), context);
+            self.defer_until_synced(DeferredAction::AckOwnWrite(id), context);
         }
     }
 
     /// Asks `node` to store a put's version, as a hint if it is standing in for `owner`.
     fn store_on_replica(
         &mut self,
-        message_id: u64,
+        id: u64,
         node: ActorId,
         owner: ActorId,
         key: &Key,
@@ -246,58 +233,50 @@ impl Node {
         if node == self.id {
             self.merge_and_store(key, entry, StoreOptions { hint_owner, new_write_counter: None }, context);
             self.start_sync(context);
-            return self.defer_until_synced(DeferredAction::AckOwnWrite(message_id), context);
+            return self.defer_until_synced(DeferredAction::AckOwnWrite(id), context);
         }
-        let (key, entry) = (Arc::clone(key), Arc::clone(entry));
-        self.send_after_sync(
-            node,
-            Message::Store { id: message_id, key, entry, hint: hint_owner, why: StoreReason::ClientWrite },
-            context,
-        );
+        let (key, entry, why) = (Arc::clone(key), Arc::clone(entry), StoreReason::ClientWrite);
+        self.send_after_sync(node, Message::Store { id, key, entry, hint: hint_owner, why }, context);
     }
 
     /// Handles a node's acknowledgement of a put, a read repair or a handoff.
-    pub(super) fn on_store_ack(&mut self, from: ActorId, message_id: u64, context: &mut Context<'_>) {
-        let Some(pending) = self.in_flight_requests.get_mut(&message_id) else {
-            return self.on_handoff_ack(from, message_id, context);
+    pub(super) fn on_store_ack(&mut self, from: ActorId, id: u64, context: &mut Context<'_>) {
+        let Some(pending) = self.in_flight_requests.get_mut(&id) else {
+            return self.on_handoff_ack(from, id, context);
         };
         let writes = matches!(pending.operation, QuorumOperation::Put { .. });
         let Some(leg) = pending.replica_request_mut(from) else { return };
         if writes {
             leg.record_response_from(from);
-            self.check_write_quorum(message_id, context);
+            self.check_write_quorum(id, context);
         } else {
             leg.is_repair_acked = true;
-            self.check_read_quorum(message_id, context);
+            self.check_read_quorum(id, context);
         }
     }
 
-    fn check_write_quorum(&mut self, message_id: u64, context: &mut Context<'_>) {
-        let Some(pending) = self.in_flight_requests.get(&message_id) else { return };
+    fn check_write_quorum(&mut self, id: u64, context: &mut Context<'_>) {
+        let Some(pending) = self.in_flight_requests.get(&id) else { return };
         let QuorumOperation::Put { dot, .. } = pending.operation else { return };
-        let counted = Self::quorum_members(pending, context);
-        if !pending.has_replied_to_client && counted.len() >= usize::from(Self::quorum_size(pending, context))
-        {
+        let (counted, needed) = (Self::quorum_members(pending, context), Self::quorum_size(pending, context));
+        if !pending.has_replied_to_client && counted.len() >= usize::from(needed) {
             let (client, key, text) = (pending.client, Arc::clone(&pending.key), Arc::clone(&pending.label));
-            let needed = Self::quorum_size(pending, context);
             context.rule("quorum", || {
                 format!("has a write quorum, because W = {needed} and the write is on {}", join_and(&counted))
             });
             context.report_fact(Fact::Acknowledged { client, key, text, by: counted });
-            self.reply(message_id, ClientResponse::Stored { dot }, context);
+            self.reply(id, ClientResponse::Stored { dot }, context);
         }
-        if self.in_flight_requests.get(&message_id).is_some_and(CoordinatedRequest::is_complete) {
-            self.forget_request(message_id, context);
+        if self.in_flight_requests.get(&id).is_some_and(CoordinatedRequest::is_complete) {
+            self.forget_request(id, context);
         }
     }
 
-    fn reply(&mut self, message_id: u64, answer: ClientResponse, context: &mut Context<'_>) {
-        let Some(pending) = self.in_flight_requests.get_mut(&message_id) else { return };
+    fn reply(&mut self, id: u64, answer: ClientResponse, context: &mut Context<'_>) {
+        let Some(pending) = self.in_flight_requests.get_mut(&id) else { return };
         pending.has_replied_to_client = true;
         let (client, number) = (pending.client, pending.request_id);
-        if let Some(recent) =
-            self.latest_requests.get_mut(&client).filter(|recent| recent.request_id == number)
-        {
+        if let Some(recent) = self.latest_requests.get_mut(&client).filter(|it| it.request_id == number) {
             recent.response = Some(answer.clone());
         }
         context.send(client, Message::Reply { number, answer });
@@ -307,105 +286,97 @@ impl Node {
 
     fn coordinate_get(&mut self, client: ActorId, request: &KeyRequest, context: &mut Context<'_>) {
         let key = Arc::clone(&request.key);
-        let (message_id, legs) = (self.next_message_id(), self.plan_replica_requests(&key, context));
+        let (id, legs) = (self.next_message_id(), self.plan_replica_requests(&key, context));
         let asked: SmallVec<[ActorId; 3]> = legs.iter().map(|leg| leg.node).collect();
         let kind = QuorumOperation::Get { found: VersionSet::default(), repairing: false };
-        self.track_request(message_id, CoordinatedRequest::new(client, request, kind, legs), context);
+        self.track_request(id, CoordinatedRequest::new(client, request, kind, legs), context);
         for node in asked {
-            self.fetch_from_replica(message_id, node, &key, context);
+            self.fetch_from_replica(id, node, &key, context);
         }
     }
 
-    fn fetch_from_replica(&mut self, message_id: u64, node: ActorId, key: &Key, context: &mut Context<'_>) {
+    fn fetch_from_replica(&mut self, id: u64, node: ActorId, key: &Key, context: &mut Context<'_>) {
         if node == self.id {
             let entry = Arc::new(self.durable.entry_with_hints(key, context.settings().conflicts));
-            self.defer_until_synced(DeferredAction::AnswerOwnRead(message_id, entry), context);
+            self.defer_until_synced(DeferredAction::AnswerOwnRead(id, entry), context);
         } else {
-            context.send(node, Message::Fetch { id: message_id, key: Arc::clone(key) });
+            context.send(node, Message::Fetch { id, key: Arc::clone(key) });
         }
     }
 
-    pub(super) fn on_fetch_response(
+    pub(super) fn on_fetched(
         &mut self,
         from: ActorId,
-        message_id: u64,
+        id: u64,
         entry: Arc<VersionSet>,
         context: &mut Context<'_>,
     ) {
-        let Some(pending) = self.in_flight_requests.get_mut(&message_id) else { return };
+        let Some(pending) = self.in_flight_requests.get_mut(&id) else { return };
         let QuorumOperation::Get { found, repairing } = &mut pending.operation else { return };
         // A response that arrives during read repair is left out of the result, because the repaired replicas would lack it.
         if !*repairing {
             found.merge(&entry, context.settings().conflicts);
         }
-        if let Some(leg) = pending
-            .replica_request_mut(from)
-            .filter(|leg| leg.returned_versions.is_none() || leg.owner == from)
-        {
+        let leg = pending.replica_request_mut(from);
+        if let Some(leg) = leg.filter(|leg| leg.returned_versions.is_none() || leg.owner == from) {
             leg.node = from;
             leg.record_response_from(from);
             leg.returned_versions = Some(entry);
         }
-        self.check_read_quorum(message_id, context);
+        self.check_read_quorum(id, context);
     }
 
     /// Responds to a get once R nodes have responded. With blocking read repair, it also waits until W nodes have the result.
-    fn check_read_quorum(&mut self, message_id: u64, context: &mut Context<'_>) {
-        let Some(pending) = self.in_flight_requests.get_mut(&message_id) else { return };
+    fn check_read_quorum(&mut self, id: u64, context: &mut Context<'_>) {
+        let Some(pending) = self.in_flight_requests.get_mut(&id) else { return };
         let needed = usize::from(Self::quorum_size(pending, context));
         let counted = Self::quorum_members(pending, context);
         let QuorumOperation::Get { repairing, .. } = &mut pending.operation else { return };
         if !pending.has_replied_to_client && counted.len() >= needed {
             if context.settings().read_repair == ReadRepair::BeforeResponse {
                 *repairing = true;
-                if !self.is_result_on_write_quorum(message_id, context) {
-                    return self.send_read_repairs(message_id, context);
+                if !self.is_result_on_write_quorum(id, context) {
+                    return self.send_read_repairs(id, context);
                 }
             }
             context.rule("quorum", || {
                 let responders = join_and(&counted);
                 format!("has a read quorum, because R = {needed} and it has the response of {responders}")
             });
-            self.reply_to_get(message_id, counted, context);
+            self.reply_to_get(id, counted, context);
         }
-        if self.in_flight_requests.get(&message_id).is_some_and(CoordinatedRequest::is_complete) {
-            self.finish_get_and_read_repair(message_id, context);
+        if self.in_flight_requests.get(&id).is_some_and(CoordinatedRequest::is_complete) {
+            self.finish_get_and_read_repair(id, context);
         }
     }
 
-    fn reply_to_get(
-        &mut self,
-        message_id: u64,
-        responders: SmallVec<[ActorId; 3]>,
-        context: &mut Context<'_>,
-    ) {
-        let Some(pending) = self.in_flight_requests.get(&message_id) else { return };
+    fn reply_to_get(&mut self, id: u64, responders: SmallVec<[ActorId; 3]>, context: &mut Context<'_>) {
+        let Some(pending) = self.in_flight_requests.get(&id) else { return };
         let QuorumOperation::Get { found, .. } = &pending.operation else { return };
         let values: Arc<[Arc<str>]> = found.visible_values(context.settings().conflicts).into();
         let answer = ClientResponse::Found { values: Arc::clone(&values), clock: found.combined_clock() };
-        let (client, key, text) =
-            (pending.client, Arc::clone(&pending.key), format_read_values(&values).into());
-        context.report_fact(Fact::Read { client, key, text, by: responders });
-        self.reply(message_id, answer, context);
+        let (key, text) = (Arc::clone(&pending.key), format_read_values(&values).into());
+        context.report_fact(Fact::Read { client: pending.client, key, text, by: responders });
+        self.reply(id, answer, context);
     }
 
     /// Ends an answered get: merges all the responses and repairs the stale owners (§5).
-    fn finish_get_and_read_repair(&mut self, message_id: u64, context: &mut Context<'_>) {
+    fn finish_get_and_read_repair(&mut self, id: u64, context: &mut Context<'_>) {
         let conflicts = context.settings().conflicts;
-        if let Some(pending) = self.in_flight_requests.get_mut(&message_id)
+        if let Some(pending) = self.in_flight_requests.get_mut(&id)
             && let QuorumOperation::Get { found, .. } = &mut pending.operation
         {
             for response in pending.replica_requests.iter().filter_map(|leg| leg.returned_versions.as_ref()) {
                 found.merge(response, conflicts);
             }
         }
-        self.send_read_repairs(message_id, context);
-        self.forget_request(message_id, context);
+        self.send_read_repairs(id, context);
+        self.forget_request(id, context);
     }
 
     /// Returns true if a write quorum has the get's merged result.
-    fn is_result_on_write_quorum(&self, message_id: u64, context: &Context<'_>) -> bool {
-        let Some(pending) = self.in_flight_requests.get(&message_id) else { return true };
+    fn is_result_on_write_quorum(&self, id: u64, context: &Context<'_>) -> bool {
+        let Some(pending) = self.in_flight_requests.get(&id) else { return true };
         let (have, wanted) = self.read_repair_progress(pending, context);
         have >= usize::from(wanted)
     }
@@ -413,26 +384,22 @@ impl Node {
     /// Returns how many nodes have the get's merged result, and how many must have it.
     fn read_repair_progress(&self, pending: &CoordinatedRequest, context: &Context<'_>) -> (usize, u16) {
         let QuorumOperation::Get { found, .. } = &pending.operation else { return (0, 0) };
-        let has = |leg: &&ReplicaRequest| {
-            Self::counts_towards_quorum(leg, context) && !leg.is_stale(found, context)
-        };
+        let counted = pending.replica_requests.iter().filter(|leg| Self::counts_towards_quorum(leg, context));
         let legs = u16::try_from(pending.replica_requests.len()).unwrap_or(u16::MAX);
-        (pending.replica_requests.iter().filter(has).count(), context.settings().w.min(legs))
+        (counted.filter(|leg| !leg.is_stale(found, context)).count(), context.settings().w.min(legs))
     }
 
     /// Read repair: sends the merged result to the owners whose responses lacked part of it.
-    fn send_read_repairs(&mut self, message_id: u64, context: &mut Context<'_>) {
+    fn send_read_repairs(&mut self, id: u64, context: &mut Context<'_>) {
         if context.settings().read_repair == ReadRepair::Disabled {
             return;
         }
-        let Some(pending) = self.in_flight_requests.get_mut(&message_id) else { return };
+        let Some(pending) = self.in_flight_requests.get_mut(&id) else { return };
         let QuorumOperation::Get { found, .. } = &pending.operation else { return };
         let (key, entry) = (Arc::clone(&pending.key), Arc::new(found.clone()));
         let mut behind: SmallVec<[ActorId; 3]> = SmallVec::new();
-        for leg in
-            pending.replica_requests.iter_mut().filter(|leg| leg.owner_responded && !leg.is_repair_sent)
-        {
-            if leg.is_stale(&entry, context) {
+        for leg in &mut pending.replica_requests {
+            if leg.owner_responded && !leg.is_repair_sent && leg.is_stale(&entry, context) {
                 leg.is_repair_sent = true;
                 behind.push(leg.owner);
             }
@@ -445,13 +412,10 @@ impl Node {
             if node == self.id {
                 self.merge_and_store(&key, &entry, StoreOptions::default(), context);
                 self.start_sync(context);
-                self.defer_until_synced(DeferredAction::AckOwnWrite(message_id), context);
+                self.defer_until_synced(DeferredAction::AckOwnWrite(id), context);
             } else {
-                let (key, entry) = (Arc::clone(&key), Arc::clone(&entry));
-                context.send(
-                    node,
-                    Message::Store { id: message_id, key, entry, hint: None, why: StoreReason::ReadRepair },
-                );
+                let (key, entry, why) = (Arc::clone(&key), Arc::clone(&entry), StoreReason::ReadRepair);
+                context.send(node, Message::Store { id, key, entry, hint: None, why });
             }
         }
     }
@@ -459,15 +423,15 @@ impl Node {
     // --- timeouts ---
 
     /// Handles the replica timeout: suspects the nodes that have not responded, and tries the next nodes in the preference list.
-    pub(super) fn on_replica_timeout(&mut self, message_id: u64, context: &mut Context<'_>) {
-        let Some(pending) = self.in_flight_requests.get(&message_id).cloned() else { return };
+    pub(super) fn on_replica_timeout(&mut self, id: u64, context: &mut Context<'_>) {
+        let Some(pending) = self.in_flight_requests.get(&id).cloned() else { return };
         let silent = pending.replica_requests.iter().filter(|leg| !leg.has_response());
         silent.for_each(|leg| self.mark_suspected(leg.node, context));
         let writes = matches!(pending.operation, QuorumOperation::Put { .. });
         if pending.has_replied_to_client && !writes {
-            return self.finish_get_and_read_repair(message_id, context);
+            return self.finish_get_and_read_repair(id, context);
         }
-        context.set_timer(Timer::Patience(message_id), context.settings().patience);
+        context.set_timer(Timer::Patience(id), context.settings().patience);
         let counts_fallbacks = context.settings().counts_fallbacks_in_quorum();
         let (mut legs, mut asked) = (pending.replica_requests, SmallVec::<[(ActorId, ActorId); 4]>::new());
         for index in 0..legs.len() {
@@ -486,7 +450,7 @@ impl Node {
                 asked.push((legs[index].owner, legs[index].owner));
             }
         }
-        if let Some(pending) = self.in_flight_requests.get_mut(&message_id) {
+        if let Some(pending) = self.in_flight_requests.get_mut(&id) {
             // Resend unacknowledged read repairs.
             legs.iter_mut().for_each(|leg| leg.is_repair_sent = false);
             pending.replica_requests = legs;
@@ -496,43 +460,37 @@ impl Node {
                 true => format!("resends the request to replica {node}"),
                 false => format!("sends the request to the fallback node {node} instead of replica {owner}"),
             });
-            match &pending.operation {
-                QuorumOperation::Put { entry, .. } => {
-                    self.store_on_replica(message_id, node, owner, &pending.key, entry, context)
-                }
-                QuorumOperation::Get { .. } => {
-                    self.fetch_from_replica(message_id, node, &pending.key, context)
-                }
+            if let QuorumOperation::Put { entry, .. } = &pending.operation {
+                self.store_on_replica(id, node, owner, &pending.key, entry, context);
+            } else {
+                self.fetch_from_replica(id, node, &pending.key, context);
             }
         }
         if matches!(pending.operation, QuorumOperation::Get { repairing: true, .. }) {
-            self.send_read_repairs(message_id, context);
+            self.send_read_repairs(id, context);
         }
     }
 
     /// Handles the quorum timeout by failing the request. A write may still have reached some nodes, and is not rolled back.
-    pub(super) fn on_quorum_timeout(&mut self, message_id: u64, context: &mut Context<'_>) {
-        let Some(pending) = self.in_flight_requests.get(&message_id) else { return };
+    pub(super) fn on_quorum_timeout(&mut self, id: u64, context: &mut Context<'_>) {
+        let Some(pending) = self.in_flight_requests.get(&id) else { return };
         if !pending.has_replied_to_client {
             // R nodes may have responded while their merged result is not yet on W nodes.
-            let (had, needed) =
-                match matches!(pending.operation, QuorumOperation::Get { repairing: true, .. }) {
-                    true => self.read_repair_progress(pending, context),
-                    false => {
-                        (Self::quorum_members(pending, context).len(), Self::quorum_size(pending, context))
-                    }
-                };
+            let (had, needed) = match pending.operation {
+                QuorumOperation::Get { repairing: true, .. } => self.read_repair_progress(pending, context),
+                _ => (Self::quorum_members(pending, context).len(), Self::quorum_size(pending, context)),
+            };
             let had = u16::try_from(had).unwrap_or(u16::MAX);
             let (client, text) = (pending.client, Arc::clone(&pending.label));
             context.report_fact(Fact::Unavailable { client, text, had, needed });
             context.rule("quorum", || {
                 format!("stops waiting at the deadline, with {had} of {needed} required for a quorum")
             });
-            self.reply(message_id, ClientResponse::Unavailable { had, needed }, context);
+            self.reply(id, ClientResponse::Unavailable { had, needed }, context);
             // Execute a retry afresh. A write keeps its identity, because the client assigned its ID.
             self.latest_requests.remove(&client);
         }
-        self.forget_request(message_id, context);
+        self.forget_request(id, context);
     }
 }
 

@@ -7,9 +7,8 @@ use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 
-pub(super) const MEMBER_ROLE: Role = Role { rank: RoleCategory::Follower, label: "member", version: 0 };
-pub(super) const NON_MEMBER_ROLE: Role =
-    Role { rank: RoleCategory::Learner, label: "not a member", version: 0 };
+pub(super) const MEMBER_ROLE: Role = Role::new(RoleCategory::Follower, "member", 0);
+pub(super) const NON_MEMBER_ROLE: Role = Role::new(RoleCategory::Learner, "not a member", 0);
 
 /// What a response tells a client about versions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::ToValue)]

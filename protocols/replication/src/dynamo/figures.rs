@@ -5,7 +5,7 @@
 //! other messages. The lab's links cannot vary latency by message type, so those figures come from the paper's own model
 //! ([`super::staleness_model`]).
 
-use super::staleness_model;
+use super::staleness_model::{self, StalenessResults, k_staleness_probability, quantile, run_trials};
 use sim::figure::{Axis, CurvePoint, CurveScenario, FigureMethod, ReferenceCurve, Statistic};
 use sim::{Span, bars};
 
@@ -181,22 +181,18 @@ sim::figures! {
 /// Computes the six rows of table 4 for the fitted system that `part_index` selects.
 fn measure_pbs_table(part_index: u32) -> Vec<CurvePoint> {
     let fit_index = part_index as usize;
-    let all = staleness_model::run_trials(fit_index, &READ_WRITE_QUORUM_SIZES, MONTE_CARLO_TRIALS);
-    let row = |index: usize| (fit_index * READ_WRITE_QUORUM_SIZES.len() + index) as f64;
-    let of = |(index, trials): (usize, &staleness_model::StalenessResults)| {
-        let high = |values: &[f64]| staleness_model::quantile(values, 0.999);
-        [
-            (0, row(index), high(&trials.reads)),
-            (1, row(index), high(&trials.writes)),
-            (2, row(index), high(&trials.fresh_after).max(0.0)),
-        ]
+    let all = run_trials(fit_index, &READ_WRITE_QUORUM_SIZES, MONTE_CARLO_TRIALS);
+    let of = |(index, trials): (usize, &StalenessResults)| {
+        let row = (fit_index * READ_WRITE_QUORUM_SIZES.len() + index) as f64;
+        let [read, write, fresh] =
+            [&trials.reads, &trials.writes, &trials.fresh_after].map(|it| quantile(it, 0.999));
+        [(0, row, read), (1, row, write), (2, row, fresh.max(0.0))]
     };
     all.iter().enumerate().flat_map(of).collect()
 }
 
 fn measure_fresh_at_commit(part_index: u32) -> Vec<CurvePoint> {
-    let trials =
-        staleness_model::run_trials(part_index as usize, &READ_WRITE_QUORUM_SIZES[..1], MONTE_CARLO_TRIALS);
+    let trials = run_trials(part_index as usize, &READ_WRITE_QUORUM_SIZES[..1], MONTE_CARLO_TRIALS);
     trials.iter().map(|trials| (0, f64::from(part_index), 100.0 * trials.fresh_fraction_after(0.0))).collect()
 }
 
@@ -208,8 +204,7 @@ fn freshness_by_replica_count(part_index: u32) -> Vec<CurvePoint> {
 
 fn measure_k_staleness(part_index: u32) -> Vec<CurvePoint> {
     let (curve, versions) = (part_index as usize / 10, u64::from(part_index % 10) + 1);
-    let share =
-        staleness_model::k_staleness_probability(3, 1, 1 + curve as u64, versions, MONTE_CARLO_TRIALS);
+    let share = k_staleness_probability(3, 1, 1 + curve as u64, versions, MONTE_CARLO_TRIALS);
     vec![(curve, versions as f64, 100.0 * share)]
 }
 

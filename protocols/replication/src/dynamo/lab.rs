@@ -54,10 +54,7 @@ pub(super) const PLOTS: &[Plot] = &[Plot {
     unit: "hints",
     doc: "The number of writes that each node holds for other nodes. It rises while a replica is unreachable and \
          falls when that replica returns.",
-    lines: &[PlotSeries {
-        name: "hints",
-        quantity: PlottedQuantity::Fact { name: "hints", value: 0, sum: false },
-    }],
+    lines: &[PlotSeries { name: "hints", quantity: PlottedQuantity::fact_value_per_actor("hints", 0) }],
 }];
 
 const LEAVE_FAULT: FaultClass = FaultClass::Verb("leave {node}");
@@ -90,40 +87,26 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
 /// Progress: the bound allows a client to try every node once after all faults have healed. With a sloppy quorum a connected
 /// majority suffices, provided that it covers R and W and a coordinator has time to go through the preference list.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
-    let faults = fault_model(settings);
+    use Invariant::*;
+    let (faults, timely) = (fault_model(settings), settings.timeouts_exceed_rtt());
     let mut tolerated = faults.to_vec();
     tolerated.extend([JOIN_FAULT, LEAVE_FAULT].into_iter().filter(|order| !faults.contains(order)));
-    let always =
-        |invariant: Invariant, tolerated: &[FaultClass]| GuaranteeClaim::always(invariant.name(), tolerated);
-    let mut claims = vec![always(Invariant::AckedWriteSurvives, &tolerated)];
-    if settings.guarantees_deletions() {
-        claims.extend([
-            always(Invariant::NoResurrectedVersion, &tolerated),
-            always(Invariant::ReplacedValueNeverRead, &tolerated),
-        ]);
-    }
-    if settings.guarantees_convergence() && settings.timeouts_exceed_rtt() {
-        claims.push(always(Invariant::ReplicasConverge, &tolerated));
-    }
     // Once its tombstone is purged, a read can miss an acknowledged deletion.
     let keeps_tombstones = settings.grace == Span::ZERO;
-    if keeps_tombstones && settings.guarantees_fresh_reads() {
-        claims.push(always(Invariant::FreshDespiteFaults, &faults));
-    }
-    if keeps_tombstones && settings.guarantees_monotonic_reads() {
-        claims.push(always(Invariant::MonotonicReads, &faults));
-    }
-    if keeps_tombstones
-        && settings.claims_quorum_overlap()
-        && settings.guarantees_siblings_kept()
-        && settings.timeouts_exceed_rtt()
-    {
-        claims.push(always(Invariant::FaultFreeReadsFresh, &[]));
-    }
-    if settings.timeouts_exceed_rtt()
-        && settings.timeout >= settings.patience
-        && settings.give_up > settings.timeout
-    {
+    let overlaps = settings.claims_quorum_overlap() && settings.guarantees_siblings_kept();
+    let candidates: [(_, _, &[FaultClass]); _] = [
+        (AckedWriteSurvives, true, &tolerated),
+        (NoResurrectedVersion, settings.guarantees_deletions(), &tolerated),
+        (ReplacedValueNeverRead, settings.guarantees_deletions(), &tolerated),
+        (ReplicasConverge, settings.guarantees_convergence() && timely, &tolerated),
+        (FreshDespiteFaults, keeps_tombstones && settings.guarantees_fresh_reads(), &faults),
+        (MonotonicReads, keeps_tombstones && settings.guarantees_monotonic_reads(), &faults),
+        (FaultFreeReadsFresh, keeps_tombstones && overlaps && timely, &[]),
+    ];
+    let claimed = candidates.into_iter().filter(|(_, is_claimed, _)| *is_claimed);
+    let mut claims: Vec<_> =
+        claimed.map(|(it, _, faults)| GuaranteeClaim::always(it.name(), faults)).collect();
+    if timely && settings.timeout >= settings.patience && settings.give_up > settings.timeout {
         let majority = settings.nodes / 2 + 1;
         // Every node outside the majority may be tried in turn and time out.
         let wasted_time = settings.patience * u64::from(settings.nodes - majority);
@@ -140,11 +123,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 }
 
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
-    Roster::default().with_kind(
-        "replica",
-        ActorIcon::Database,
-        &node_ids(1, settings.nodes + settings.spares),
-    )
+    let replicas = node_ids(1, settings.nodes + settings.spares);
+    Roster::default().with_kind("replica", ActorIcon::Database, &replicas)
 }
 
 pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
@@ -160,9 +140,9 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let limit = if settings.n <= node_count { "{n}" } else { "{nodes}" };
     for (quorum, size, request) in [("{r}", effective.r, "read"), ("{w}", effective.w, "write")] {
         if size > settings.n.min(node_count) {
-            notes.add_note(&format!(
-                "{quorum} exceeds {limit}, so a {request} waits only for the replicas that exist."
-            ));
+            let note =
+                format!("{quorum} exceeds {limit}, so a {request} waits only for the replicas that exist.");
+            notes.add_note(&note);
         }
     }
     if settings.deadline < settings.patience {
@@ -176,16 +156,12 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let measured = "message latencies are drawn from LinkedIn's production measurements";
     let only_probes = "clients read back their own writes only with load=probe";
     let changes_conflicts = newest_wins && effective.conflicts != settings.conflicts;
+    let changes_read_repair = no_repair && effective.read_repair != settings.read_repair;
     let overruled = [
         (weak_quorum && settings.r != 1, "r", "weak_quorum", "the run uses r=1"),
         (weak_quorum && settings.w != 1, "w", "weak_quorum", "the run uses w=1"),
         (changes_conflicts, "conflicts", "newest_wins", "the run uses conflicts=cassandra"),
-        (
-            no_repair && effective.read_repair != settings.read_repair,
-            "read_repair",
-            "no_repair",
-            never_repaired,
-        ),
+        (changes_read_repair, "read_repair", "no_repair", never_repaired),
         (no_repair && settings.handoff > Span::ZERO, "handoff", "no_repair", never_repaired),
         (no_repair && settings.compare > Span::ZERO, "compare", "no_repair", never_repaired),
         (effective.keys != settings.keys, "keys", "no_repair", "clients use all 8 keys"),

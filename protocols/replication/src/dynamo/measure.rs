@@ -46,9 +46,7 @@ fn fresh_read_fraction(trace: &Trace) -> f64 {
             Fact::Asked { key, reads: true, .. } => {
                 expected.insert(actor, acknowledged.get(key).cloned().unwrap_or_default());
             }
-            Fact::Asked { .. } | Fact::GaveUp { .. } => {
-                expected.remove(&actor);
-            }
+            Fact::Asked { .. } | Fact::GaveUp { .. } => _ = expected.remove(&actor),
             Fact::Answered { key, learned, .. } => {
                 let mut clock = learned.to_clock();
                 if let Some(expected) = expected.remove(&actor) {

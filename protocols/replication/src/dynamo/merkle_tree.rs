@@ -49,10 +49,10 @@ impl MerkleTree {
             return 0;
         }
         match range.split_in_half().filter(|_| level < TREE_DEPTH) {
-            Some([low, high]) => finalize_hash(mix_word(
-                mix_word(u64::from(level), self.hash_range(low, level + 1)),
-                self.hash_range(high, level + 1),
-            )),
+            Some(halves) => {
+                let [low, high] = halves.map(|half| self.hash_range(half, level + 1));
+                finalize_hash(mix_word(mix_word(u64::from(level), low), high))
+            }
             None => finalize_hash(inside.fold(1, |hash, (_, leaf)| mix_word(hash, *leaf))),
         }
     }
@@ -61,14 +61,9 @@ impl MerkleTree {
     /// ranges of the leaves that differ.
     pub fn find_differences(&self, peer_nodes: &[MerkleNode]) -> (Vec<MerkleNode>, Vec<RingRange>) {
         let (mut below, mut leaves) = (Vec::new(), Vec::new());
-        for branch in peer_nodes {
-            if self.hash_range(branch.arc, branch.level) == branch.hash {
-                continue;
-            }
+        for branch in peer_nodes.iter().filter(|it| self.hash_range(it.arc, it.level) != it.hash) {
             match branch.arc.split_in_half().filter(|_| branch.level < TREE_DEPTH) {
-                Some(halves) => {
-                    below.extend(halves.into_iter().map(|half| self.node_for_range(half, branch.level + 1)));
-                }
+                Some(halves) => below.extend(halves.map(|half| self.node_for_range(half, branch.level + 1))),
                 None => leaves.push(branch.arc),
             }
         }

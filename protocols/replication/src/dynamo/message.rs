@@ -59,14 +59,11 @@ impl KeyRequest {
     }
 
     fn detail_text(&self) -> String {
-        match &self.ask {
-            KeyOperation::Get => format!("read key “{}”", self.key),
-            KeyOperation::Put { value: Some(value), past, .. } => {
-                format!("write {}={value} with {}", self.key, describe_causal_context(past))
-            }
-            KeyOperation::Put { value: None, past, .. } => {
-                format!("delete key “{}” with {}", self.key, describe_causal_context(past))
-            }
+        let key = &self.key;
+        let KeyOperation::Put { value, past, .. } = &self.ask else { return format!("read key “{key}”") };
+        match value {
+            Some(value) => format!("write {key}={value} with {}", describe_causal_context(past)),
+            None => format!("delete key “{key}” with {}", describe_causal_context(past)),
         }
     }
 }
@@ -218,7 +215,6 @@ crate::deprecated::aliases!(dynamo::message);
 mod tests {
     use super::super::version::Version;
     use super::*;
-    use sim::{Message as _, Time};
 
     #[test]
     fn messages_are_labelled_in_the_notation_of_the_paper() {

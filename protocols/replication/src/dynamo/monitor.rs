@@ -5,6 +5,7 @@
 //! every write that any node has. A read is fresh if its clock covers the writes acknowledged before it began. Only IDs are
 //! compared, never values, so retries and equal values cause no confusion. Clones of the monitor share unchanged state.
 
+use super::Invariant::*;
 use super::node::ring_from_members;
 use super::replaced_values::{ReplacedValueTracker, ReplacingWrite};
 use super::ring::key_ring_position;
@@ -196,15 +197,10 @@ impl Monitor {
         match fact {
             Fact::Asked { key, reads: true, .. } => {
                 let history = self.key_history_mut(key);
-                let (writes_acked_before_start, writes_read_before_start) =
-                    (history.acked_writes.clone(), history.writes_seen_by_reads.clone());
-                self.pending_reads.insert(
-                    client,
-                    (
-                        Arc::clone(key),
-                        PendingRead { started_at, writes_acked_before_start, writes_read_before_start },
-                    ),
-                );
+                let writes_acked_before_start = history.acked_writes.clone();
+                let writes_read_before_start = history.writes_seen_by_reads.clone();
+                let read = PendingRead { started_at, writes_acked_before_start, writes_read_before_start };
+                self.pending_reads.insert(client, (Arc::clone(key), read));
             }
             Fact::Asked { key, value, .. } => {
                 self.key_history_mut(key).replaced_values.on_write_requested(client, value.as_ref())
@@ -216,9 +212,7 @@ impl Monitor {
                         self.key_history_mut(key).replaced_values.on_write_acked(client, *dot, started_at);
                         self.on_write_acked(client, key, *dot, report);
                     }
-                    ResponseVersion::Saw(clock, values) => {
-                        self.on_read_response(client, key, clock, values, report)
-                    }
+                    ResponseVersion::Saw(clock, values) => self.on_read(client, key, clock, values, report),
                 }
             }
             _ => {}
@@ -228,7 +222,7 @@ impl Monitor {
     fn on_write_acked(&mut self, client: ActorId, key: &Key, dot: Dot, report: &mut MonitorReport) {
         let history = self.key_history_mut(key);
         history.acked_writes.insert(dot);
-        report.violation_if(history.blindly_superseded.contains(dot), Invariant::AckedWriteSurvives, || {
+        report.violation_if(history.blindly_superseded.contains(dot), AckedWriteSurvives, || {
             format!(
                 "{client} got an acknowledgement for write {dot} to key “{key}”, but a concurrent write has \
                  overwritten it"
@@ -237,7 +231,7 @@ impl Monitor {
         self.check_durability(key, report);
     }
 
-    fn on_read_response(
+    fn on_read(
         &mut self,
         client: ActorId,
         key: &Key,
@@ -245,44 +239,39 @@ impl Monitor {
         values: &[Arc<str>],
         report: &mut MonitorReport,
     ) {
-        let Some((_, asked)) = self.pending_reads.remove(&client).filter(|(asked, _)| asked == key) else {
-            return;
-        };
+        let Some((_, asked)) = self.pending_reads.remove(&client).filter(|(of, _)| of == key) else { return };
         self.check_replaced_values(client, key, (asked.started_at, clock, values), report);
-        // No read can reflect writes that were deliberately purged.
-        let forgotten = if self.deletions_permanent {
-            VectorClock::new()
-        } else {
-            self.key_history_mut(key).purged_writes.clone()
-        };
-        let missed =
-            asked.writes_acked_before_start.dots_missing_from(clock).find(|dot| !forgotten.contains(*dot));
+        let purged = self.deliberately_purged_writes(key);
+        let first_missed =
+            |due: &VectorClock| due.dots_missing_from(clock).find(|dot| !purged.contains(*dot));
         let describe_miss = |dot: Dot| {
             format!(
                 "{client} read key “{key}” and missed write {dot}, which was acknowledged before the read began \
                  (the read's vector clock covers {clock})"
             )
         };
-        if let Some(dot) = missed {
-            report.goal_reached(Invariant::StaleReadObserved);
-            if self.guarantees.fresh {
-                report.violation(Invariant::FreshDespiteFaults, describe_miss(dot));
-            }
-            if self.guarantees.overlaps && self.is_fault_free {
-                report.violation(Invariant::FaultFreeReadsFresh, describe_miss(dot));
-            }
+        if let Some(dot) = first_missed(&asked.writes_acked_before_start) {
+            report.goal_reached(StaleReadObserved);
+            report.violation_if(self.guarantees.fresh, FreshDespiteFaults, || describe_miss(dot));
+            let must_overlap = self.guarantees.overlaps && self.is_fault_free;
+            report.violation_if(must_overlap, FaultFreeReadsFresh, || describe_miss(dot));
         }
         if self.guarantees.forward
-            && let Some(dot) =
-                asked.writes_read_before_start.dots_missing_from(clock).find(|dot| !forgotten.contains(*dot))
+            && let Some(dot) = first_missed(&asked.writes_read_before_start)
         {
             let sentence = format!(
                 "{client} read key “{key}” and missed write {dot}, which an earlier read had returned (the \
                      read's vector clock covers {clock})"
             );
-            report.violation(Invariant::MonotonicReads, sentence);
+            report.violation(MonotonicReads, sentence);
         }
         self.key_history_mut(key).writes_seen_by_reads.merge(clock);
+    }
+
+    /// Returns the writes whose tombstones were allowed to expire. No read can reflect them.
+    fn deliberately_purged_writes(&self, key: &Key) -> VectorClock {
+        let history = self.key_histories.get(key).filter(|_| !self.deletions_permanent);
+        history.map(|history| history.purged_writes.clone()).unwrap_or_default()
     }
 
     /// Checks that a read does not return a replaced value if its clock includes the replacing write, or if the replicas have had
@@ -294,24 +283,14 @@ impl Monitor {
         (asked, clock, values): (Time, &VectorClock, &[Arc<str>]),
         report: &mut MonitorReport,
     ) {
-        let (within, converged_by) =
-            (self.convergence_time_bound.filter(|_| self.is_healed), self.converge_not_before);
-        let purged = if self.deletions_permanent {
-            VectorClock::new()
-        } else {
-            self.key_history_mut(key).purged_writes.clone()
+        let within = self.convergence_time_bound.filter(|_| self.is_healed);
+        let (converged_by, purged) = (self.converge_not_before, self.deliberately_purged_writes(key));
+        let is_over = |&ReplacingWrite { dot, acked_at, .. }: &ReplacingWrite| {
+            let has_converged = within.is_some_and(|within| converged_by.max(acked_at + within) < asked);
+            clock.contains(dot) || purged.contains(dot) || has_converged
         };
-        let is_over = |replaced: &ReplacingWrite| {
-            let converged_at = within.map(|within| converged_by.max(replaced.acked_at + within));
-            clock.contains(replaced.dot)
-                || purged.contains(replaced.dot)
-                || converged_at.is_some_and(|converged_at| converged_at < asked)
-        };
-        let Some((value, replaced)) =
-            self.key_history_mut(key).replaced_values.check_read(client, values, is_over)
-        else {
-            return;
-        };
+        let tracker = &mut self.key_history_mut(key).replaced_values;
+        let Some((value, replaced)) = tracker.check_read(client, values, is_over) else { return };
         let ReplacingWrite { writer: by, dot, acked_at, is_deletion } = replaced;
         let did = if is_deletion { "deleted" } else { "overwritten" };
         let cause = if purged.contains(dot) { PURGED_TOMBSTONE_NOTE } else { "" };
@@ -319,7 +298,7 @@ impl Monitor {
             "{client} read {value} from key “{key}”, although {by} had {did} that value with write {dot}, which \
              was acknowledged at {acked_at}{cause}"
         );
-        report.violation(Invariant::ReplacedValueNeverRead, sentence);
+        report.violation(ReplacedValueNeverRead, sentence);
     }
 
     // --- nodes ---
@@ -327,7 +306,7 @@ impl Monitor {
     fn on_node_fact(
         &mut self,
         at: Time,
-        node_id: ActorId,
+        id: ActorId,
         fact: &Fact,
         node: Option<&Node>,
         report: &mut MonitorReport,
@@ -335,13 +314,9 @@ impl Monitor {
         match fact {
             Fact::Joined { .. } | Fact::Left { .. } => {
                 let joins = matches!(fact, Fact::Joined { .. });
-                report.goal_reached(if joins {
-                    Invariant::NodeJoinObserved
-                } else {
-                    Invariant::NodeLeaveObserved
-                });
+                report.goal_reached(if joins { NodeJoinObserved } else { NodeLeaveObserved });
                 if let Some(node) = node {
-                    self.on_membership_view(at, node_id, node.members());
+                    self.on_membership_view(at, id, node.members());
                 }
             }
             Fact::Made { .. } => self.on_version_created(at, fact, report),
@@ -349,18 +324,17 @@ impl Monitor {
                 self.on_entry_changed(at, key, node, report)
             }
             Fact::Delivered { key, moved, .. } => {
-                report.goal_reached_if(!moved, Invariant::HintDeliveryObserved);
+                report.goal_reached_if(!moved, HintDeliveryObserved);
                 self.on_entry_changed(at, key, node, report);
             }
             Fact::HandedOver { key } => {
-                report.goal_reached(Invariant::KeyHandoffObserved);
-                self.replica_state_mut(node_id, key).seen_since_restart = VectorClock::new();
+                report.goal_reached(KeyHandoffObserved);
+                self.replica_state_mut(id, key).seen_since_restart = VectorClock::new();
                 self.on_entry_changed(at, key, node, report);
             }
             Fact::Forgot { key, knew } => {
-                let held = self.replica_state_mut(node_id, key);
-                let deletions: SmallVec<[Dot; 4]> =
-                    held.stored_version_dots.iter().chain(&held.hint_dots).copied().collect();
+                let held = self.replica_state_mut(id, key);
+                let deletions = [&held.stored_version_dots[..], &held.hint_dots].concat();
                 let history = self.key_history_mut(key);
                 history.purged_writes.merge(knew);
                 let made = deletions.iter().filter_map(|dot| history.execution_time_ranges.get(dot));
@@ -370,17 +344,14 @@ impl Monitor {
             }
             Fact::Acknowledged { key, by, .. } | Fact::Read { key, by, .. } => {
                 let owners = self.ring.replicas_at(key_ring_position(key), self.replication_factor);
-                report.goal_reached_if(
-                    by.iter().any(|node| !owners.contains(node)),
-                    Invariant::FallbackInQuorumObserved,
-                );
+                report.goal_reached_if(by.iter().any(|it| !owners.contains(it)), FallbackInQuorumObserved);
             }
             _ => {}
         }
     }
 
-    fn on_membership_view(&mut self, at: Time, node_id: ActorId, members: &MembershipView) {
-        Arc::make_mut(&mut self.membership_views).insert(node_id, members.clone());
+    fn on_membership_view(&mut self, at: Time, id: ActorId, members: &MembershipView) {
+        Arc::make_mut(&mut self.membership_views).insert(id, members.clone());
         let mut all = MembershipView::default();
         self.membership_views.values().for_each(|members| drop(all.merge(members)));
         if all != self.merged_membership {
@@ -392,26 +363,22 @@ impl Monitor {
         }
     }
 
-    fn replica_state_mut(&mut self, node_id: ActorId, key: &Key) -> &mut ReplicaState {
-        self.key_history_mut(key).replica_states.entry(node_id).or_default()
+    fn replica_state_mut(&mut self, id: ActorId, key: &Key) -> &mut ReplicaState {
+        self.key_history_mut(key).replica_states.entry(id).or_default()
     }
 
     /// Records a new version, and checks that it supersedes no acknowledged write that its writer had not read.
     fn on_version_created(&mut self, at: Time, fact: &Fact, report: &mut MonitorReport) {
-        let &Fact::Made { ref key, ref text, dot, read: ref client_context, past: ref recorded_context } =
-            fact
-        else {
-            return;
-        };
+        let &Fact::Made { ref key, ref text, dot, ref read, ref past } = fact else { return };
         let by_timestamp = self.uses_last_write_wins;
         let history = self.key_history_mut(key);
-        report.goal_reached_if(history.executed_writes.contains(dot), Invariant::DuplicatePutObserved);
+        report.goal_reached_if(history.executed_writes.contains(dot), DuplicatePutObserved);
         history.executed_writes.insert(dot);
         if by_timestamp {
             history.execution_time_ranges.entry(dot).or_insert((at, at)).1 = at;
         }
         let mut lost = None;
-        for claimed in recorded_context.dots_missing_from(client_context) {
+        for claimed in past.dots_missing_from(read) {
             history.blindly_superseded.insert(claimed);
             if history.acked_writes.contains(claimed) {
                 lost = Some(claimed);
@@ -422,33 +389,31 @@ impl Monitor {
                 "write {dot} to key “{key}” ({text}) overwrites the acknowledged write {lost}, which its \
                      client had never read"
             );
-            report.violation(Invariant::AckedWriteSurvives, sentence);
+            report.violation(AckedWriteSurvives, sentence);
         }
     }
 
     /// Updates the record of what a node holds for `key` after a change, and checks for resurrected and lost writes.
     fn on_entry_changed(&mut self, at: Time, key: &Key, node: Option<&Node>, report: &mut MonitorReport) {
         let Some(node) = node else { return };
-        let node_id = node.id;
-        let entry = node.durable().entries.get(key).map(|entry| entry.as_ref().clone()).unwrap_or_default();
-        let (seen, current): (VectorClock, SmallVec<[Dot; 2]>) =
-            (entry.combined_clock(), entry.dots().collect());
+        let id = node.id;
+        let entry = node.durable().entries.get(key).cloned().unwrap_or_default();
+        let (seen, current) = (entry.combined_clock(), entry.dots().collect::<SmallVec<[Dot; 2]>>());
         let (mut hinted, mut hinted_current) = (VectorClock::new(), SmallVec::new());
         for (_, entry) in node.durable().hints_for_key(key) {
             hinted.merge(&entry.combined_clock());
             hinted_current.extend(entry.dots());
         }
         if current.len() > 1 {
-            report.goal_reached(Invariant::SiblingsObserved);
+            report.goal_reached(SiblingsObserved);
             if self.returns_newest_sibling {
                 self.check_newest_sibling(key, &entry, report);
             }
         }
         let deletions = self.deletions_permanent;
         let KeyHistory { replica_states, purged_writes, .. } = self.key_history_mut(key);
-        let held = replica_states.entry(node_id).or_default();
-        let is_back =
-            |dot: Dot| held.seen_since_restart.contains(dot) && !held.stored_version_dots.contains(&dot);
+        let held = replica_states.entry(id).or_default();
+        let is_back = |dot| held.seen_since_restart.contains(dot) && !held.stored_version_dots.contains(&dot);
         // A purged tombstone may arrive again, which does not resurrect a value.
         let is_checked = |version: &Version| deletions || version.value.is_some();
         let back = entry.versions().iter().find(|version| is_back(version.dot) && is_checked(version));
@@ -456,10 +421,10 @@ impl Monitor {
             let cause =
                 if !deletions && purged_writes.contains(version.dot) { PURGED_TOMBSTONE_NOTE } else { "" };
             let sentence = format!(
-                "the old version “{version}” ({}) has reappeared on {node_id}, which had already seen it overwritten or deleted{cause}",
+                "the old version “{version}” ({}) has reappeared on {id}, which had already seen it overwritten or deleted{cause}",
                 describe_write(version.dot, key)
             );
-            report.violation(Invariant::NoResurrectedVersion, sentence);
+            report.violation(NoResurrectedVersion, sentence);
         }
         let dropped_writes = !seen.dominates(&held.stored_clock) || !hinted.dominates(&held.hints_clock);
         held.seen_since_restart.merge(&seen);
@@ -487,32 +452,23 @@ impl Monitor {
                 "{} was acknowledged, but reads return “{newest}”, an earlier write with a higher timestamp",
                 describe_write(dot, key)
             );
-            report.violation(Invariant::AckedWriteSurvives, sentence);
+            report.violation(AckedWriteSurvives, sentence);
         }
     }
 
     /// Rechecks every key when a node starts, because it may have lost unsynced writes.
-    fn on_node_started(
-        &mut self,
-        at: Time,
-        node_id: ActorId,
-        node: Option<&Node>,
-        report: &mut MonitorReport,
-    ) {
+    fn on_node_started(&mut self, at: Time, id: ActorId, node: Option<&Node>, report: &mut MonitorReport) {
         let Some(node) = node else { return };
         let keys: Vec<Key> = self.key_histories.keys().cloned().collect();
         for key in keys {
-            let before = self.replica_state_mut(node_id, &key).stored_clock.clone();
             // The node may legitimately receive what it lost again.
-            *self.replica_state_mut(node_id, &key) = ReplicaState::default();
+            let before = std::mem::take(self.replica_state_mut(id, &key)).stored_clock;
             self.on_entry_changed(at, &key, Some(node), report);
-            report.goal_reached_if(
-                !self.replica_state_mut(node_id, &key).stored_clock.dominates(&before),
-                Invariant::UnsyncedWriteLossObserved,
-            );
+            let lost_writes = !self.replica_state_mut(id, &key).stored_clock.dominates(&before);
+            report.goal_reached_if(lost_writes, UnsyncedWriteLossObserved);
             self.check_durability(&key, report);
         }
-        self.on_membership_view(at, node_id, node.members());
+        self.on_membership_view(at, id, node.members());
     }
 
     // --- durability ---
@@ -525,35 +481,22 @@ impl Monitor {
         if held.dominates(&history.acked_writes) {
             return;
         }
-        let missing: Vec<Dot> = history.acked_writes.dots_missing_from(&held).collect();
         // When timestamps resolve conflicts, any later write may supersede it.
-        let newest = history
-            .currently_stored_dots()
-            .filter_map(|dot| history.execution_time_ranges.get(dot))
-            .map(|(_, last)| *last)
-            .max();
-        let newest = newest.max(Some(history.latest_purged_deletion_at));
-        for dot in missing {
-            if history.purged_writes.contains(dot) {
-                continue;
-            }
-            let replaced = by_timestamp
-                && history
-                    .execution_time_ranges
-                    .get(&dot)
-                    .is_some_and(|(first, _)| newest.is_some_and(|n| n >= *first));
-            report.violation_if(!replaced, Invariant::AckedWriteSurvives, || {
+        let times = &history.execution_time_ranges;
+        let stored = history.currently_stored_dots().filter_map(|dot| times.get(dot));
+        let newest = stored.map(|(_, last)| *last).fold(history.latest_purged_deletion_at, Time::max);
+        let missing = history.acked_writes.dots_missing_from(&held);
+        for dot in missing.filter(|dot| !history.purged_writes.contains(*dot)) {
+            let replaced = by_timestamp && times.get(&dot).is_some_and(|(first, _)| newest >= *first);
+            report.violation_if(!replaced, AckedWriteSurvives, || {
                 format!("{} was acknowledged, but no node has it any more", describe_write(dot, key))
             });
         }
         if by_timestamp {
             // Stop tracking the writes that were legitimately superseded, whatever happens to their successors.
-            let all = history
-                .acked_writes
-                .dots_missing_from(&VectorClock::new())
-                .filter(|dot| held.contains(*dot))
-                .collect();
-            history.acked_writes = all;
+            let (acked, nothing) = (&history.acked_writes, VectorClock::new());
+            history.acked_writes =
+                acked.dots_missing_from(&nothing).filter(|dot| held.contains(*dot)).collect();
         }
     }
 
@@ -579,20 +522,14 @@ impl Monitor {
         }
         let Some(within) = self.convergence_time_bound else { return };
         self.converge_not_before = at + within;
-        let everything = self
-            .key_histories
-            .iter()
-            .map(|(key, history)| (at + within, Arc::clone(key), history.writes_held_anywhere()));
+        let histories = self.key_histories.iter();
+        let everything = histories.map(|(key, it)| (at + within, Arc::clone(key), it.writes_held_anywhere()));
         self.convergence_deadlines = everything.collect();
     }
 
     fn check_convergence_deadlines(&mut self, at: Time, report: &mut MonitorReport) {
-        while self
-            .convergence_deadlines
-            .front()
-            .is_some_and(|(due, ..)| *due.max(&self.converge_not_before) < at)
-        {
-            let Some((_, key, clock)) = self.convergence_deadlines.pop_front() else { break };
+        let is_overdue = |(due, ..): &mut (Time, _, _)| self.converge_not_before.max(*due) < at;
+        while let Some((_, key, clock)) = self.convergence_deadlines.pop_front_if(is_overdue) {
             let Some(history) = self.key_histories.get(&key) else { continue };
             // When timestamps resolve conflicts, a discarded version may survive only in a later writer's context.
             let held = if self.uses_last_write_wins {
@@ -611,7 +548,7 @@ impl Monitor {
                 let sentence = format!(
                     "replica {owner} still lacks write {dot} to key “{key}”, {within} after all faults healed"
                 );
-                report.violation(Invariant::ReplicasConverge, sentence);
+                report.violation(ReplicasConverge, sentence);
             }
         }
     }

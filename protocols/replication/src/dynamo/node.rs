@@ -59,8 +59,8 @@ impl Node {
             node.members = Arc::new(MembershipView::initial(context.settings().nodes));
         }
         let turn = context.new_rng().random_below(16);
-        (node.last_message_id, node.gossip_round, node.anti_entropy_round) =
-            (recovery.first_request_number(), turn, turn);
+        node.last_message_id = recovery.first_request_number();
+        (node.gossip_round, node.anti_entropy_round) = (turn, turn);
         node.rebuild_ring(context);
         context.assert_or_abort(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
         if recovery.starts > 0 {
@@ -138,15 +138,13 @@ impl Node {
                 self.mark_alive(from, context);
                 self.on_store_ack(from, id, context);
             }
-            Message::Fetch { id, key } => self.on_fetch_request(from, id, key, context),
+            Message::Fetch { id, key } => self.on_fetch(from, id, key, context),
             Message::Fetched { id, entry, .. } => {
                 self.mark_alive(from, context);
-                self.on_fetch_response(from, id, entry, context);
+                self.on_fetched(from, id, entry, context);
             }
-            Message::Gossip { members, answers: is_response } => {
-                self.on_gossip(from, &members, is_response, context)
-            }
-            Message::Compare { branches } => self.on_merkle_hashes(from, &branches, context),
+            Message::Gossip { members, answers } => self.on_gossip(from, &members, answers, context),
+            Message::Compare { branches } => self.on_compare(from, &branches, context),
             Message::Exchange { .. } => self.on_entry_exchange(from, &message, context),
             Message::Reply { .. } => {}
         }
@@ -207,10 +205,9 @@ impl Node {
         context.send_when_synced(self.sync_to_await(context), to, message);
     }
 
-    fn on_synced(&mut self, completed_sync: SyncId, context: &mut Context<'_>) {
-        self.pending_sync.take_if(|newest| *newest <= completed_sync);
-        while let Some((_, action)) = self.deferred_actions.pop_front_if(|(sync, _)| *sync <= completed_sync)
-        {
+    fn on_synced(&mut self, done: SyncId, context: &mut Context<'_>) {
+        self.pending_sync.take_if(|newest| *newest <= done);
+        while let Some((_, action)) = self.deferred_actions.pop_front_if(|(sync, _)| *sync <= done) {
             self.run_deferred(action, context);
         }
     }
@@ -226,7 +223,7 @@ impl Node {
     fn run_deferred(&mut self, action: DeferredAction, context: &mut Context<'_>) {
         match action {
             DeferredAction::AckOwnWrite(id) => self.on_store_ack(self.id, id, context),
-            DeferredAction::AnswerOwnRead(id, entry) => self.on_fetch_response(self.id, id, entry, context),
+            DeferredAction::AnswerOwnRead(id, entry) => self.on_fetched(self.id, id, entry, context),
         }
     }
 
@@ -261,27 +258,21 @@ impl Node {
         }
     }
 
-    fn on_gossip(
-        &mut self,
-        from: ActorId,
-        peer_view: &MembershipView,
-        is_response: bool,
-        context: &mut Context<'_>,
-    ) {
-        if is_response {
+    fn on_gossip(&mut self, from: ActorId, view: &MembershipView, is_reply: bool, context: &mut Context<'_>) {
+        if is_reply {
             self.mark_alive(from, context);
         }
         let mut members = MembershipView::clone(&self.members);
-        let changed = members.merge(peer_view);
+        let changed = members.merge(view);
         self.adopt_membership(members, &changed, context);
-        if !is_response {
+        if !is_reply {
             self.send_gossip(from, true, context);
         }
     }
 
     /// Sends the membership once it is durable (§4.8.1). Otherwise this node could forget a change that others already act on.
-    fn send_gossip(&self, node: ActorId, is_response: bool, context: &mut Context<'_>) {
-        let message = Message::Gossip { members: Arc::clone(&self.members), answers: is_response };
+    fn send_gossip(&self, node: ActorId, is_reply: bool, context: &mut Context<'_>) {
+        let message = Message::Gossip { members: Arc::clone(&self.members), answers: is_reply };
         self.send_after_sync(node, message, context);
     }
 
@@ -290,10 +281,9 @@ impl Node {
     /// Handles an operator's `join` or `leave` command. A leave is rejected if this node's ring would have fewer than N members.
     fn on_membership_command(&mut self, verb: &str, arguments: &[Arc<str>], context: &mut Context<'_>) {
         let Some(node) = arguments.first().and_then(|word| word.parse::<ActorId>().ok()) else { return };
-        let (joins, copies) = (verb == "join", context.settings().n);
-        if !joins && self.members.contains(node) && self.members.member_count() <= copies {
-            let reason =
-                format!("{node} cannot leave, each key is to be kept by {copies} of {}", self.members);
+        let (joins, n) = (verb == "join", context.settings().n);
+        if !joins && self.members.contains(node) && self.members.member_count() <= n {
+            let reason = format!("{node} cannot leave, each key is to be kept by {n} of {}", self.members);
             return context.report_fact(Fact::Declined { reason: reason.into() });
         }
         let mut members = MembershipView::clone(&self.members);
@@ -316,11 +306,8 @@ impl Node {
         self.members = Arc::new(members);
         self.rebuild_ring(context);
         for &node in changed {
-            context.report_fact(if self.members.contains(node) {
-                Fact::Joined { node }
-            } else {
-                Fact::Left { node }
-            });
+            let is_member = self.members.contains(node);
+            context.report_fact(if is_member { Fact::Joined { node } } else { Fact::Left { node } });
         }
         if changed.contains(&self.id) {
             self.report_own_membership(context);

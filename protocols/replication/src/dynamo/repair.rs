@@ -32,36 +32,32 @@ impl Node {
         }
     }
 
-    /// Sends an entry to each unsuspected node in `recipients` that has not yet acknowledged it.
+    /// Sends an entry, or the hint for `owner`, to each unsuspected node in `to` that has not yet acknowledged it.
     fn send_handoff(
         &mut self,
-        hint_owner: Option<ActorId>,
+        owner: Option<ActorId>,
         key: Key,
-        recipients: Vec<ActorId>,
+        to: Vec<ActorId>,
         context: &mut Context<'_>,
     ) {
-        let Some(entry) = self.durable.entry_or_hint(&key, hint_owner).cloned() else { return };
-        let handoff_key = (hint_owner, Arc::clone(&key));
-        let is_unchanged = |transfer: &Handoff| {
-            transfer.versions.has_same_versions(&entry) && transfer.recipients == recipients
-        };
+        let Some(entry) = self.durable.entry_or_hint(&key, owner).cloned() else { return };
+        let handoff_key = (owner, Arc::clone(&key));
+        let is_unchanged = |it: &Handoff| it.versions.has_same_versions(&entry) && it.recipients == to;
         if !self.handoffs_by_owner_and_key.get(&handoff_key).is_some_and(is_unchanged) {
-            let message_id = self.next_message_id();
-            let mut unacked_recipients: SortedSet<ActorId> = recipients.iter().copied().collect();
+            let (message_id, versions) = (self.next_message_id(), Arc::clone(&entry));
+            let mut unacked_recipients: SortedSet<ActorId> = to.iter().copied().collect();
             // If the hint's owner has left, this node may now own the key itself.
-            if hint_owner.is_some() && unacked_recipients.remove(&self.id) {
+            if owner.is_some() && unacked_recipients.remove(&self.id) {
                 self.merge_and_store(&key, &entry, StoreOptions::default(), context);
                 self.start_sync(context);
             }
-            self.handoffs_by_owner_and_key.insert(
-                handoff_key.clone(),
-                Handoff { message_id, versions: Arc::clone(&entry), recipients, unacked_recipients },
-            );
+            let handoff = Handoff { message_id, versions, recipients: to, unacked_recipients };
+            self.handoffs_by_owner_and_key.insert(handoff_key.clone(), handoff);
         }
         let Some(transfer) = self.handoffs_by_owner_and_key.get(&handoff_key) else { return };
         let (message_id, unacked_recipients) = (transfer.message_id, transfer.unacked_recipients.clone());
         if unacked_recipients.is_empty() {
-            return self.complete_handoff(hint_owner, &key, context);
+            return self.complete_handoff(owner, &key, context);
         }
         for node in unacked_recipients.into_iter().filter(|node| !self.suspected_peers.contains(node)) {
             let (key, entry) = (Arc::clone(&key), Arc::clone(&entry));
@@ -72,8 +68,7 @@ impl Node {
 
     /// Handles a recipient's acknowledgement of a handoff.
     pub(super) fn on_handoff_ack(&mut self, from: ActorId, message_id: u64, context: &mut Context<'_>) {
-        let found =
-            self.handoffs_by_owner_and_key.iter_mut().find(|(_, transfer)| transfer.message_id == message_id);
+        let found = self.handoffs_by_owner_and_key.iter_mut().find(|(_, it)| it.message_id == message_id);
         let Some(((hint_owner, key), transfer)) = found else { return };
         transfer.unacked_recipients.remove(&from);
         if transfer.unacked_recipients.is_empty() {
@@ -84,22 +79,15 @@ impl Node {
 
     /// Drops an entry that all its recipients have acknowledged, unless it has changed in the meantime.
     fn complete_handoff(&mut self, hint_owner: Option<ActorId>, key: &Key, context: &mut Context<'_>) {
-        let Some(transfer) = self.handoffs_by_owner_and_key.remove(&(hint_owner, Arc::clone(key))) else {
-            return;
-        };
+        let handoff = self.handoffs_by_owner_and_key.remove(&(hint_owner, Arc::clone(key)));
+        let Some(Handoff { versions, recipients, .. }) = handoff else { return };
         let owns_key_again = hint_owner.is_none() && self.replicas_of(key, context).contains(&self.id);
-        let is_unchanged = self
-            .durable
-            .entry_or_hint(key, hint_owner)
-            .is_some_and(|entry| entry.has_same_versions(&transfer.versions));
-        if owns_key_again || !is_unchanged {
+        let entry = self.durable.entry_or_hint(key, hint_owner);
+        if owns_key_again || entry.is_none_or(|entry| !entry.has_same_versions(&versions)) {
             return;
         }
         context.rule("handoff", || {
-            format!(
-                "drops its copy of key “{key}”, because it is now stored on {}",
-                join_and(&transfer.recipients)
-            )
+            format!("drops its copy of key “{key}”, because it is now stored on {}", join_and(&recipients))
         });
         self.remove_entry(hint_owner, key, context);
         self.start_sync(context);
@@ -127,9 +115,8 @@ impl Node {
         let own = self.durable.entries.iter().map(|(key, entry)| (None, key, entry));
         let hinted = self.durable.hints.iter().map(|((owner, key), entry)| (Some(*owner), key, entry));
         let old = own.chain(hinted).filter(|(.., entry)| is_old(entry));
-        let old: Vec<_> = old
-            .map(|(hint_owner, key, entry)| (hint_owner, Arc::clone(key), entry.combined_clock()))
-            .collect();
+        let old: Vec<_> =
+            old.map(|(owner, key, entry)| (owner, key.clone(), entry.combined_clock())).collect();
         if old.is_empty() {
             return;
         }
@@ -149,11 +136,8 @@ impl Node {
         }
         let others: Vec<ActorId> = self.members.iter().filter(|node| *node != self.id).collect();
         self.anti_entropy_round += 1;
-        let Some(peer) = pick_round_robin(&others, self.anti_entropy_round)
-            .filter(|peer| !self.suspected_peers.contains(peer))
-        else {
-            return;
-        };
+        let peer = pick_round_robin(&others, self.anti_entropy_round);
+        let Some(peer) = peer.filter(|peer| !self.suspected_peers.contains(peer)) else { return };
         let (tree, copies) = (MerkleTree::from_entries(&self.durable.entries), context.settings().n);
         let shared = self.ring.token_ranges().filter(|arc| {
             let owners = self.ring.replicas_at(arc.upto, copies);
@@ -167,12 +151,7 @@ impl Node {
 
     /// Compares Merkle tree nodes. Responds with the children of those that differ or, for a leaf, with its keys. Keys are sent
     /// only once durable, because a version that is sent and then lost in a crash could have its ID reused.
-    pub(super) fn on_merkle_hashes(
-        &mut self,
-        from: ActorId,
-        branches: &[MerkleNode],
-        context: &mut Context<'_>,
-    ) {
+    pub(super) fn on_compare(&mut self, from: ActorId, branches: &[MerkleNode], context: &mut Context<'_>) {
         let (below, ranges) = MerkleTree::from_entries(&self.durable.entries).find_differences(branches);
         if !below.is_empty() {
             context.send(from, Message::Compare { branches: below.into() });
@@ -182,16 +161,13 @@ impl Node {
             context.rule("anti-entropy", || {
                 format!("sends {from} its keys under the leaves whose hashes differ")
             });
-            let entries = self.entries_in_ranges(&ranges).collect();
+            let entries = self.entries_in(&ranges).collect();
             let exchange = Message::Exchange { parts: ranges.into(), entries, answers: false };
             self.send_after_sync(from, exchange, context);
         }
     }
 
-    fn entries_in_ranges<'a>(
-        &'a self,
-        ranges: &'a [RingRange],
-    ) -> impl Iterator<Item = (Key, Arc<VersionSet>)> + 'a {
+    fn entries_in(&self, ranges: &[RingRange]) -> impl Iterator<Item = (Key, Arc<VersionSet>)> {
         let is_in_ranges = move |position| ranges.iter().any(|part| part.contains(position));
         let held = self.durable.entries.iter().filter(move |(key, _)| is_in_ranges(key_ring_position(key)));
         held.map(|(key, entry)| (Arc::clone(key), Arc::clone(entry)))
@@ -213,8 +189,7 @@ impl Node {
         let has = |key: &Key, entry: &VersionSet| {
             entries.iter().any(|(theirs, other)| theirs == key && other.has_same_versions(entry))
         };
-        let lacks: Arc<[_]> =
-            self.entries_in_ranges(ranges).filter(|(key, entry)| !has(key, entry)).collect();
+        let lacks: Arc<[_]> = self.entries_in(ranges).filter(|(key, entry)| !has(key, entry)).collect();
         if !lacks.is_empty() {
             let exchange = Message::Exchange { parts: Arc::clone(ranges), entries: lacks, answers: true };
             self.send_after_sync(from, exchange, context);

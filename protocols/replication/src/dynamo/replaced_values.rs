@@ -4,6 +4,7 @@
 //! value that is written a second time is ambiguous, and is no longer checked.
 
 use super::Dot;
+use ValueWriteStatus::{ReplacedBy, WrittenOnce, WrittenRepeatedly};
 use sim::prelude::*;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -64,23 +65,18 @@ impl ReplacedValueTracker {
         if !knows.contains(value) {
             knows.push(Arc::clone(value));
         }
-        let status = if self.status_by_value.contains_key(value) {
-            ValueWriteStatus::WrittenRepeatedly
-        } else {
-            ValueWriteStatus::WrittenOnce
-        };
+        let status = if self.status_by_value.contains_key(value) { WrittenRepeatedly } else { WrittenOnce };
         self.status_by_value.insert(Arc::clone(value), status);
     }
 
     /// Records that a client's pending write was acknowledged, which replaces the values that it had seen.
     pub fn on_write_acked(&mut self, writer: ActorId, dot: Dot, acked_at: Time) {
-        let Some(PendingWrite { replaced_values, is_deletion }) = self.pending_writes.remove(&writer) else {
-            return;
-        };
+        let Some(write) = self.pending_writes.remove(&writer) else { return };
+        let PendingWrite { replaced_values, is_deletion } = write;
         self.known_values.entry(writer).or_default().retain(|known| !replaced_values.contains(known));
         for value in replaced_values {
-            if let Some(status @ ValueWriteStatus::WrittenOnce) = self.status_by_value.get_mut(&value) {
-                *status = ValueWriteStatus::ReplacedBy(ReplacingWrite { writer, dot, acked_at, is_deletion });
+            if let Some(status @ WrittenOnce) = self.status_by_value.get_mut(&value) {
+                *status = ReplacedBy(ReplacingWrite { writer, dot, acked_at, is_deletion });
                 self.replacement_order.push_back(value);
             }
         }
@@ -105,7 +101,7 @@ impl ReplacedValueTracker {
             if !knows.contains(value) {
                 knows.push(Arc::clone(value));
             }
-            if let Some(ValueWriteStatus::ReplacedBy(replaced)) = self.status_by_value.get(value)
+            if let Some(ReplacedBy(replaced)) = self.status_by_value.get(value)
                 && must_be_visible(replaced)
             {
                 undone = undone.or(Some((Arc::clone(value), *replaced)));

@@ -57,10 +57,8 @@ format!("keeps “{merged}” after comparing the {basis} of its own {own} and t
                 context.report_fact(Fact::Stored { key: Arc::clone(&key), text });
             }
             Some(owner) => {
-                self.apply_and_persist(
-                    DiskRecord::Hint { owner, key: Arc::clone(&key), entry, issued },
-                    context,
-                );
+                let record = DiskRecord::Hint { owner, key: Arc::clone(&key), entry, issued };
+                self.apply_and_persist(record, context);
                 context.report_fact(Fact::Hinted { owner, key: Arc::clone(&key), text });
                 self.report_hint_count(context);
             }
@@ -104,16 +102,10 @@ format!("keeps “{merged}” after comparing the {basis} of its own {own} and t
 
     /// Responds with the node's versions of `key` once they are durable, so that a reader never sees data that a crash could
     /// lose.
-    pub(super) fn on_fetch_request(
-        &mut self,
-        from: ActorId,
-        message_id: u64,
-        key: Key,
-        context: &mut Context<'_>,
-    ) {
+    pub(super) fn on_fetch(&mut self, from: ActorId, id: u64, key: Key, context: &mut Context<'_>) {
         let entry = Arc::new(self.durable.entry_with_hints(&key, context.settings().conflicts));
         context
             .rule("quorum", || format!("reads key “{key}” locally and finds “{}”", format_versions(&entry)));
-        self.send_after_sync(from, Message::Fetched { id: message_id, key, entry }, context);
+        self.send_after_sync(from, Message::Fetched { id, key, entry }, context);
     }
 }

@@ -26,18 +26,15 @@ pub struct RingRange {
 
 impl RingRange {
     pub fn contains(self, position: u32) -> bool {
-        position.wrapping_sub(self.after).wrapping_sub(1)
-            <= self.upto.wrapping_sub(self.after).wrapping_sub(1)
+        let distance = |to: u32| to.wrapping_sub(self.after).wrapping_sub(1);
+        distance(position) <= distance(self.upto)
     }
 
     /// Splits the arc into two halves, or returns `None` if it is a single position.
     pub fn split_in_half(self) -> Option<[RingRange; 2]> {
         let last = self.upto.wrapping_sub(self.after).wrapping_sub(1);
         let middle = self.after.wrapping_add(last / 2).wrapping_add(1);
-        (last > 0).then_some([
-            RingRange { after: self.after, upto: middle },
-            RingRange { after: middle, upto: self.upto },
-        ])
+        (last > 0).then_some([RingRange { upto: middle, ..self }, RingRange { after: middle, ..self }])
     }
 }
 
@@ -99,8 +96,7 @@ impl Ring {
     pub fn token_ranges(&self) -> impl Iterator<Item = RingRange> + '_ {
         let mut positions: Vec<u32> = self.tokens.iter().map(|(at, _)| *at).collect();
         positions.dedup();
-        let last = positions.last().copied().unwrap_or_default();
-        let mut after = last;
+        let mut after = positions.last().copied().unwrap_or_default();
         positions.into_iter().map(move |upto| RingRange { after: std::mem::replace(&mut after, upto), upto })
     }
 }
@@ -112,10 +108,8 @@ fn upper_32_bits(hash: u64) -> u32 {
 /// Returns a key's position on the ring.
 pub fn key_ring_position(key: &str) -> u32 {
     // FNV-1a, followed by a finaliser because its upper bits are similar for keys that differ only in their last character.
-    let hash = key
-        .bytes()
-        .fold(0xcbf2_9ce4_8422_2325u64, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3));
-    upper_32_bits(finalize_hash(hash))
+    let mix_byte = |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
+    upper_32_bits(finalize_hash(key.bytes().fold(0xcbf2_9ce4_8422_2325, mix_byte)))
 }
 
 crate::deprecated::aliases!(dynamo::ring);

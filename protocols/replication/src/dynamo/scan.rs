@@ -1,14 +1,14 @@
 //! Checks durability against a single state of the cluster. The check is slow and independent of the monitor, which is tested
 //! against it: the monitor must already have reported anything found here.
 
-use super::{Actor, ConflictResolution, Durable, DynamoLab, Invariant, Key, VectorClock};
+use super::{Actor, Durable, DynamoLab, Invariant, Key, VectorClock};
 use sim::prelude::*;
 
 /// Returns the invariants that the current state violates.
 pub(super) fn find_violations(cluster: &Cluster<'_, DynamoLab>) -> Vec<(Invariant, String)> {
     // If timestamps resolve conflicts or deletions leave no tombstone, an acknowledged write may legitimately be gone.
     let settings = cluster.settings;
-    let siblings = settings.conflicts == ConflictResolution::KeepSiblings || settings.potholes.newest_wins;
+    let siblings = settings.guarantees_siblings_kept();
     if !siblings || settings.potholes.no_tombstones || !settings.guarantees_deletions() {
         return Vec::new();
     }

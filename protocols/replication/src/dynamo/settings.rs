@@ -1,9 +1,6 @@
 //! The lab's settings and potholes (injected bugs), and the guarantees and time bounds derived from them.
 
-use super::invariants::Invariant::{
-    AckedWriteSurvives, FaultFreeReadsFresh, FreshDespiteFaults, MonotonicReads, NoResurrectedVersion,
-    ReplacedValueNeverRead, ReplicasConverge,
-};
+use super::invariants::Invariant::*;
 use super::{ConflictResolution, QuorumGuarantees};
 use sim::network::{LatencyModel, LinkProfile, Network};
 use sim::{Parameters, Span};
@@ -353,11 +350,8 @@ fn linkedin_ssd_latency() -> LatencyModel {
 impl QuorumGuarantees {
     pub fn from_settings(settings: &Settings) -> Self {
         let overlaps = settings.claims_quorum_overlap() && settings.guarantees_siblings_kept();
-        Self {
-            overlaps,
-            fresh: settings.guarantees_fresh_reads(),
-            forward: settings.guarantees_monotonic_reads(),
-        }
+        let (fresh, forward) = (settings.guarantees_fresh_reads(), settings.guarantees_monotonic_reads());
+        Self { overlaps, fresh, forward }
     }
 }
 

@@ -29,9 +29,19 @@ struct ParetoExponentialDelay {
 }
 
 impl ParetoExponentialDelay {
+    /// Takes the fields in the order in which they are declared.
+    const fn new(weight: f64, scale_ms: f64, shape: f64, exponential_rate_per_ms: f64) -> Self {
+        Self {
+            pareto_weight: weight,
+            pareto_scale_ms: scale_ms,
+            pareto_shape: shape,
+            exponential_rate_per_ms,
+        }
+    }
+
     fn sample_ms(&self, draw: &mut KeyedRng) -> f64 {
-        let (model_index, unit) = (draw.random_fraction(), draw.random_fraction());
-        if model_index <= self.pareto_weight {
+        let (component, unit) = (draw.random_fraction(), draw.random_fraction());
+        if component <= self.pareto_weight {
             self.pareto_scale_ms * libm::pow(unit, -1.0 / self.pareto_shape)
         } else {
             -libm::log(unit) / self.exponential_rate_per_ms
@@ -48,18 +58,8 @@ pub struct LatencyModel {
     remote_extra_delay_ms: f64,
 }
 
-const SSD_DELAY: ParetoExponentialDelay = ParetoExponentialDelay {
-    pareto_weight: 0.9122,
-    pareto_scale_ms: 0.235,
-    pareto_shape: 10.0,
-    exponential_rate_per_ms: 1.66,
-};
-const DISK_DELAY: ParetoExponentialDelay = ParetoExponentialDelay {
-    pareto_weight: 0.38,
-    pareto_scale_ms: 1.05,
-    pareto_shape: 1.51,
-    exponential_rate_per_ms: 0.183,
-};
+const SSD_DELAY: ParetoExponentialDelay = ParetoExponentialDelay::new(0.9122, 0.235, 10.0, 1.66);
+const DISK_DELAY: ParetoExponentialDelay = ParetoExponentialDelay::new(0.38, 1.05, 1.51, 0.183);
 
 /// The fits from table 3. The paper prints 3.35 as the shape of YMMR's write delay, but the authors' simulator uses 3.5, and only
 /// that value reproduces the published results.
@@ -67,18 +67,8 @@ pub const LATENCY_MODELS: [LatencyModel; 4] = [
     LatencyModel { write_delay: SSD_DELAY, non_write_delay: SSD_DELAY, remote_extra_delay_ms: 0.0 },
     LatencyModel { write_delay: DISK_DELAY, non_write_delay: SSD_DELAY, remote_extra_delay_ms: 0.0 },
     LatencyModel {
-        write_delay: ParetoExponentialDelay {
-            pareto_weight: 0.939,
-            pareto_scale_ms: 3.0,
-            pareto_shape: 3.5,
-            exponential_rate_per_ms: 0.0028,
-        },
-        non_write_delay: ParetoExponentialDelay {
-            pareto_weight: 0.982,
-            pareto_scale_ms: 1.5,
-            pareto_shape: 3.8,
-            exponential_rate_per_ms: 0.0217,
-        },
+        write_delay: ParetoExponentialDelay::new(0.939, 3.0, 3.5, 0.0028),
+        non_write_delay: ParetoExponentialDelay::new(0.982, 1.5, 3.8, 0.0217),
         remote_extra_delay_ms: 0.0,
     },
     LatencyModel { write_delay: DISK_DELAY, non_write_delay: SSD_DELAY, remote_extra_delay_ms: 75.0 },
@@ -111,8 +101,8 @@ impl LatencyModel {
     /// Samples one trial with `replica_count` replicas, at most [`MAX_REPLICA_COUNT`].
     fn sample_trial(&self, replica_count: usize, model_index: u64, trial_index: u64) -> ReplicaMessageTimes {
         let mut draw = KeyedRng::new(model_index, RandomPurpose::Workload, 0, trial_index, 0);
-        let (near_write, near_read) =
-            (draw.random_below(replica_count as u64), draw.random_below(replica_count as u64));
+        let near_write = draw.random_below(replica_count as u64);
+        let near_read = draw.random_below(replica_count as u64);
         let mut trial = ReplicaMessageTimes::default();
         for index in 0..replica_count {
             let far = |near: u64| if near == index as u64 { 0.0 } else { self.remote_extra_delay_ms };
@@ -142,12 +132,10 @@ impl LatencyModel {
             committed.sort_by(f64::total_cmp);
             for (all, (r, w)) in all.iter_mut().zip(quorums) {
                 let commit = committed[w - 1];
-                let first = order[..*r]
-                    .iter()
-                    .map(|index| trial.write_arrival_ms[*index] - trial.read_arrival_ms[*index] - commit);
+                let wait = |&at: &usize| trial.write_arrival_ms[at] - trial.read_arrival_ms[at] - commit;
                 all.reads.push(trial.read_response_ms[order[r - 1]]);
                 all.writes.push(commit);
-                all.fresh_after.push(first.fold(f64::INFINITY, f64::min));
+                all.fresh_after.push(order[..*r].iter().map(wait).fold(f64::INFINITY, f64::min));
             }
         }
         for trials in &mut all {
@@ -167,17 +155,11 @@ pub fn run_trials(model_index: usize, quorums: &[(usize, usize)], trial_count: u
     }
 }
 
-/// Runs `trial_count` trials of the fit at index `model_index` with R = W = 1 and `replica_count` replicas, clamped to 1 to 10.
-pub fn run_trials_with_replicas(
-    model_index: usize,
-    replica_count: usize,
-    trial_count: u64,
-) -> StalenessResults {
-    let fit = LATENCY_MODELS.get(model_index);
-    let all = fit.map(|fit| {
-        fit.run_trials(replica_count.clamp(1, MAX_REPLICA_COUNT), model_index as u64, &[(1, 1)], trial_count)
-    });
-    all.and_then(|mut all| all.pop()).unwrap_or_default()
+/// Runs `trials` trials of the fit at index `model_index` with R = W = 1 and `replicas` replicas, clamped to 1 to 10.
+pub fn run_trials_with_replicas(model_index: usize, replicas: usize, trials: u64) -> StalenessResults {
+    let Some(fit) = LATENCY_MODELS.get(model_index) else { return StalenessResults::default() };
+    let replicas = replicas.clamp(1, MAX_REPLICA_COUNT);
+    fit.run_trials(replicas, model_index as u64, &[(1, 1)], trials).pop().unwrap_or_default()
 }
 
 /// Returns the indices of `values`, sorted by value.

@@ -53,11 +53,9 @@ impl Durable {
                 self.set_write_counter(key, *issued);
             }
             DiskRecord::Issued { key, count } => self.set_write_counter(key, Some(*count)),
-            DiskRecord::Drop(key) => {
-                Arc::make_mut(&mut self.entries).remove(key);
-            }
+            DiskRecord::Drop(key) => _ = Arc::make_mut(&mut self.entries).remove(key),
             DiskRecord::DropHint(owner, key) => {
-                Arc::make_mut(&mut self.hints).remove(&(*owner, Arc::clone(key)));
+                _ = Arc::make_mut(&mut self.hints).remove(&(*owner, key.clone()))
             }
             DiskRecord::Members(members) => self.members = Some(Arc::new(members.clone())),
         }

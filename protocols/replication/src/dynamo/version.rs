@@ -87,11 +87,7 @@ impl VersionSet {
 
     /// Returns the version with the highest timestamp. As in Cassandra, a tie goes to a deletion, then to the larger value.
     pub fn newest_version(&self) -> Option<&Arc<Version>> {
-        let rank = |version: &Arc<Version>| (version.stamp, version.value.is_none());
-        let order = |one: &Arc<Version>, two: &Arc<Version>| {
-            rank(one).cmp(&rank(two)).then_with(|| (&one.value, one.dot).cmp(&(&two.value, two.dot)))
-        };
-        self.versions.iter().max_by(|one, two| order(one, two))
+        self.versions.iter().max_by_key(|&it| (it.stamp, it.value.is_none(), &it.value, it.dot))
     }
 
     /// Returns the distinct values that a reader gets. There can be several only with [`ConflictResolution::KeepSiblings`].
@@ -138,17 +134,14 @@ impl VersionSet {
             match self.versions.binary_search_by_key(&theirs.dot, |version| version.dot) {
                 Err(index) => self.versions.insert(index, Arc::clone(theirs)),
                 // The same write was executed twice, and each coordinator gave it a timestamp.
-                Ok(index) if self.versions[index].stamp < theirs.stamp => {
-                    self.versions[index] = Arc::clone(theirs)
-                }
+                Ok(at) if self.versions[at].stamp < theirs.stamp => self.versions[at] = Arc::clone(theirs),
                 Ok(_) => {}
             }
         }
-        match conflicts {
-            ConflictResolution::KeepSiblings | ConflictResolution::ReadNewestSibling => {
-                self.drop_superseded()
-            }
-            ConflictResolution::LastWriteWins => self.keep_newest(),
+        if conflicts == ConflictResolution::LastWriteWins {
+            self.keep_newest()
+        } else {
+            self.drop_superseded()
         }
         !self.dots_with_timestamps().eq(before)
     }

@@ -9,7 +9,7 @@ use super::ring::key_ring_position;
 use super::version::VersionSet as Held;
 use super::{Actor, ClientState, Durable, DynamoLab, Key, MembershipView, Node, Ring, fact};
 use sim::kit::inspector::*;
-use sim::view::{HashRingKey, HashRingToken};
+use sim::view::{HashRingKey, HashRingToken, HashRingView};
 use std::sync::Arc;
 
 /// The maximum number of keys to display.
@@ -33,20 +33,17 @@ fn describe_node(id: ActorId, node: &Node, view: &mut ActorView) {
     let (keys, hints) = (node.durable().entries.len(), node.durable().hints.len());
     let kept = pluralize(keys as u64, "key");
     view.headline = format!("{} storing {kept}", if is_member { "Ring member" } else { "Not in the ring," });
-    view.subline = match node.suspected_peers().len() {
-        0 => "Suspects no other node".to_owned(),
-        _ => format!("Suspects {}", sim::kit::join_and(node.suspected_peers().iter())),
+    let suspects = node.suspected_peers();
+    view.subline = if suspects.is_empty() {
+        "Suspects no other node".to_owned()
+    } else {
+        format!("Suspects {}", join_and(suspects))
     };
     if hints > 0 {
         view.badge = pluralize(hints as u64, "hint");
     }
     view.add_field("members", "ring members", node.members(), "joined");
-    view.add_field(
-        "suspects",
-        "suspected nodes",
-        join_or(node.suspected_peers().iter(), " ", "none"),
-        "suspected",
-    );
+    view.add_field("suspects", "suspected nodes", join_or(suspects, " ", "none"), "suspected");
     view.add_field("keys", "keys stored", keys, "stored");
     for (key, entry) in node.durable().entries.iter().take(MAX_SHOWN_KEYS) {
         let siblings = entry.versions().len();
@@ -98,29 +95,23 @@ fn stored_keys(stores: &[NodeStorageView<'_>]) -> Vec<Key> {
 }
 
 /// Builds the view of the hash ring and its keys.
-pub(super) fn hash_ring_view(cluster: &Cluster<'_, DynamoLab>, ring: &Ring) -> sim::view::HashRingView {
+pub(super) fn hash_ring_view(cluster: &Cluster<'_, DynamoLab>, ring: &Ring) -> HashRingView {
     let stores = node_stores(cluster);
     build_ring_view(&stores, ring, cluster.settings.n, &stored_keys(&stores))
 }
 
 pub(super) fn state_strips(cluster: &Cluster<'_, DynamoLab>) -> Vec<StatePanel> {
     let (stores, ring) = (node_stores(cluster), merged_membership_ring(cluster));
-    let (keys, replication_factor) = (stored_keys(&stores), cluster.settings.n);
+    let (keys, copies) = (stored_keys(&stores), cluster.settings.n);
     let keys_legend = "A bar separates siblings, and an arrow marks a hint for another node. Pale entries are deleted \
                   or not stored on that node. Entries are outlined where the replicas disagree.";
     let ring_legend = "Each token owns the arc that ends at it, and a key is stored on the next N nodes clockwise. \
                   Replicas that lack a key, and other nodes that hold it, are shown separately.";
+    let table = StatePanelBody::Table(keys_table(&stores, &ring, copies, &keys));
+    let ring = StatePanelBody::Ring(build_ring_view(&stores, &ring, copies, &keys));
     vec![
-        StatePanel {
-            title: "Keys",
-            legend: keys_legend,
-            body: StatePanelBody::Table(keys_table(&stores, &ring, replication_factor, &keys)),
-        },
-        StatePanel {
-            title: "Ring",
-            legend: ring_legend,
-            body: StatePanelBody::Ring(build_ring_view(&stores, &ring, replication_factor, &keys)),
-        },
+        StatePanel { title: "Keys", legend: keys_legend, body: table },
+        StatePanel { title: "Ring", legend: ring_legend, body: ring },
     ]
 }
 
@@ -135,17 +126,14 @@ pub(super) fn merged_membership_ring(cluster: &Cluster<'_, DynamoLab>) -> Ring {
     ring_from_members(&members, cluster.settings.points)
 }
 
-fn keys_table(stores: &[NodeStorageView<'_>], ring: &Ring, replication_factor: u16, keys: &[Key]) -> Table {
-    let owners: Vec<Vec<ActorId>> =
-        keys.iter().map(|key| ring.replicas_at(key_ring_position(key), replication_factor)).collect();
-    let disagree: Vec<bool> =
-        keys.iter().zip(&owners).map(|(key, owners)| do_replicas_disagree(stores, owners, key)).collect();
+fn keys_table(stores: &[NodeStorageView<'_>], ring: &Ring, copies: u16, keys: &[Key]) -> Table {
+    let owners: Vec<_> = keys.iter().map(|key| ring.replicas_at(key_ring_position(key), copies)).collect();
+    let disagree: Vec<_> =
+        keys.iter().zip(&owners).map(|(key, it)| do_replicas_disagree(stores, it, key)).collect();
     let rows = stores.iter().filter(|store| store.is_up || !store.durable.entries.is_empty()).map(|store| {
-        let entries = keys.iter().enumerate().map(|(at, key)| {
-            let owns = owners[at].contains(&store.id);
-            key_cell(store.durable, key, owns, disagree[at])
-        });
-        TableRow::for_actor(store.id, entries)
+        let cell =
+            |at: usize| key_cell(store.durable, &keys[at], owners[at].contains(&store.id), disagree[at]);
+        TableRow::for_actor(store.id, (0..keys.len()).map(cell))
     });
     Table { columns: keys.to_vec(), rows: rows.collect() }
 }
@@ -178,31 +166,23 @@ fn key_cell(durable: &Durable, key: &Key, is_replica: bool, disagree: bool) -> T
     if text.is_empty() {
         return TableEntry::new(if is_replica { "–" } else { "" }).emphasised(tone);
     }
-    let version = own
-        .or(hints.first().map(|(_, entry)| *entry))
-        .map_or(0, |entry| entry.combined_clock().write_count());
+    let shown = own.or(hints.first().map(|(_, entry)| *entry));
+    let version = shown.map_or(0, |entry| entry.combined_clock().write_count());
     TableEntry::new(text).emphasised(tone).with_version(version).with_tooltip(detail)
 }
 
-fn build_ring_view(
-    stores: &[NodeStorageView<'_>],
-    ring: &Ring,
-    replication_factor: u16,
-    keys: &[Key],
-) -> sim::view::HashRingView {
+fn build_ring_view(stores: &[NodeStorageView<'_>], ring: &Ring, copies: u16, keys: &[Key]) -> HashRingView {
     let up = |node: ActorId| stores.iter().any(|store| store.id == node && store.is_up);
-    let points =
-        ring.tokens().iter().map(|(at, actor)| HashRingToken { at: *at, actor: *actor, up: up(*actor) });
+    let points = ring.tokens().iter().map(|&(at, actor)| HashRingToken { at, actor, up: up(actor) });
     let of = |key: &Key| {
         let at = key_ring_position(key);
-        let owners = ring.replicas_at(at, replication_factor);
+        let owners = ring.replicas_at(at, copies);
         let strays = stores.iter().filter(|store| {
             let has = store.durable.entries.contains_key(key);
             let has_hint = store.durable.hints_for_key(key).next().is_some();
             has_hint || has != owners.contains(&store.id)
         });
-        let strays = strays.map(|store| store.id).collect();
-        HashRingKey { at, name: Arc::clone(key), owners, strays }
+        HashRingKey { at, name: Arc::clone(key), strays: strays.map(|store| store.id).collect(), owners }
     };
-    sim::view::HashRingView { points: points.collect(), keys: keys.iter().map(of).collect() }
+    HashRingView { points: points.collect(), keys: keys.iter().map(of).collect() }
 }

@@ -2,11 +2,10 @@
 
 use super::ring::key_ring_position;
 use super::version::TOMBSTONE_TEXT;
-use super::{
-    ConflictResolution, DynamoLab, Fact, Invariant, Key, ResponseVersion, Version, VersionSet, client, view,
-};
+use super::{ConflictResolution, DynamoLab, Fact, Invariant, Key, ResponseVersion, VersionSet, client, view};
 use crate::whiteboard_helpers::{RequestTimeline, is_violation_focused, lookback_period};
 use sim::prelude::drawing::*;
+use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Plain, Violation};
 
 /// A clock that is this far behind the others is pointed out.
 const MIN_NOTABLE_CLOCK_SKEW: Span = Span::millis(200);
@@ -27,19 +26,16 @@ pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> W
         // Under load the whiteboard stays on one key, instead of following the requests from key to key.
         let keys = || requests.operations.iter().map(|operation| operation.key.clone());
         let usual = if has_background_load { keys().min() } else { keys().next_back() };
-        FocusedKey {
-            key: key.or(usual).unwrap_or_else(|| client::DEFAULT_KEY.into()),
-            resurrected_by_and_at: None,
-        }
+        let key = key.or(usual).unwrap_or_else(|| client::DEFAULT_KEY.into());
+        FocusedKey { key, resurrected_by_and_at: None }
     });
     requests.operations.retain(|operation| operation.key == focus.key);
 
     let ring = view::merged_membership_ring(cluster);
     let owners = ring.replicas_at(key_ring_position(&focus.key), cluster.settings.n);
-    let lanes = owners
-        .iter()
-        .map(|id| draw_replica_lane(past, *id, &focus, requests.shown_period, has_background_load))
-        .collect();
+    let lane =
+        |id: &ActorId| draw_replica_lane(past, *id, &focus, requests.shown_period, has_background_load);
+    let lanes = owners.iter().map(lane).collect();
     let title = format!("Requests for key “{}”", focus.key);
     let panels = vec![
         draw_versions_panel(cluster, &owners, &focus),
@@ -49,9 +45,13 @@ pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> W
     Whiteboard { panels }
 }
 
+/// Returns the time of the violation, if the whiteboard is focused on one of `invariant`.
+fn violated_at(past: &TraceSoFar<'_>, invariant: Invariant) -> Option<Time> {
+    Some(past.violation().filter(|_| is_violation_focused(past, invariant.name()))?.at)
+}
+
 fn find_resurrected_version(past: &TraceSoFar<'_>, requests: &mut RequestTimeline) -> Option<FocusedKey> {
-    let at =
-        past.violation().filter(|_| is_violation_focused(past, Invariant::NoResurrectedVersion.name()))?.at;
+    let at = violated_at(past, Invariant::NoResurrectedVersion)?;
     past.facts::<Fact>((at, at)).find_map(|(_, node, fact)| {
         let Fact::Stored { key, text } = fact else { return None };
         requests.anomaly_caption = Some(format!(
@@ -68,24 +68,18 @@ fn mark_lost_write(
     past: &TraceSoFar<'_>,
     requests: &mut RequestTimeline,
 ) -> Option<Key> {
-    let until =
-        past.violation().filter(|_| is_violation_focused(past, Invariant::AckedWriteSurvives.name()))?.at;
+    let until = violated_at(past, Invariant::AckedWriteSurvives)?;
     let conflicts = cluster.settings.conflicts;
     past.facts::<Fact>((lookback_period(past).0, until)).rev().find_map(|(at, client, fact)| {
-        let Fact::Answered { text, key, learned: ResponseVersion::Wrote(dot), .. } = fact else {
-            return None;
-        };
-        if view::node_stores(cluster)
-            .iter()
-            .any(|store| store.durable.entry_with_hints(key, conflicts).combined_clock().contains(*dot))
-        {
+        let Fact::Answered { text, key, learned, .. } = fact else { return None };
+        let ResponseVersion::Wrote(dot) = *learned else { return None };
+        let mut entries =
+            view::node_stores(cluster).into_iter().map(|it| it.durable.entry_with_hints(key, conflicts));
+        if entries.any(|entry| entry.combined_clock().contains(dot)) {
             return None;
         }
-        let reason = if conflicts == ConflictResolution::LastWriteWins {
-            " Only the highest timestamp is kept."
-        } else {
-            ""
-        };
+        let by_timestamp = conflicts == ConflictResolution::LastWriteWins;
+        let reason = if by_timestamp { " Only the highest timestamp is kept." } else { "" };
         requests.anomaly_caption =
             Some(format!("Lost write: {client}'s “{text}” was acknowledged, but no replica has it.{reason}"));
         requests.mark_lost_write(client, at);
@@ -108,45 +102,37 @@ fn draw_versions_panel(cluster: &Cluster<'_, DynamoLab>, owners: &[ActorId], foc
         }
         let part = if is_owner { "replica" } else { "fallback" };
         let head = match (cluster.actor_state(id), store.hints_for_key(key).next()) {
-            (None, _) => DiagramItem::new(&format!("{part} {id}\ndown"), ItemStyle::Down),
+            (None, _) => DiagramItem::new(&format!("{part} {id}\ndown"), Down),
             (_, Some((owner, _))) => {
-                DiagramItem::new(&format!("{part} {id}\nhint for {owner}"), ItemStyle::InTransition)
+                DiagramItem::new(&format!("{part} {id}\nhint for {owner}"), InTransition)
             }
-            _ => DiagramItem::new(&format!("{part} {id}"), ItemStyle::Plain),
+            _ => DiagramItem::new(&format!("{part} {id}"), Plain),
         };
         let mut cell = entry_cell(&entry, shows_timestamps);
         if focus.resurrected_by_and_at.is_some_and(|(node, _)| node == id) && !entry.is_empty() {
-            cell.style = ItemStyle::Violation;
+            cell.style = Violation;
         }
         grid.push_row(head.selecting(id), [cell]);
     }
     let mut panel = Panel::new(&format!("Versions of key “{key}”"), Diagram::Grid(grid));
     let (n, r, w) = (settings.n, settings.r, settings.w);
-    panel.add_note(&format!("Quorums: N={n}, W={w}, R={r}"), ItemStyle::Faint);
+    panel.add_note(&format!("Quorums: N={n}, W={w}, R={r}"), Faint);
     if let Some(node) = node_with_slowest_clock(cluster).filter(|_| shows_timestamps) {
-        panel.add_note(
-            &format!("The highest timestamp wins, and {node}'s clock is behind."),
-            ItemStyle::InTransition,
-        );
+        panel.add_note(&format!("The highest timestamp wins, and {node}'s clock is behind."), InTransition);
     }
     panel
 }
 
 fn entry_cell(entry: &VersionSet, shows_timestamps: bool) -> DiagramItem {
-    let version =
-        |it: &Version| if shows_timestamps { it.stamp.to_string() } else { it.vector_clock().to_string() };
     let item = match entry.versions() {
-        [] => return DiagramItem::new("nothing", ItemStyle::Faint),
+        [] => return DiagramItem::new("nothing", Faint),
         [one] => {
-            let (value, style) = (
-                one.value.as_deref(),
-                ItemStyle::series_colour_for(one.vector_clock().write_count().saturating_sub(1)),
-            );
-            DiagramItem::new(&format!("{}\n{}", value.unwrap_or("tombstone"), version(one)), style)
+            let (value, clock) = (one.value.as_deref().unwrap_or("tombstone"), one.vector_clock());
+            let version = if shows_timestamps { one.stamp.to_string() } else { clock.to_string() };
+            let style = ItemStyle::series_colour_for(clock.write_count().saturating_sub(1));
+            DiagramItem::new(&format!("{value}\n{version}"), style)
         }
-        siblings => {
-            DiagramItem::new(&format!("{entry}\n{} siblings", siblings.len()), ItemStyle::InTransition)
-        }
+        siblings => DiagramItem::new(&format!("{entry}\n{} siblings", siblings.len()), InTransition),
     };
     item.tooltip(&super::message::format_versions(entry))
 }
@@ -173,11 +159,11 @@ fn draw_replica_lane(
         let item = match &**text {
             _ if *key != focus.key => continue,
             _ if focus.resurrected_by_and_at == Some((id, at)) => {
-                DiagramItem::new(&format!("{text} again"), ItemStyle::Violation)
+                DiagramItem::new(&format!("{text} again"), Violation)
             }
-            _ if has_background_load => DiagramItem::new("", ItemStyle::Faint),
-            TOMBSTONE_TEXT => DiagramItem::new(text, ItemStyle::InTransition),
-            _ => DiagramItem::new(text, ItemStyle::Plain),
+            _ if has_background_load => DiagramItem::new("", Faint),
+            TOMBSTONE_TEXT => DiagramItem::new(text, InTransition),
+            _ => DiagramItem::new(text, Plain),
         };
         lane.points.push((at, item.tooltip(&format!("Replica {id} stores “{text}”."))));
     }
