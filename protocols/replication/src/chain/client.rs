@@ -1,6 +1,6 @@
 //! The client workload. Clients send writes to the head or primary and reads to any replica, and follow redirects.
 
-use super::message::ClientOperation;
+use super::message::ClientOperation::{self, Get, Put};
 use super::settings::{DEFAULT_KEY, ReadPolicy};
 use super::{ChainLab, ClientResponse, Context, Fact, Message, Settings, Timer, WriteId};
 use crate::arguments::{parse_key_value, require_non_empty, split_off_target_node};
@@ -46,24 +46,16 @@ impl Requests for ClientState {
         let (mut draw, settings) = (context.new_rng(), context.settings());
         let (kind, key) = (draw.random_range(0..100), draw.random_range(0..u64::from(settings.keys)));
         let key: Arc<str> = settings.workload_key(key).into();
-        let ask = if kind < settings.reads_share {
-            ClientOperation::Get { key }
-        } else {
-            ClientOperation::Put {
-                key,
-                value: client.memory.value_generator.next_value(context.me(), settings.clients),
-            }
-        };
+        let mut value = || client.memory.value_generator.next_value(context.me(), settings.clients);
+        let ask = if kind < settings.reads_share { Get { key } } else { Put { key, value: value() } };
         Some(ClientRequest { ask, only: None })
     }
 
     fn begin(&mut self, request: &ClientRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let (function, input, known) = match &request.ask {
-            ClientOperation::Get { .. } if context.settings().reads == ReadPolicy::AnyReplica => {
-                ("read", None, None)
-            }
-            ClientOperation::Get { .. } => ("read", None, self.last_read_server),
-            ClientOperation::Put { value, .. } => {
+            Get { .. } if context.settings().reads == ReadPolicy::AnyReplica => ("read", None, None),
+            Get { .. } => ("read", None, self.last_read_server),
+            Put { value, .. } => {
                 ("write", Some(value.to_value()), self.last_write_server.or(Some(ActorId::node(1))))
             }
         };
@@ -134,11 +126,11 @@ impl Requests for ClientState {
 pub(crate) fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<ClientRequest, String> {
     let (arguments, only) = split_off_target_node(arguments)?;
     let ask = match (verb, arguments) {
-        ("get", []) => ClientOperation::Get { key: DEFAULT_KEY.into() },
-        ("get", [key]) => ClientOperation::Get { key: require_non_empty(key)? },
-        ("put", [word]) => parse_key_value(word).map(|(key, value)| ClientOperation::Put { key, value })?,
+        ("get", []) => Get { key: DEFAULT_KEY.into() },
+        ("get", [key]) => Get { key: require_non_empty(key)? },
+        ("put", [word]) => parse_key_value(word).map(|(key, value)| Put { key, value })?,
         ("get", _) => {
-            return Err("expected at most one key, as in “get c1 list” or “get c1 list to n2”".to_owned());
+            return Err("expected at most one key, as in “get c1 list” or “get c1 list to n2”".into());
         }
         _ => return Err("expected one KEY=VALUE, as in “put c1 list=milk”".to_owned()),
     };

@@ -20,6 +20,10 @@ impl ChainConfig {
         self.members.contains(&node)
     }
 
+    fn index_of(&self, node: ActorId) -> Option<usize> {
+        self.members.iter().position(|member| *member == node)
+    }
+
     /// Returns the head or primary, which orders writes.
     pub fn head_or_primary(&self) -> Option<ActorId> {
         self.members.first().copied()
@@ -35,7 +39,7 @@ impl ChainConfig {
 
     /// Returns the servers that `node` forwards writes to.
     pub fn downstream_of(&self, node: ActorId, topology: Topology) -> &[ActorId] {
-        let Some(index) = self.members.iter().position(|member| *member == node) else { return &[] };
+        let Some(index) = self.index_of(node) else { return &[] };
         match topology {
             Topology::Chain => self.members.get(index + 1..index + 2).unwrap_or_default(),
             Topology::PrimaryBackup if index == 0 => &self.members[1..],
@@ -45,17 +49,12 @@ impl ChainConfig {
 
     /// Returns the server that `node` receives writes from.
     pub fn upstream_of(&self, node: ActorId, topology: Topology) -> Option<ActorId> {
-        let index = self.members.iter().position(|member| *member == node)?.checked_sub(1)?;
-        match topology {
-            Topology::Chain => self.members.get(index).copied(),
-            Topology::PrimaryBackup => self.head_or_primary(),
-        }
+        let previous = self.index_of(node)?.checked_sub(1)?;
+        Some(self.members[if topology == Topology::Chain { previous } else { 0 }])
     }
 
     pub fn role_of(&self, node: ActorId, topology: Topology) -> ReplicaRole {
-        let Some(index) = self.members.iter().position(|member| *member == node) else {
-            return ReplicaRole::Removed;
-        };
+        let Some(index) = self.index_of(node) else { return ReplicaRole::Removed };
         match (topology, index) {
             _ if self.members.len() == 1 => ReplicaRole::OnlyReplica,
             (Topology::Chain, 0) => ReplicaRole::Head,

@@ -36,9 +36,7 @@ impl Durable {
             DiskRecord::Config { config, whole } => {
                 (self.config, self.whole, self.fits) = (config.clone(), *whole, false);
             }
-            DiskRecord::Take(updates) => {
-                updates.iter().for_each(|update| self.history.append(update.clone()))
-            }
+            DiskRecord::Take(entries) => entries.iter().for_each(|it| self.history.append(it.clone())),
             DiskRecord::Fits => (self.fits, self.whole) = (true, true),
             DiskRecord::Copy(history) => {
                 (self.history, self.fits, self.whole) = (WriteLog::clone(history), true, true);

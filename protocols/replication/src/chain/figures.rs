@@ -71,16 +71,13 @@ fn idle_cluster_experiment() -> Experiment {
 /// Measures the latency of one write and one read, in ms, for the chain length that `chain_length_index` selects.
 fn measure_latency(chain_length_index: u32) -> Vec<CurvePoint> {
     let replica_count = [2, 3, 10][chain_length_index.min(2) as usize];
+    let costs = "latency_min=1ms latency_max=1ms update=50ms difference=20ms query=5ms";
     let trace = idle_cluster_experiment()
-        .set(&format!(
-            "latency_min=1ms latency_max=1ms update=50ms difference=20ms query=5ms nodes={replica_count}"
-        ))
+        .set(&format!("{costs} nodes={replica_count}"))
         .commands(["1s put c1 list=milk", &format!("2s get c1 list to n{replica_count}")])
         .run(Span::secs(3));
-    let operations = trace.story.operations.iter().enumerate();
-    operations
-        .filter_map(|(curve, it)| Some((curve, f64::from(replica_count), it.latency()?.milliseconds())))
-        .collect()
+    let latencies = trace.story.operations.iter().map(|it| it.latency()).enumerate();
+    latencies.filter_map(|(curve, it)| Some((curve, f64::from(replica_count), it?.milliseconds()))).collect()
 }
 
 /// Measures read throughput with twelve clients, each sending reads back to back to one replica.

@@ -33,21 +33,19 @@ struct LeaderLogSummary {
 impl LostWriteDetector {
     /// Returns true if the newest leader is known not to have this write.
     fn is_missing_from_leader(&self, write_id: WriteId) -> bool {
-        self.newest_leader.is_some_and(|LeaderLogSummary { write_at_promotion, last_position, .. }| {
-            match write_id.config.cmp(&self.newest_config_number) {
-                Ordering::Less => {
-                    write_id.place > write_at_promotion.place || write_id.config > write_at_promotion.config
-                }
-                Ordering::Equal => write_id.place > last_position,
-                Ordering::Greater => false,
-            }
-        })
+        let Some(leader) = self.newest_leader else { return false };
+        let inherited = leader.write_at_promotion;
+        match write_id.config.cmp(&self.newest_config_number) {
+            Ordering::Less => write_id.place > inherited.place || write_id.config > inherited.config,
+            Ordering::Equal => write_id.place > leader.last_position,
+            Ordering::Greater => false,
+        }
     }
 
     /// Records that a client received an acknowledgement. Returns true if the write is already lost.
     pub fn is_lost_when_acked(&mut self, write_id: WriteId) -> bool {
         let overwrites =
-            |(_, first): &(ActorId, WriteId)| first.config > write_id.config && first.place <= write_id.place;
+            |(_, it): &(ActorId, WriteId)| it.config > write_id.config && it.place <= write_id.place;
         if self.is_missing_from_leader(write_id) || self.first_write_per_config.iter().any(overwrites) {
             return true;
         }
@@ -76,27 +74,27 @@ impl LostWriteDetector {
         self.acked_write_configs.split_off(&write_id.place).len() as u64
     }
 
-    /// Records that a server restarted or adopted a configuration with a log that ends at `last_write`. No other node saw any later
+    /// Records that a server restarted or adopted a configuration with a log that ends at `last`. No other node saw any later
     /// write that it had ordered. If it is the newest leader, returns how many acknowledged writes it lacks.
     pub fn count_lost_on_role_change(
         &mut self,
         node: ActorId,
-        is_leader: bool,
-        config_number: u64,
-        last_write: WriteId,
+        leads: bool,
+        config: u64,
+        last: WriteId,
     ) -> u64 {
-        self.first_write_per_config.retain(|(by, first)| *by != node || first.place <= last_write.place);
-        self.newest_leader.take_if(|leader| leader.node == node && config_number < self.newest_config_number);
-        if !is_leader || config_number < self.newest_config_number {
+        self.first_write_per_config.retain(|(by, first)| *by != node || first.place <= last.place);
+        self.newest_leader.take_if(|leader| leader.node == node && config < self.newest_config_number);
+        if !leads || config < self.newest_config_number {
             return 0;
         }
-        self.newest_config_number = config_number;
+        self.newest_config_number = config;
         self.newest_leader =
-            Some(LeaderLogSummary { node, write_at_promotion: last_write, last_position: last_write.place });
-        // Configuration numbers never decrease along a log, so it has no write from a configuration later than that of `last_write`.
-        self.first_write_per_config.retain(|(_, first)| first.config <= last_write.config);
+            Some(LeaderLogSummary { node, write_at_promotion: last, last_position: last.place });
+        // Configuration numbers never decrease along a log, so it has no write from a configuration later than that of `last`.
+        self.first_write_per_config.retain(|(_, first)| first.config <= last.config);
         let before = self.acked_write_configs.len();
-        self.acked_write_configs.retain(|place, by| *place <= last_write.place && *by <= last_write.config);
+        self.acked_write_configs.retain(|place, by| *place <= last.place && *by <= last.config);
         (before - self.acked_write_configs.len()) as u64
     }
 }

@@ -105,13 +105,10 @@ impl ConfigManager {
         context.report_fact(Fact::Declined { reason: reason.into() });
     }
 
-    /// Sends the configuration to `node`. If `heartbeat_sent_at` echoes a heartbeat's send time, this also renews the server's read lease.
-    fn send_config(&self, node: ActorId, heartbeat_sent_at: Option<Time>, context: &mut Context<'_>) {
-        self.unsynced_writes.send_after_sync(
-            node,
-            Message::Members { config: self.config.clone(), since: heartbeat_sent_at },
-            context,
-        );
+    /// Sends the configuration to `node`. If `since` echoes a heartbeat's send time, this also renews the server's read lease.
+    fn send_config(&self, node: ActorId, since: Option<Time>, context: &mut Context<'_>) {
+        let message = Message::Members { config: self.config.clone(), since };
+        self.unsynced_writes.send_after_sync(node, message, context);
     }
 
     /// Returns true if `node`'s failure timeout has expired. Without any heartbeat it counts from the manager's start, because
@@ -124,20 +121,16 @@ impl ConfigManager {
     fn reconfigure_if_needed(&mut self, context: &mut Context<'_>) {
         let (silent, alive): (Vec<ActorId>, Vec<ActorId>) =
             self.config.members.iter().partition(|node| self.has_timed_out(**node, context));
-        // At least one remaining server must have every committed write.
-        let has_survivor = alive
-            .iter()
-            .any(|node| Some(*node) != self.config.fresh && self.last_heartbeat_by_server.contains_key(node));
+        let was_heard = |node: &ActorId| self.last_heartbeat_by_server.contains_key(node);
         if !silent.is_empty() {
-            if has_survivor {
+            // At least one remaining server must have every committed write.
+            if alive.iter().any(|node| Some(*node) != self.config.fresh && was_heard(node)) {
                 self.remove_failed(&silent, alive, context);
             }
             return;
         }
-        let has_returned = |node: &ActorId| {
-            !self.config.has_member(*node)
-                && self.last_heartbeat_by_server.contains_key(node)
-                && !self.has_timed_out(*node, context)
+        let has_returned = |&node: &ActorId| {
+            !self.config.has_member(node) && was_heard(&node) && !self.has_timed_out(node, context)
         };
         if self.config.fresh.is_none()
             && let Some(node) = context.settings().server_ids().find(has_returned)
@@ -158,25 +151,22 @@ impl ConfigManager {
             });
         }
         if let Some(old_leader) = self.config.head_or_primary().filter(|first| failed.contains(first)) {
+            let promote = context.settings().promote;
+            let by_log = topology == Topology::PrimaryBackup && promote == PromotionPolicy::LongestLog;
+            let candidates = (0..remaining.len()).filter(|at| Some(remaining[*at]) != self.config.fresh);
+            let position = |at: &usize| self.reported_log_position(remaining[*at]);
             // In a chain, the next server has everything that its successors have.
-            let candidates =
-                (0..remaining.len()).filter(|index| Some(remaining[*index]) != self.config.fresh);
-            let next = match (topology, context.settings().promote) {
-                (Topology::PrimaryBackup, PromotionPolicy::LongestLog) => {
-                    candidates.rev().max_by_key(|index| self.reported_log_position(remaining[*index]))
-                }
-                _ => candidates.min(),
-            };
+            let next = if by_log { candidates.rev().max_by_key(position) } else { candidates.min() };
             let node = remaining.remove(next.unwrap_or_default());
             remaining.insert(0, node);
             self.report_promotion(node, old_leader, context);
-            let by_log = topology == Topology::PrimaryBackup
-                && context.settings().promote == PromotionPolicy::LongestLog;
             context.rule("remove", || {
                 let reason =
                     if by_log { "it reported the longest log" } else { "it is next in the configuration" };
-                let (position, old_position) = (self.reported_log_position(node), self.reported_log_position(old_leader));
-format!("chooses {node}, because {reason} (position {position}; {old_leader} last reported {old_position})")
+                let [position, old] = [node, old_leader].map(|it| self.reported_log_position(it));
+                format!(
+                    "chooses {node}, because {reason} (position {position}; {old_leader} last reported {old})"
+                )
             });
         }
         let rejoining = self.config.fresh.filter(|rejoining| remaining.contains(rejoining));
@@ -184,21 +174,12 @@ format!("chooses {node}, because {reason} (position {position}; {old_leader} las
     }
 
     fn report_promotion(&self, node: ActorId, before: ActorId, context: &mut Context<'_>) {
-        context.report_fact(Fact::Promotes {
-            node,
-            before,
-            lacks: self.reported_log_position(before).saturating_sub(self.reported_log_position(node)),
-        });
+        let lacks = self.reported_log_position(before).saturating_sub(self.reported_log_position(node));
+        context.report_fact(Fact::Promotes { node, before, lacks });
     }
 
-    fn install_config(
-        &mut self,
-        members: Vec<ActorId>,
-        rejoining: Option<ActorId>,
-        context: &mut Context<'_>,
-    ) {
-        self.config =
-            ChainConfig { number: self.config.number + 1, members: members.into(), fresh: rejoining };
+    fn install_config(&mut self, members: Vec<ActorId>, fresh: Option<ActorId>, context: &mut Context<'_>) {
+        self.config = ChainConfig { number: self.config.number + 1, members: members.into(), fresh };
         self.persist_config(context);
         context.report_fact(Fact::Configures { config: self.config.clone() });
         for node in context.settings().server_ids() {

@@ -15,9 +15,8 @@ pub enum ClientOperation {
 
 impl ClientOperation {
     pub fn key(&self) -> &Arc<str> {
-        match self {
-            ClientOperation::Get { key } | ClientOperation::Put { key, .. } => key,
-        }
+        let (Self::Get { key } | Self::Put { key, .. }) = self;
+        key
     }
 }
 
@@ -95,13 +94,11 @@ pub(crate) fn summarize_values(updates: &[LogEntry]) -> String {
 
 /// Describes the writes in a replication message: `2 writes (tea and 1 more)`.
 pub(crate) fn describe_updates(updates: &[LogEntry]) -> String {
-    match updates {
-        [] => summarize_values(updates),
-        _ => format!(
-            "{} ({})",
-            super::fact::format_write_count(updates.len() as u64),
-            summarize_values(updates)
-        ),
+    let values = summarize_values(updates);
+    if updates.is_empty() {
+        values
+    } else {
+        format!("{} ({values})", pluralize(updates.len() as u64, "write"))
     }
 }
 

@@ -133,7 +133,7 @@ impl Protocol for ChainLab {
         match verb {
             lab::PROMOTE_COMMAND if arguments.is_empty() => Ok(()),
             lab::PROMOTE_COMMAND => {
-                Err("expected nothing after the standby's name, as in “promote n3”".to_owned())
+                Err("expected nothing after the standby's name, as in “promote n3”".into())
             }
             _ => ClientState::read(verb, arguments).map(|_| ()),
         }

@@ -1,5 +1,6 @@
 //! Checks the invariants during a run, using only reported facts.
 
+use super::Invariant::*;
 use super::fact::format_write_count;
 use super::lost_writes::LostWriteDetector;
 use super::{Actor, ChainConfig, ChainLab, Fact, Invariant, ReplicaRole, Settings, Topology};
@@ -16,11 +17,8 @@ pub struct Monitor {
 
 impl sim::Monitor<ChainLab> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
-        Self {
-            lost_write_detector: Arc::default(),
-            progress_by_server: SortedMap::new(),
-            topology: settings.copies,
-        }
+        let topology = settings.copies;
+        Self { lost_write_detector: Arc::default(), progress_by_server: SortedMap::new(), topology }
     }
 
     fn on_fact(
@@ -35,21 +33,16 @@ impl sim::Monitor<ChainLab> for Monitor {
         match fact {
             Fact::Stands { post, config, last } => {
                 self.progress_by_server.insert(actor, (*config, last.place));
-                let lost = Arc::make_mut(&mut self.lost_write_detector).count_lost_on_role_change(
-                    actor,
-                    post.is_leader(),
-                    *config,
-                    *last,
-                );
-                report.violation_if(lost > 0, Invariant::AckedWriteSurvives, || {
-                    let (log, missing) =
-                        (format_write_count(last.place), pluralize(lost, "acknowledged write"));
+                let lost = self.detector().count_lost_on_role_change(actor, post.is_leader(), *config, *last);
+                report.violation_if(lost > 0, AckedWriteSurvives, || {
+                    let log = format_write_count(last.place);
+                    let missing = pluralize(lost, "acknowledged write");
                     format!(
                         "{actor} leads configuration {config} with {log} in its log, but is missing {missing}"
                     )
                 });
-                if let Some(server) =
-                    state.and_then(Actor::server).filter(|_| self.topology == Topology::Chain)
+                if self.topology == Topology::Chain
+                    && let Some(Actor::Server(server)) = state
                 {
                     self.check_successor_not_ahead(actor, server.config(), report);
                 }
@@ -57,71 +50,52 @@ impl sim::Monitor<ChainLab> for Monitor {
             Fact::Takes { id, from, .. } => {
                 let (config, before) = self.progress_by_server.get(&actor).copied().unwrap_or_default();
                 self.progress_by_server.insert(actor, (config, id.place));
-                report.violation_if(id.place != before + 1, Invariant::ExactlyOnceInOrder, || {
-                    match id.place {
-                        place if place == before => format!("{actor} applied write {before} twice"),
-                        place => {
-                            format!(
-                                "{actor} applied write {place} out of order, directly after write {before}"
-                            )
-                        }
+                report.violation_if(id.place != before + 1, ExactlyOnceInOrder, || match id.place {
+                    place if place == before => format!("{actor} applied write {before} twice"),
+                    place => {
+                        format!("{actor} applied write {place} out of order, directly after write {before}")
                     }
                 });
-                if from.is_none()
-                    && Arc::make_mut(&mut self.lost_write_detector).count_lost_on_write(actor, *id) > 0
-                {
+                if from.is_none() && self.detector().count_lost_on_write(actor, *id) > 0 {
                     let sentence =
                         format!("{actor} overwrote an acknowledged write at log position {}", id.place);
-                    report.violation(Invariant::AckedWriteSurvives, sentence);
+                    report.violation(AckedWriteSurvives, sentence);
                 }
             }
             Fact::Copied { has, .. } => {
                 self.progress_by_server.entry(actor).or_default().1 = *has;
-                report.goal_reached(Invariant::ServerRejoinObserved);
+                report.goal_reached(ServerRejoinObserved);
             }
             Fact::Answered { text, node, wrote, .. } if wrote.place > 0 => {
-                let is_lost = Arc::make_mut(&mut self.lost_write_detector).is_lost_when_acked(*wrote);
-                report.violation_if(is_lost, Invariant::AckedWriteSurvives, || {
+                report.violation_if(self.detector().is_lost_when_acked(*wrote), AckedWriteSurvives, || {
                     format!(
                         "{node} acknowledged {actor}'s request “{text}”, but a newer head or primary does not \
                          have that write"
                     )
                 });
             }
-            Fact::Removes { post: ReplicaRole::Head, .. } => {
-                report.goal_reached(Invariant::HeadRemovalObserved)
-            }
-            Fact::Removes { post: ReplicaRole::Middle, .. } => {
-                report.goal_reached(Invariant::MiddleRemovalObserved)
-            }
-            Fact::Removes { post: ReplicaRole::Tail, .. } => {
-                report.goal_reached(Invariant::TailRemovalObserved)
-            }
+            Fact::Removes { post: ReplicaRole::Head, .. } => report.goal_reached(HeadRemovalObserved),
+            Fact::Removes { post: ReplicaRole::Middle, .. } => report.goal_reached(MiddleRemovalObserved),
+            Fact::Removes { post: ReplicaRole::Tail, .. } => report.goal_reached(TailRemovalObserved),
             _ => {}
         }
     }
 }
 
 impl Monitor {
+    fn detector(&mut self) -> &mut LostWriteDetector {
+        Arc::make_mut(&mut self.lost_write_detector)
+    }
+
     /// Checks that a server in a chain has every write that its successor has. A successor that has just rejoined is exempt.
-    fn check_successor_not_ahead(
-        &self,
-        server_id: ActorId,
-        config: &ChainConfig,
-        report: &mut MonitorReport,
-    ) {
-        let (number, position) = self.progress_by_server.get(&server_id).copied().unwrap_or_default();
-        for next in
-            config.downstream_of(server_id, self.topology).iter().filter(|next| Some(**next) != config.fresh)
-        {
-            if let Some((_, more)) =
-                self.progress_by_server.get(next).filter(|(by, more)| *by == number && *more > position)
-            {
-                let sentence = format!(
-                    "{next} has write {more}, but its predecessor {server_id} has only {}",
-                    format_write_count(position)
-                );
-                report.violation(Invariant::ExactlyOnceInOrder, sentence);
+    fn check_successor_not_ahead(&self, id: ActorId, config: &ChainConfig, report: &mut MonitorReport) {
+        let (number, position) = self.progress_by_server.get(&id).copied().unwrap_or_default();
+        for next in config.downstream_of(id, self.topology).iter().filter(|it| Some(**it) != config.fresh) {
+            let Some(&(next_number, more)) = self.progress_by_server.get(next) else { continue };
+            if next_number == number && more > position {
+                let writes = format_write_count(position);
+                let sentence = format!("{next} has write {more}, but its predecessor {id} has only {writes}");
+                report.violation(ExactlyOnceInOrder, sentence);
             }
         }
     }

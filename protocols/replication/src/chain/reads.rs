@@ -20,19 +20,21 @@ pub struct PendingRead {
 impl Server {
     /// Returns true if the server may serve reads: it is an up-to-date member with a valid lease.
     fn can_serve_reads(&self, context: &Context<'_>) -> bool {
-        let me = context.me();
         context.settings().potholes.removed_still_answers
-            || self.is_caught_up()
-                && self.config().has_member(me)
-                && context.monotonic_time() < self.lease_expires_at
+            || self.is_up_to_date_member(context.me()) && context.monotonic_time() < self.lease_expires_at
+    }
+
+    fn is_up_to_date_member(&self, me: ActorId) -> bool {
+        self.is_caught_up() && self.config().has_member(me)
     }
 
     pub(super) fn on_get(&mut self, caller: Caller, key: Arc<str>, context: &mut Context<'_>) {
-        let (settings, client) = (context.settings(), caller.client);
+        let (settings, Caller { client, request_id }) = (context.settings(), caller);
         let committer = self.config().tail_or_primary(settings.copies);
         let decides_commits = committer == Some(context.me());
+        let remote_committer = committer.filter(|_| !decides_commits);
         if !self.can_serve_reads(context) {
-            if self.is_caught_up() && self.config().has_member(context.me()) {
+            if self.is_up_to_date_member(context.me()) {
                 context.report_fact(Fact::LeaseExpired);
                 let ago = context.monotonic_time().since(self.lease_expires_at);
                 context.rule("read", || {
@@ -43,25 +45,17 @@ impl Server {
                     format!("refuses {client}'s read, because it is not an up-to-date member")
                 });
             }
-            return self.reply_to_client(
-                caller,
-                ClientResponse::Elsewhere(committer.filter(|_| !decides_commits)),
-                context,
-            );
+            return self.reply_to_client(caller, ClientResponse::Elsewhere(remote_committer), context);
         }
-        if settings.reads == ReadPolicy::TailOrPrimary
-            && !decides_commits
-            && !settings.potholes.removed_still_answers
-        {
+        let skips_lease = settings.potholes.removed_still_answers;
+        if settings.reads == ReadPolicy::TailOrPrimary && !decides_commits && !skips_lease {
             context.rule("read", || {
                 format!("redirects {client}'s read, because only the tail or primary serves reads")
             });
             return self.reply_to_client(caller, ClientResponse::Elsewhere(committer), context);
         }
-        let skips_lease = settings.potholes.removed_still_answers;
         context.simulate_processing_time(settings.query);
-        let newest = self.log().last_write_position(&key);
-        let committed = self.commit_position;
+        let (newest, committed) = (self.log().last_write_position(&key), self.commit_position);
         let positions = || {
             let state = if newest > committed { "a dirty write" } else { "no write" };
             format!("the key has {state} after its commit position, {committed}")
@@ -73,11 +67,7 @@ impl Server {
             return self.reply_with_value(caller, &key, newest, context);
         }
         // If the newest version is committed, no newer committed version can exist elsewhere.
-        let is_clean = if decides_commits {
-            self.commit_position >= self.log_end_at_role_change
-        } else {
-            newest <= self.commit_position
-        };
+        let is_clean = committed >= if decides_commits { self.log_end_at_role_change } else { newest };
         if is_clean || !self.config().has_member(context.me()) {
             context.rule("read", || {
                 let lease = if skips_lease { " without checking its lease" } else { "" };
@@ -91,12 +81,12 @@ impl Server {
         self.last_query_id += 1;
         self.pending_reads.push(PendingRead {
             client,
-            request_id: caller.request_id,
+            request_id,
             key,
             version_query_id: self.last_query_id,
         });
-        if let Some(committer) = committer.filter(|_| !decides_commits) {
-            context.report_fact(Fact::Asks { client, judge: committer });
+        if let Some(judge) = remote_committer {
+            context.report_fact(Fact::Asks { client, judge });
         }
         self.send_version_query(context);
     }
@@ -118,27 +108,19 @@ impl Server {
 
     /// Sends or resends a version query if any reads are waiting for one.
     pub(super) fn send_version_query(&self, context: &mut Context<'_>) {
-        let committer = self
-            .config()
-            .tail_or_primary(context.settings().copies)
-            .filter(|committer| *committer != context.me());
-        if let Some(committer) = committer.filter(|_| !self.pending_reads.is_empty()) {
+        let committer = self.config().tail_or_primary(context.settings().copies);
+        if let Some(committer) = committer.filter(|it| *it != context.me() && !self.pending_reads.is_empty())
+        {
             let which = Message::Which { config: self.config().number, ticket: self.last_query_id };
             self.send_after_sync(committer, which, context);
         }
     }
 
-    /// Completes the reads that were waiting for version query `query_id` or an earlier one, as of commit position `commit_position`. The
+    /// Completes the reads that were waiting for version query `query` or an earlier one, as of commit position `position`. The
     /// local commit position is used if it is higher, which is equally valid.
-    pub(super) fn complete_pending_reads(
-        &mut self,
-        query_id: u64,
-        commit_position: u64,
-        context: &mut Context<'_>,
-    ) {
-        let max_position = commit_position.max(self.commit_position);
-        let due: Vec<PendingRead> =
-            self.pending_reads.extract_if(.., |read| read.version_query_id <= query_id).collect();
+    pub(super) fn complete_pending_reads(&mut self, query: u64, position: u64, context: &mut Context<'_>) {
+        let max_position = position.max(self.commit_position);
+        let due: Vec<_> = self.pending_reads.extract_if(.., |read| read.version_query_id <= query).collect();
         for PendingRead { client, request_id, key, .. } in due {
             self.reply_with_value(Caller { client, request_id }, &key, max_position, context);
         }

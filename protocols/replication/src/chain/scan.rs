@@ -1,7 +1,9 @@
 //! Checks the invariants against the servers' current state, independently of the monitor.
 
-use super::{Actor, ChainConfig, ChainLab, Invariant, Server, Topology};
+use super::{Actor, ChainLab, Invariant, Server, Topology, WriteId};
 use sim::prelude::*;
+
+type Servers<'a> = [(ActorId, &'a Server)];
 
 /// Returns the invariants that the current state violates.
 pub(super) fn find_violations(cluster: &Cluster<'_, ChainLab>) -> Vec<(Invariant, String)> {
@@ -22,7 +24,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ChainLab>) -> Vec<(Invariant
 }
 
 /// Checks that each server's log has its successor's log as a prefix (section 3.1).
-fn check_log_prefixes(servers: &[(ActorId, &Server)], violations: &mut Vec<(Invariant, String)>) {
+fn check_log_prefixes(servers: &Servers<'_>, violations: &mut Vec<(Invariant, String)>) {
     for (a, one) in servers.iter().filter(|(a, one)| one.is_caught_up() && one.config().has_member(*a)) {
         let follows = |(b, other): &&(ActorId, &Server)| {
             other.config().fresh != Some(*b)
@@ -40,22 +42,17 @@ fn check_log_prefixes(servers: &[(ActorId, &Server)], violations: &mut Vec<(Inva
 }
 
 /// Checks that the head or primary of the newest adopted configuration has each client's latest acknowledged write.
-fn find_lost_writes(
-    cluster: &Cluster<'_, ChainLab>,
-    servers: &[(ActorId, &Server)],
-) -> Vec<(Invariant, String)> {
-    let newest: Option<&ChainConfig> =
-        servers.iter().map(|(_, server)| server.config()).max_by_key(|it| it.number);
+fn find_lost_writes(cluster: &Cluster<'_, ChainLab>, servers: &Servers<'_>) -> Vec<(Invariant, String)> {
+    let newest = servers.iter().map(|(_, server)| server.config()).max_by_key(|it| it.number);
     let leads = |(id, server): &&(ActorId, &Server)| {
         newest.is_some_and(|config| config.head_or_primary() == Some(*id) && server.config() == config)
     };
     let Some((first, server)) = servers.iter().find(leads) else { return Vec::new() };
     let clients = cluster.running(Actor::client).map(|(id, client)| (id, client.memory.wrote));
     let lacks = clients.filter(|(_, wrote)| wrote.place > server.log().last_write_id().place);
-    let describe = |(client, wrote): (ActorId, super::write_log::WriteId)| {
+    let describe = |(client, WriteId { place, .. })| {
         format!(
-            "{client} got an acknowledgement for write {}, but the current head or primary, {first}, does not have it",
-            wrote.place
+            "{client} got an acknowledgement for write {place}, but the current head or primary, {first}, does not have it"
         )
     };
     lacks.map(|lost| (Invariant::AckedWriteSurvives, describe(lost))).collect()

@@ -8,7 +8,7 @@
 //! At the start of each configuration, followers report their log positions. A follower whose log matches continues from there,
 //! and any other follower receives a snapshot.
 
-use super::message::ClientOperation;
+use super::message::ClientOperation::{Get, Put};
 use super::reads::PendingRead;
 use super::write_log::MAX_RETAINED_LOG_ENTRIES;
 use super::{
@@ -51,10 +51,9 @@ pub struct Server {
 
 impl Server {
     pub fn start(durable: &Durable, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
-        let (commit_position, last_query_id) =
-            (durable.history.last_compacted().place, recovery.first_request_number());
-        let mut server =
-            Self { working_state: durable.clone(), commit_position, last_query_id, ..Self::default() };
+        let mut server = Self { working_state: durable.clone(), ..Self::default() };
+        server.commit_position = durable.history.last_compacted().place;
+        server.last_query_id = recovery.first_request_number();
         if durable.config.number == 0 {
             let config = context.settings().initial_config();
             server.apply_and_persist(DiskRecord::Config { config, whole: true }, context);
@@ -125,12 +124,10 @@ impl Server {
         let is_from_upstream = self.config().upstream_of(context.me(), topology) == Some(from);
         let caller = |request_id| Caller { client: from, request_id };
         match message {
-            Message::Request { number, ask: ClientOperation::Put { key, value } } => {
-                self.on_put(caller(number), key, value, context)
-            }
-            Message::Request { number, ask: ClientOperation::Get { key } } => {
-                self.on_get(caller(number), key, context)
-            }
+            Message::Request { number, ask } => match ask {
+                Put { key, value } => self.on_put(caller(number), key, value, context),
+                Get { key } => self.on_get(caller(number), key, context),
+            },
             Message::Members { config, since } => self.on_config(config, since, context),
             // Ignore messages from other configurations, because the sender may have been removed.
             Message::Updates { config, .. }
@@ -143,16 +140,12 @@ impl Server {
                 context.rule("replicate", || format!("ignores a message from {from} for configuration {config}, because it is in configuration {mine}"));
             }
             Message::Updates { .. } if is_from_upstream => self.on_updates(from, message, context),
-            Message::Copy { history, committed: commit_position, .. } if is_from_upstream => {
-                self.on_snapshot(from, history, commit_position, context);
+            Message::Copy { history, committed, .. } if is_from_upstream => {
+                self.on_snapshot(from, history, committed, context);
             }
-            Message::Has { last, committed: commit_position, lacks: requests_missing, .. } => {
-                self.on_follower_ack(from, last, commit_position, requests_missing, context)
-            }
+            Message::Has { .. } => self.on_follower_ack(from, message, context),
             Message::Which { ticket, .. } => self.on_version_query(from, ticket, context),
-            Message::Committed { ticket, place: position, .. } => {
-                self.complete_pending_reads(ticket, position, context)
-            }
+            Message::Committed { ticket, place, .. } => self.complete_pending_reads(ticket, place, context),
             _ => {}
         }
     }
@@ -166,11 +159,12 @@ impl Server {
             self.apply_and_persist(DiskRecord::Config { config: config.clone(), whole }, context);
             self.assume_role(context);
         }
-        if let Some(heartbeat_sent_at) =
-            heartbeat_sent_at.filter(|_| config.number == self.config().number && config.has_member(me))
+        if let Some(sent) = heartbeat_sent_at
+            && config.number == self.config().number
+            && config.has_member(me)
         {
             self.lease_expires_at =
-                self.lease_expires_at.max(heartbeat_sent_at + context.settings().read_lease_duration());
+                self.lease_expires_at.max(sent + context.settings().read_lease_duration());
         }
     }
 
@@ -222,14 +216,12 @@ impl Server {
             Message::Alive { config, has, whole: self.is_caught_up(), sent: context.monotonic_time() };
         self.send_after_sync(context.settings().manager_id(), alive, context);
         for follower in self.follower_ids(context) {
-            let behind = |progress: &FollowerProgress| {
-                progress.acked_position < has
-                    || self.commit_position < has
-                    || progress.sent_commit_position < self.commit_position
+            let committed = self.commit_position;
+            let behind = |it: &FollowerProgress| {
+                it.acked_position < has || committed < has || it.sent_commit_position < committed
             };
-            let lags_far = |progress: &&mut FollowerProgress| {
-                progress.acked_position + (MAX_RETAINED_LOG_ENTRIES as u64) < has
-            };
+            let lags_far =
+                |it: &&mut FollowerProgress| it.acked_position + (MAX_RETAINED_LOG_ENTRIES as u64) < has;
             if let Some(progress) = self.followers.get_mut(&follower).filter(lags_far) {
                 // Resending a long backlog at every heartbeat would take quadratic time. The follower gets only the last
                 // write; if it is up, it notices the gap and asks for the rest.
@@ -250,12 +242,9 @@ impl Server {
 
     fn on_put(&mut self, caller: Caller, key: Arc<str>, value: Arc<str>, context: &mut Context<'_>) {
         let Caller { client, request_id } = caller;
-        if self.config().head_or_primary() != Some(context.me()) {
-            return self.reply_to_client(
-                caller,
-                ClientResponse::Elsewhere(self.config().head_or_primary()),
-                context,
-            );
+        let leader = self.config().head_or_primary();
+        if leader != Some(context.me()) {
+            return self.reply_to_client(caller, ClientResponse::Elsewhere(leader), context);
         }
         match self.log().last_write_of(client) {
             Some((newest, _)) if newest > request_id => {
@@ -263,17 +252,13 @@ impl Server {
                     format!("ignores an old request, because {client} has since sent request {newest}")
                 });
             }
-            Some((newest, position)) if newest == request_id => {
+            Some((newest, at)) if newest == request_id => {
                 context.report_fact(Fact::Recognised { client, number: request_id });
                 context.rule("write", || {
-                    format!(
-                        "does not repeat the request, because it is already in the log as write {position}"
-                    )
+                    format!("does not repeat the request, because it is already in the log as write {at}")
                 });
                 // Otherwise the tail or primary replies when the write commits.
-                if let Some(id) =
-                    self.log().write_id_at(position).filter(|_| position <= self.commit_position)
-                {
+                if let Some(id) = self.log().write_id_at(at).filter(|_| at <= self.commit_position) {
                     self.reply_to_client(caller, ClientResponse::Done { id }, context);
                 }
                 return;
@@ -283,10 +268,8 @@ impl Server {
         context.simulate_processing_time(context.settings().update);
         let id = WriteId { place: self.log().last_write_id().place + 1, config: self.config().number };
         context.report_fact(Fact::Takes { id, text: Arc::clone(&value), from: None });
-        self.apply_and_persist(
-            DiskRecord::Take([LogEntry { id, client, number: request_id, key, value }].into()),
-            context,
-        );
+        let entry = LogEntry { id, client, number: request_id, key, value };
+        self.apply_and_persist(DiskRecord::Take([entry].into()), context);
         let acks_early = context.settings().potholes.ok_from_head;
         context.rule("write", || {
             if acks_early {
@@ -315,20 +298,17 @@ impl Server {
     /// Sends a follower the writes not yet sent or, if `resend_unacked` is set, all unacknowledged writes. Sends a snapshot if they were
     /// compacted, and an empty probe if the follower's position is unknown.
     fn send_updates(&mut self, follower: ActorId, resend_unacked: bool, context: &mut Context<'_>) {
-        let (config, commit_position, last) =
-            (self.config().number, self.commit_position, self.log().last_write_id());
-        let progress = self.followers.get_mut(&follower).map(|progress| {
-            let from = if resend_unacked {
-                progress.acked_position
-            } else {
-                progress.sent_position.max(progress.acked_position)
-            };
-            (progress.sent_position, progress.sent_commit_position) = (last.place, commit_position);
+        let (config, committed) = (self.config().number, self.commit_position);
+        let last = self.log().last_write_id();
+        let progress = self.followers.get_mut(&follower).map(|it| {
+            let from =
+                if resend_unacked { it.acked_position } else { it.sent_position.max(it.acked_position) };
+            (it.sent_position, it.sent_commit_position) = (last.place, committed);
             from
         });
         let after = progress.and_then(|position| self.log().write_id_at(position)).unwrap_or(last);
         let message = match self.log().entries_after(after.place) {
-            Some(updates) => Message::Updates { config, after, updates, committed: commit_position },
+            Some(updates) => Message::Updates { config, after, updates, committed },
             None => self.snapshot_message(),
         };
         self.send_after_sync(follower, message, context);
@@ -340,33 +320,24 @@ impl Server {
     }
 
     fn on_updates(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
-        let Message::Updates { after: previous_write, updates, committed: commit_position, .. } = message
-        else {
-            return;
-        };
+        let Message::Updates { after, updates, committed, .. } = message else { return };
         let last = self.log().last_write_id();
-        if !self.working_state.fits && previous_write != last {
+        if !self.working_state.fits && after != last {
             return self.ack_upstream(true, context);
         }
         let unchecked = context.settings().potholes.resend_unchecked;
-        let new: Arc<[LogEntry]> =
-            updates.iter().filter(|update| unchecked || update.id.place > last.place).cloned().collect();
-        if !unchecked && new.first().is_some_and(|first| first.id.place != last.place + 1) {
+        let position = last.place;
+        let new: Arc<[_]> =
+            updates.iter().filter(|it| unchecked || it.id.place > position).cloned().collect();
+        if !unchecked && new.first().is_some_and(|first| first.id.place != position + 1) {
             context.rule("replicate", || {
-                format!(
-                    "finds a gap between its log position, {}, and the writes that it received",
-                    last.place
-                )
+                format!("finds a gap between its log position, {position}, and the writes that it received")
             });
             return self.ack_upstream(true, context);
         }
-        for update in new.iter() {
+        for LogEntry { id, value, .. } in new.iter() {
             context.simulate_processing_time(context.settings().difference);
-            context.report_fact(Fact::Takes {
-                id: update.id,
-                text: Arc::clone(&update.value),
-                from: Some(from),
-            });
+            context.report_fact(Fact::Takes { id: *id, text: Arc::clone(value), from: Some(from) });
         }
         let nothing_new = new.is_empty();
         if let Some(first) = new.first() {
@@ -381,26 +352,20 @@ impl Server {
             self.apply_and_persist(DiskRecord::Fits, context);
         }
         self.forward_writes(context);
-        let before = self.commit_position;
-        match context.settings().copies {
-            Topology::Chain => self.try_commit(context),
-            Topology::PrimaryBackup => self.advance_commit_to(commit_position, context),
+        let (before, is_chain) = (self.commit_position, context.settings().copies == Topology::Chain);
+        if is_chain {
+            self.try_commit(context)
+        } else {
+            self.advance_commit_to(committed, context)
         }
         // In a chain, advancing the commit position has already sent an acknowledgement upstream.
-        let has_acked = context.settings().copies == Topology::Chain && self.commit_position > before;
-        if !has_acked && (nothing_new || context.settings().copies == Topology::PrimaryBackup) {
+        if !is_chain || (nothing_new && self.commit_position <= before) {
             self.ack_upstream(false, context);
         }
     }
 
-    fn on_snapshot(
-        &mut self,
-        from: ActorId,
-        history: Arc<WriteLog>,
-        commit_position: u64,
-        context: &mut Context<'_>,
-    ) {
-        let (mine, has) = (self.log().last_write_id().place, history.last_write_id().place);
+    fn on_snapshot(&mut self, from: ActorId, log: Arc<WriteLog>, committed: u64, context: &mut Context<'_>) {
+        let (mine, has) = (self.log().last_write_id().place, log.last_write_id().place);
         if self.working_state.fits && has <= mine && !context.settings().potholes.empty_primary_returns {
             context.rule("resync", || {
                 format!(
@@ -410,59 +375,45 @@ impl Server {
             return self.ack_upstream(false, context);
         }
         context.simulate_processing_time(context.settings().difference);
-        context.report_fact(Fact::Copied { from, has, dropped: self.log().count_missing_from(&history) });
-        self.apply_and_persist(DiskRecord::Copy(history), context);
-        self.commit_position = commit_position.min(has);
+        context.report_fact(Fact::Copied { from, has, dropped: self.log().count_missing_from(&log) });
+        self.apply_and_persist(DiskRecord::Copy(log), context);
+        self.commit_position = committed.min(has);
         self.restart_replication(context);
         self.ack_upstream(false, context);
     }
 
-    /// Reports this server's log position to its upstream server. `requests_missing` also requests the following writes.
-    fn ack_upstream(&self, requests_missing: bool, context: &mut Context<'_>) {
+    /// Reports this server's log position to its upstream server. `lacks` also requests the following writes.
+    fn ack_upstream(&self, lacks: bool, context: &mut Context<'_>) {
         if let Some(source) = self.config().upstream_of(context.me(), context.settings().copies) {
-            let (config, last, commit_position) =
-                (self.config().number, self.log().last_write_id(), self.commit_position);
-            self.send_after_sync(
-                source,
-                Message::Has { config, last, committed: commit_position, lacks: requests_missing },
-                context,
-            );
+            let (config, last) = (self.config().number, self.log().last_write_id());
+            let ack = Message::Has { config, last, committed: self.commit_position, lacks };
+            self.send_after_sync(source, ack, context);
         }
     }
 
-    fn on_follower_ack(
-        &mut self,
-        from: ActorId,
-        last_write: WriteId,
-        commit_position: u64,
-        requests_missing: bool,
-        context: &mut Context<'_>,
-    ) {
+    fn on_follower_ack(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
+        let Message::Has { last, committed, lacks, .. } = message else { return };
         if !self.follower_ids(context).contains(&from) {
             return;
         }
-        let mine = self.log().last_write_id().place;
-        if self.log().write_id_at(last_write.place) == Some(last_write) {
+        if self.log().write_id_at(last.place) == Some(last) {
             let progress = self.followers.entry(from).or_default();
-            // A follower that requests writes may have lost some, so its earlier position no longer counts.
-            progress.acked_position = if requests_missing {
-                last_write.place
-            } else {
-                progress.acked_position.max(last_write.place)
-            };
-            if requests_missing {
+            if lacks {
+                // A follower that requests writes may have lost some, so its earlier position no longer counts.
+                progress.acked_position = last.place;
                 self.send_updates(from, true, context);
+            } else {
+                progress.acked_position = progress.acked_position.max(last.place);
             }
             match context.settings().copies {
-                Topology::Chain => self.advance_commit_to(commit_position, context),
+                Topology::Chain => self.advance_commit_to(committed, context),
                 Topology::PrimaryBackup => self.try_commit(context),
             }
-        } else if requests_missing || last_write.place > mine {
+        } else if lacks || last.place > self.log().last_write_id().place {
             context.rule("resync", || {
-                format!("sends {from} a snapshot, because their logs differ at write {}", last_write.place)
+                format!("sends {from} a snapshot, because their logs differ at write {}", last.place)
             });
-            let copy = self.snapshot_message();
-            self.send_after_sync(from, copy, context);
+            self.send_after_sync(from, self.snapshot_message(), context);
         }
     }
 
@@ -504,14 +455,15 @@ impl Server {
             self.commit_position = position;
             context.report_fact(Fact::Committed { place: position });
             if decides_commits && !context.settings().potholes.ok_from_head {
-                let newest = |update: &&LogEntry| {
-                    update.id.place > before
-                        && update.id.place <= position
-                        && self.log().last_write_of(update.client) == Some((update.number, update.id.place))
-                };
-                for update in self.log().entries().filter(newest) {
-                    let caller = Caller { client: update.client, request_id: update.number };
-                    self.reply_to_client(caller, ClientResponse::Done { id: update.id }, context);
+                for &LogEntry { id, client, number: request_id, .. } in self.log().entries() {
+                    let is_new = id.place > before && id.place <= position;
+                    if is_new && self.log().last_write_of(client) == Some((request_id, id.place)) {
+                        self.reply_to_client(
+                            Caller { client, request_id },
+                            ClientResponse::Done { id },
+                            context,
+                        );
+                    }
                 }
             }
             if context.settings().copies == Topology::Chain {

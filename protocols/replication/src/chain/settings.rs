@@ -1,6 +1,7 @@
 //! The lab's settings and potholes (injected bugs), and the node IDs and time bounds derived from them.
 
-use super::{ChainConfig, Invariant};
+use super::ChainConfig;
+use super::Invariant::{AckedWriteSurvives, ExactlyOnceInOrder};
 use sim::{ActorId, Span};
 
 pub use super::config::Topology;
@@ -129,16 +130,11 @@ pub struct Settings {
 pub struct Potholes {
     /// The head or primary acknowledges a write as soon as it has stored it locally, without waiting for the other
     /// replicas.
-    #[breaks("Acknowledge before replicating", "linearizable", Invariant::AckedWriteSurvives)]
+    #[breaks("Acknowledge before replicating", "linearizable", AckedWriteSurvives)]
     pub ok_from_head: bool,
     /// The head or primary keeps its data only in memory. If it restarts before the manager notices, it comes back
     /// empty and the other replicas copy its empty state.
-    #[breaks(
-        "Primary restarts with no data",
-        "linearizable",
-        Invariant::AckedWriteSurvives,
-        Invariant::ExactlyOnceInOrder
-    )]
+    #[breaks("Primary restarts with no data", "linearizable", AckedWriteSurvives, ExactlyOnceInOrder)]
     pub empty_primary_returns: bool,
     /// A replica serves its newest version without checking that it is committed.
     #[breaks("Read uncommitted versions", "linearizable")]
@@ -151,8 +147,8 @@ pub struct Potholes {
         "Apply retransmitted writes twice",
         "linearizable",
         "progress",
-        Invariant::ExactlyOnceInOrder,
-        Invariant::AckedWriteSurvives
+        ExactlyOnceInOrder,
+        AckedWriteSurvives
     )]
     pub resend_unchecked: bool,
 }

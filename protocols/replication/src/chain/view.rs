@@ -52,8 +52,7 @@ fn describe_server(server: &Server, view: &mut ActorView) {
 fn describe_manager(manager: &ConfigManager, view: &mut ActorView) {
     let config = manager.config();
     view.introduce(fact::manager_role(config.number), "Failover manager");
-    view.subline =
-        format!("Configuration {} consists of {}", config.number, sim::kit::join_and(config.members.iter()));
+    view.subline = format!("Configuration {} consists of {}", config.number, join_and(&*config.members));
     view.add_field("config", "configuration", config.number, "configures");
     view.add_field("members", "replicas", config, "configures");
     let told = manager.reported_log_positions().map(|(node, has)| format!("{node} {has}"));
@@ -79,12 +78,9 @@ pub(super) fn newest_config<'a>(cluster: &'a Cluster<'_, ChainLab>) -> Option<&'
 
 /// Returns all servers: the members in configuration order, then the removed ones.
 fn servers_in_chain_order(cluster: &Cluster<'_, ChainLab>) -> Vec<ActorId> {
-    let mut order: Vec<ActorId> =
-        newest_config(cluster).map(|config| config.members.to_vec()).unwrap_or_default();
-    let others: Vec<ActorId> =
-        cluster.settings.server_ids().filter(|server| !order.contains(server)).collect();
-    order.extend(others);
-    order
+    let members = newest_config(cluster).map_or(&[][..], |config| &config.members);
+    let removed = cluster.settings.server_ids().filter(|server| !members.contains(server));
+    members.iter().copied().chain(removed).collect()
 }
 
 /// Returns a server's history and its known commit position, read from disk if the server is down.
@@ -94,9 +90,7 @@ pub(super) fn log_and_commit<'a>(
 ) -> Option<(&'a WriteLog, u64)> {
     let disk = &cluster.disk(id)?.history;
     let server = cluster.actor_state(id).and_then(Actor::server);
-    Some(
-        server.map_or((disk, disk.last_compacted().place), |server| (server.log(), server.commit_position())),
-    )
+    Some(server.map_or((disk, disk.last_compacted().place), |it| (it.log(), it.commit_position())))
 }
 
 fn logs_strip(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> StatePanel {
@@ -114,10 +108,8 @@ fn replication_lag_strip(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> 
     let leader_position = leader_log.map_or(0, |(history, _)| history.last_write_id().place);
     let row = |id: &ActorId| {
         let (history, committed) = log_and_commit(cluster, *id)?;
-        let role = cluster
-            .actor_state(*id)
-            .and_then(Actor::server)
-            .map_or("down", |server| server.role().display_name());
+        let server = cluster.actor_state(*id).and_then(Actor::server);
+        let role = server.map_or("down", |server| server.role().display_name());
         let has = history.last_write_id().place;
         let behind = leader_position.saturating_sub(has);
         let tone = if behind > 0 { Emphasis::InTransition } else { Emphasis::Plain };

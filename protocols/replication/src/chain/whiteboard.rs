@@ -5,6 +5,7 @@ use super::view::{log_and_commit, newest_config};
 use super::{Actor, ChainConfig, ChainLab, Fact, ReplicaRole, StandbyAckPolicy, Topology, WriteId, WriteLog};
 use crate::whiteboard_helpers::{RequestTimeline, draw_leadership_lane, lookback_period};
 use sim::prelude::drawing::*;
+use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
 /// How many writes of each replica are drawn.
 const WRITES_PER_CARD: usize = 3;
@@ -48,97 +49,77 @@ fn mark_lost_write<'a>(
     })
 }
 
-fn draw_replicas_panel(
-    cluster: &Cluster<'_, ChainLab>,
-    config: &ChainConfig,
-    lost_write: LostWrite<'_>,
-) -> Panel {
+fn draw_replicas_panel(cluster: &Cluster<'_, ChainLab>, config: &ChainConfig, lost: LostWrite<'_>) -> Panel {
     let settings = cluster.settings;
     let is_chain = settings.copies == Topology::Chain;
     let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
     let is_asynchronous =
         settings.potholes.ok_from_head || !is_chain && settings.wait == StandbyAckPolicy::NoStandby;
-    let (label, style) =
-        if is_asynchronous { ("async", ItemStyle::Pending) } else { ("writes", ItemStyle::Plain) };
+    let (label, style) = if is_asynchronous { ("async", Pending) } else { ("writes", Plain) };
     for (index, id) in (0..).zip(config.members.iter()) {
-        let card = draw_replica_card(cluster, config, *id, lost_write);
-        graph.cards.push(if is_chain || index == 0 {
-            card.placed_at(index, 0)
-        } else {
-            card.placed_at(1, index - 1)
-        });
+        let (column, row) = if is_chain || index == 0 { (index, 0) } else { (1, index - 1) };
+        graph.cards.push(replica_card(cluster, config, *id, lost).placed_at(column, row));
         if index > 0 {
             let upstream = if is_chain { usize::from(index) - 1 } else { 0 };
             graph.add_edge(upstream, index.into(), DiagramItem::new(label, style));
         }
     }
     let manager = settings.manager_id();
-    let style = if cluster.actor_state(manager).is_some() { ItemStyle::Plain } else { ItemStyle::Down };
+    let style = if cluster.actor_state(manager).is_some() { Plain } else { Down };
     let mut card = GraphCard::new(DiagramItem::new(&format!("manager {manager}"), style).selecting(manager))
         .placed_at(0, 1);
-    card.lines.push(DiagramItem::new(&format!("configuration {}", config.number), ItemStyle::Faint));
+    card.lines.push(DiagramItem::new(&format!("configuration {}", config.number), Faint));
     graph.cards.push(card);
     let first_row = if is_chain { 1 } else { config.members.len().max(1) as u16 - 1 };
     for (index, id) in (0..).zip(settings.server_ids().filter(|id| !config.has_member(*id))) {
-        let card = draw_replica_card(cluster, config, id, lost_write);
-        graph.cards.push(if is_chain {
-            card.placed_at(1 + index, 1)
-        } else {
-            card.placed_at(1, first_row + index)
-        });
+        let (column, row) = if is_chain { (1 + index, 1) } else { (1, first_row + index) };
+        graph.cards.push(replica_card(cluster, config, id, lost).placed_at(column, row));
     }
     let title = if is_chain { "Replication chain" } else { "Primary and standbys" };
     let note = "Each replica's latest writes. A dirty write is not yet known to be committed.";
-    Panel::new(title, Diagram::Graph(graph)).with_note(note, ItemStyle::Faint)
+    Panel::new(title, Diagram::Graph(graph)).with_note(note, Faint)
 }
 
-fn draw_replica_card(
+fn replica_card(
     cluster: &Cluster<'_, ChainLab>,
     config: &ChainConfig,
     id: ActorId,
-    lost_write: LostWrite<'_>,
+    lost: LostWrite<'_>,
 ) -> GraphCard {
     let post = config.role_of(id, cluster.settings.copies);
     let (status, style) = match cluster.actor_state(id) {
-        None => (", down", ItemStyle::Down),
+        None => (", down", Down),
         Some(Actor::Server(server)) if server.role().is_leader() && !post.is_leader() => {
-            (", stale leader", ItemStyle::InTransition)
+            (", stale leader", InTransition)
         }
-        _ if post == ReplicaRole::Removed => ("", ItemStyle::Faint),
-        _ if config.fresh == Some(id) => (", copying", ItemStyle::InTransition),
-        _ => ("", if post.is_leader() { ItemStyle::Leader } else { ItemStyle::Plain }),
+        _ if post == ReplicaRole::Removed => ("", Faint),
+        _ if config.fresh == Some(id) => (", copying", InTransition),
+        _ => ("", if post.is_leader() { Leader } else { Plain }),
     };
-    let mut card = GraphCard::new(
-        DiagramItem::new(&format!("{} {id}{status}", post.display_name()), style).selecting(id),
-    );
+    let heading = DiagramItem::new(&format!("{} {id}{status}", post.display_name()), style);
+    let mut card = GraphCard::new(heading.selecting(id));
     if let Some((history, commit_position)) = log_and_commit(cluster, id) {
         let commit_position = if cluster.actor_state(id).is_some() { commit_position } else { u64::MAX };
-        card.lines = draw_latest_writes(history, commit_position, lost_write.map(|(id, _)| id));
+        card.lines = draw_latest_writes(history, commit_position, lost.map(|(id, _)| id));
     }
-    if let Some((_, text)) = lost_write.filter(|_| post.is_leader()) {
+    if let Some((_, text)) = lost.filter(|_| post.is_leader()) {
         card.lines.drain(..card.lines.len().saturating_sub(WRITES_PER_CARD - 1));
-        card.lines.push(DiagramItem::new(
-            &format!("{} is missing", text.trim_start_matches("write ")),
-            ItemStyle::Violation,
-        ));
+        let value = text.trim_start_matches("write ");
+        card.lines.push(DiagramItem::new(&format!("{value} is missing"), Violation));
     }
     card
 }
 
-fn draw_latest_writes(
-    history: &WriteLog,
-    commit_position: u64,
-    lost_write: Option<WriteId>,
-) -> Vec<DiagramItem> {
+fn draw_latest_writes(history: &WriteLog, commit_position: u64, lost: Option<WriteId>) -> Vec<DiagramItem> {
     if history.last_write_id().place == 0 {
-        return vec![DiagramItem::new("no data", ItemStyle::Faint)];
+        return vec![DiagramItem::new("no data", Faint)];
     }
     let latest = history.entries().skip(history.entries().len().saturating_sub(WRITES_PER_CARD));
     let lines = latest.map(|update| {
         let (status, style) = match update.id {
-            id if Some(id) == lost_write => (" (acked)", ItemStyle::InTransition),
-            id if id.place > commit_position => (" (dirty)", ItemStyle::Pending),
-            _ => ("", ItemStyle::Plain),
+            id if Some(id) == lost => (" (acked)", InTransition),
+            id if id.place > commit_position => (" (dirty)", Pending),
+            _ => ("", Plain),
         };
         let WriteId { place, config } = update.id;
         DiagramItem::new(&format!("{}={}{status}", update.key, update.value), style)

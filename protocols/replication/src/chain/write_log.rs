@@ -74,8 +74,7 @@ impl WriteLog {
     /// Returns how many writes at the end of this history `other` lacks.
     pub fn count_missing_from(&self, other: &WriteLog) -> u64 {
         let last = self.last_write_id().place;
-        let common =
-            (0..=last).rev().find(|position| other.write_id_at(*position) == self.write_id_at(*position));
+        let common = (0..=last).rev().find(|at| other.write_id_at(*at) == self.write_id_at(*at));
         last - common.unwrap_or_default()
     }
 
@@ -103,10 +102,7 @@ impl WriteLog {
     /// Returns true if compacting up to position `max_position` would remove enough entries to justify a disk write.
     pub fn is_worth_compacting(&self, max_position: u64) -> bool {
         self.entries.len() > 2 * MIN_RETAINED_LOG_ENTRIES
-            && self
-                .entries
-                .get(MIN_RETAINED_LOG_ENTRIES)
-                .is_some_and(|update| update.id.place <= max_position)
+            && self.entries[MIN_RETAINED_LOG_ENTRIES].id.place <= max_position
     }
 
     /// Returns the position up to which a leader should compact its log now, if any. It retains the entries that its slowest
@@ -126,15 +122,13 @@ impl WriteLog {
 
     /// Returns the value of `key` as of position `max_position`, or as of the compaction point if that is later.
     pub fn value_as_of(&self, key: &str, max_position: u64) -> Option<&Arc<str>> {
-        let newest =
-            self.entries.iter().rev().find(|update| &*update.key == key && update.id.place <= max_position);
+        let newest = self.entries.iter().rfind(|it| &*it.key == key && it.id.place <= max_position);
         newest.map(|update| &update.value).or_else(|| self.compacted_values.get(key))
     }
 
     /// Returns the position of the latest write to `key`, or 0 if there is none or it has been compacted.
     pub fn last_write_position(&self, key: &str) -> u64 {
-        let newest = self.entries.iter().rev().find(|update| &*update.key == key);
-        newest.map_or(0, |update| update.id.place)
+        self.entries.iter().rfind(|it| &*it.key == key).map_or(0, |it| it.id.place)
     }
 
     /// Builds the log's row for a strip, marking each entry as committed, durable on `durable_log`, or only written.
@@ -144,11 +138,9 @@ impl WriteLog {
             it if durable_log.write_id_at(it.place) == Some(it) => LogCellState::Durable,
             _ => LogCellState::Written,
         };
-        let cells = self.entries().map(|update| LogCell {
-            column: update.id.place,
-            version: update.id.config,
-            text: update.value.clone(),
-            state: state(update),
+        let cells = self.entries().map(|it| {
+            let WriteId { place: column, config: version } = it.id;
+            LogCell { column, version, text: it.value.clone(), state: state(it) }
         });
         LogRow { actor, cells: cells.collect(), first: self.last_compacted().place + 1 }
     }
