@@ -58,31 +58,23 @@ impl Requests for ClientState {
             return Some(JobsClientRequest::PlaceOrder);
         }
         // Sometimes read the previous page, where a late payment may have landed.
-        Some(JobsClientRequest::Books(Some(LedgerPage(
-            last.0.saturating_sub(draw.random_range(0..2)).max(1),
-        ))))
+        let page = LedgerPage(last.0.saturating_sub(draw.random_range(0..2)).max(1));
+        Some(JobsClientRequest::Books(Some(page)))
     }
 
     fn begin(&mut self, request: &JobsClientRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         match request {
             JobsClientRequest::PlaceOrder => {
-                self.last_job_id =
-                    JobId(self.job_id_source.next_number(context.me(), context.settings().clients));
-                let (page, input) =
-                    (self.last_job_id.ledger_page().to_string(), [self.last_job_id.to_value()]);
-                (
-                    context.invoke_operation("append", &page, input, self.request_label(*request)),
-                    WORKFLOW_SERVICE_NODE,
-                )
+                let number = self.job_id_source.next_number(context.me(), context.settings().clients);
+                self.last_job_id = JobId(number);
+                let page = self.last_job_id.ledger_page().to_string();
+                let (input, label) = ([self.last_job_id.to_value()], self.request_label(*request));
+                (context.invoke_operation("append", &page, input, label), WORKFLOW_SERVICE_NODE)
             }
             JobsClientRequest::Books(page) => {
                 let page = page.unwrap_or(self.last_job_id.ledger_page()).to_string();
-                let id = context.invoke_operation(
-                    "read",
-                    &page,
-                    None,
-                    reword_trace_text(&self.request_label(*request)).into_owned(),
-                );
+                let label = reword_trace_text(&self.request_label(*request)).into_owned();
+                let id = context.invoke_operation("read", &page, None, label);
                 (id, context.settings().external_service_node(true))
             }
         }

@@ -3,6 +3,7 @@
 //! The payment service deduplicates by idempotency key, and stores the key atomically with the payment. The email service does
 //! not deduplicate.
 
+use super::store::LedgerEntry;
 use super::{Activity, Context, DiskWrite, DurableJobStore, Event, Fact, IdempotencyKey, JobId, Message};
 use sim::prelude::*;
 
@@ -37,7 +38,7 @@ impl ExternalService {
         };
         let answer = match message {
             Message::Use { key, call } => {
-                Message::Used { key, call, known: !self.execute_deduplicated(key, call, context) }
+                Message::Used { key, call, known: !self.try_execute(key, call, context) }
             }
             Message::Books { number, page } => {
                 let jobs: Vec<JobId> = self.store.ledger_page(page).iter().map(|line| line.key.job).collect();
@@ -49,16 +50,10 @@ impl ExternalService {
     }
 
     /// Performs the call unless it is a duplicate payment. Returns true if it was performed.
-    fn execute_deduplicated(
-        &mut self,
-        key: IdempotencyKey,
-        call: Activity,
-        context: &mut Context<'_>,
-    ) -> bool {
+    fn try_execute(&mut self, key: IdempotencyKey, call: Activity, context: &mut Context<'_>) -> bool {
         let job = key.job;
-        if self.is_payment_service
-            && self.store.ledger_page(job.ledger_page()).iter().any(|line| line.key == key)
-        {
+        let has_key = |entry: &LedgerEntry| entry.key == key;
+        if self.is_payment_service && self.store.ledger_page(job.ledger_page()).iter().any(has_key) {
             context.rule("pay", || {
                 format!("does not charge again, because the idempotency key {key} is in its ledger")
             });

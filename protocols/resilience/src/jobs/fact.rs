@@ -6,13 +6,11 @@ use sim::kit::ordinal;
 use sim::prelude::*;
 use std::sync::Arc;
 
-pub(super) const WORKFLOW_SERVICE_ROLE: Role =
-    Role { rank: RoleCategory::Leader, label: "service", version: 0 };
-pub(super) const WORKER_ROLE: Role = Role { rank: RoleCategory::Follower, label: "worker", version: 0 };
-pub(super) const CRASHED_WORKER_ROLE: Role =
-    Role { rank: RoleCategory::Candidate, label: "restarting", version: 0 };
-pub(super) const PAYMENT_SERVICE_ROLE: Role = Role { rank: RoleCategory::Learner, label: "pay", version: 0 };
-pub(super) const EMAIL_SERVICE_ROLE: Role = Role { rank: RoleCategory::Learner, label: "mail", version: 0 };
+pub(super) const WORKFLOW_SERVICE_ROLE: Role = Role::new(RoleCategory::Leader, "service", 0);
+pub(super) const WORKER_ROLE: Role = Role::new(RoleCategory::Follower, "worker", 0);
+pub(super) const CRASHED_WORKER_ROLE: Role = Role::new(RoleCategory::Candidate, "restarting", 0);
+pub(super) const PAYMENT_SERVICE_ROLE: Role = Role::new(RoleCategory::Learner, "pay", 0);
+pub(super) const EMAIL_SERVICE_ROLE: Role = Role::new(RoleCategory::Learner, "mail", 0);
 
 /// An event in the durable execution lab. A workflow is named after the item ordered, such as “milk”.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
@@ -105,8 +103,5 @@ fn describe_task_assignment(job: JobId, task: &PendingTask, to: ActorId) -> Stri
 }
 
 fn nth_time_suffix(times: u32) -> String {
-    match times {
-        0 | 1 => String::new(),
-        times => format!(" for the {} time", ordinal(times.into())),
-    }
+    if times > 1 { format!(" for the {} time", ordinal(times.into())) } else { String::new() }
 }

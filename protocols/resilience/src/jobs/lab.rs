@@ -50,42 +50,27 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 /// The guarantees that the lab claims under these settings: each payment happens once, and each email at least once. Termination
 /// and the absence of needless duplicates also require long enough timeouts and enough workers.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
+    use Invariant::*;
     let faults = &fault_model(settings);
     let always = |guarantee| GuaranteeClaim::always(guarantee, faults);
     let of = |invariant: Invariant| always(invariant.name());
-    let mut claims = vec![always("linearizable")];
-    claims.push(of(Invariant::PaidAtMostOnce));
+    let mut claims = vec![always("linearizable"), of(PaidAtMostOnce)];
     // A limit on retries can abandon a job between its payment and its mails.
-    if settings.retries == RetryPolicy::Unlimited {
-        claims.push(of(Invariant::EmailedAtLeastOnce));
-    }
-    claims.push(of(Invariant::ReplayMatchesHistory));
+    claims.extend((settings.retries == RetryPolicy::Unlimited).then(|| of(EmailedAtLeastOnce)));
+    claims.push(of(ReplayMatchesHistory));
     if settings.can_jobs_end_in_time() {
-        claims.extend(
-            [
-                Invariant::EveryWorkflowEnds,
-                Invariant::PoisonJobIsolated,
-                Invariant::NoDuplicateEmailIfNoFault,
-            ]
-            .map(of),
-        );
+        claims.extend([EveryWorkflowEnds, PoisonJobIsolated, NoDuplicateEmailIfNoFault].map(of));
         // A client that has just given up waits for its think time before it sends a new request.
-        claims.push(GuaranteeClaim::liveness(
-            settings.recovery_time_bound() + settings.think * 2,
-            false,
-            faults,
-        ));
+        let bound = settings.recovery_time_bound() + settings.think * 2;
+        claims.push(GuaranteeClaim::liveness(bound, false, faults));
     }
     claims
 }
 
 /// The workflow service hands tasks to the workers, which call the two external services.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
-    let (workers, pay, mail) = (
-        node_ids(2, settings.workers),
-        settings.external_service_node(true),
-        settings.external_service_node(false),
-    );
+    let workers = node_ids(2, settings.workers);
+    let [pay, mail] = [true, false].map(|pays| settings.external_service_node(pays));
     Roster::default()
         .with_kind("workflow service", ActorIcon::Controller, &[WORKFLOW_SERVICE_NODE])
         .with_kind("worker", ActorIcon::Worker, &workers)

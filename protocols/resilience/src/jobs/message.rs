@@ -1,10 +1,7 @@
 //! The messages between clients, the workflow service, workers and external services.
 
-use super::job::format_activities;
-use super::{
-    Activity, ActivityResult, IdempotencyKey, JobId, LedgerPage, PendingTask, RecordedActivity,
-    ReplayOutcome, WorkflowOutcome,
-};
+use super::job::{PendingTask, RecordedActivity, format_activities};
+use super::{Activity, ActivityResult, IdempotencyKey, JobId, LedgerPage, ReplayOutcome, WorkflowOutcome};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -107,10 +104,9 @@ pub fn format_job_names(jobs: &[JobId]) -> String {
 
 /// Describes the payments on a ledger page in a sentence.
 pub fn describe_payments(jobs: &[JobId]) -> String {
-    if jobs.is_empty() {
-        "the ledger page has no payments".to_owned()
-    } else {
-        format!("the ledger page has payments for {}", format_job_names(jobs))
+    match jobs {
+        [] => "the ledger page has no payments".to_owned(),
+        _ => format!("the ledger page has payments for {}", format_job_names(jobs)),
     }
 }
 

@@ -3,7 +3,6 @@
 //!
 //! Workflows must end within the recovery time after the last disturbance, which is either a fault healing or a poison order.
 
-use super::job::Job;
 use super::{Activity, Actor, Fact, Invariant, JobId, JobsLab, Settings, WorkflowOutcome};
 use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
@@ -18,7 +17,7 @@ const STUCK_CHECK_INTERVAL: Span = Span::millis(250);
 struct OpenJob {
     started_at: Time,
     /// How many times its latest task has been delivered.
-    latest_delivery_count: u32,
+    deliveries: u32,
     /// The index of the latest activity that a worker started, and that worker.
     latest_assignment: Option<(u32, ActorId)>,
 }
@@ -28,7 +27,7 @@ struct OpenJob {
 struct JobSideEffects {
     is_paid: bool,
     /// One bit for each recipient that has been emailed.
-    emailed_recipient_bitmap: u8,
+    emailed_bitmap: u8,
     is_dead_lettered: bool,
     /// How many jobs had ended when this job was last mentioned.
     jobs_ended_at_mention: u64,
@@ -36,9 +35,9 @@ struct JobSideEffects {
 
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
-    /// Whether the settings let every job end within `recovery`.
+    /// Whether the settings let every job end within `recovery_bound`.
     can_jobs_end_in_time: bool,
-    max_job_recovery_time: Span,
+    recovery_bound: Span,
     max_deliveries: u32,
     emails_per_job: u8,
     open_jobs: SortedMap<JobId, OpenJob>,
@@ -60,45 +59,34 @@ impl sim::Monitor<JobsLab> for Monitor {
     fn new(settings: &Settings, _: &Parameters) -> Self {
         Self {
             can_jobs_end_in_time: settings.can_jobs_end_in_time(),
-            max_job_recovery_time: settings.recovery_time_bound(),
+            recovery_bound: settings.recovery_time_bound(),
             max_deliveries: settings.deliveries,
             emails_per_job: settings.mails,
             ..Self::default()
         }
     }
 
-    fn on_fact(
-        &mut self,
-        at: Time,
-        node: ActorId,
-        fact: &Fact,
-        _: Option<&Actor>,
-        report: &mut MonitorReport,
-    ) {
+    fn on_fact(&mut self, at: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Begins { job } => {
                 if job.is_poison() {
                     self.last_poison_job_at = at;
                 }
-                self.open_jobs.insert(
-                    *job,
-                    OpenJob { started_at: at, latest_delivery_count: 0, latest_assignment: None },
-                );
+                self.open_jobs
+                    .insert(*job, OpenJob { started_at: at, deliveries: 0, latest_assignment: None });
                 self.clear_dead_letter_mark(*job);
             }
             Fact::Gives { job, times, .. } => {
                 if let Some(open) = self.open_jobs.get_mut(job) {
-                    open.latest_delivery_count = *times;
+                    open.deliveries = *times;
                 }
             }
             Fact::Takes { job, at, .. } => {
                 if let Some(open) = self.open_jobs.get_mut(job) {
-                    let before = open.latest_assignment.replace((*at, node));
-                    report.goal_reached_if(
-                        before.is_some_and(|(step, other)| step == *at && other != node),
-                        Invariant::TaskOnTwoWorkersObserved,
-                    );
+                    let before = open.latest_assignment.replace((*at, id));
+                    let is_shared = before.is_some_and(|(step, other)| step == *at && other != id);
+                    report.goal_reached_if(is_shared, Invariant::TaskOnTwoWorkersObserved);
                 }
             }
             Fact::GivenBack { job, .. } => {
@@ -119,7 +107,7 @@ impl sim::Monitor<JobsLab> for Monitor {
                 }
             }
             Fact::Mails { job, whom, times } => {
-                self.side_effects_of(*job).emailed_recipient_bitmap |= email_recipient_bit(*whom);
+                self.side_effects_of(*job).emailed_bitmap |= email_recipient_bit(*whom);
                 if *times > 1 {
                     self.check_duplicate_email(at, *job, *whom, report);
                 }
@@ -131,7 +119,7 @@ impl sim::Monitor<JobsLab> for Monitor {
             }
             Fact::Dies { .. } => {
                 self.last_poison_job_at = at;
-                self.on_crash(node);
+                self.on_crash(id);
             }
             _ => {}
         }
@@ -142,31 +130,23 @@ impl sim::Monitor<JobsLab> for Monitor {
     fn on_start(&mut self, at: Time, _: ActorId, state: Option<&Actor>, _: &mut MonitorReport) {
         match state {
             Some(Actor::Service(service)) => {
-                let left = service.store().open_jobs();
-                let new = |job: &Job| OpenJob {
-                    started_at: at,
-                    latest_delivery_count: job.given,
-                    latest_assignment: None,
-                };
-                self.open_jobs = left
-                    .map(|(id, job)| (id, self.open_jobs.get(&id).copied().unwrap_or_else(|| new(job))))
-                    .collect();
+                let recovered = service.store().open_jobs().map(|(id, job)| {
+                    let new = OpenJob { started_at: at, deliveries: job.given, latest_assignment: None };
+                    (id, self.open_jobs.get(&id).copied().unwrap_or(new))
+                });
+                self.open_jobs = recovered.collect();
                 for job in self.open_jobs.keys().copied().collect::<Vec<_>>() {
                     self.clear_dead_letter_mark(job);
                 }
             }
             Some(Actor::Tool(tool)) => {
                 for (job, effects) in self.side_effects.iter_mut() {
-                    let mut lines = tool
-                        .store()
-                        .ledger_page(job.ledger_page())
-                        .iter()
-                        .filter(|line| line.key.job == *job);
+                    let page = tool.store().ledger_page(job.ledger_page());
+                    let mut calls = page.iter().filter(|line| line.key.job == *job).map(|line| line.call);
                     if tool.is_payment_service() {
-                        effects.is_paid = lines.next().is_some();
+                        effects.is_paid = calls.next().is_some();
                     } else {
-                        effects.emailed_recipient_bitmap =
-                            lines.fold(0, |mailed, line| mailed | email_recipient_bit(line.call));
+                        effects.emailed_bitmap = calls.fold(0, |bits, call| bits | email_recipient_bit(call));
                     }
                 }
             }
@@ -192,7 +172,7 @@ impl sim::Monitor<JobsLab> for Monitor {
     /// Keeps the most lenient bounds, because open workflows may have started under the previous settings.
     fn set(&mut self, settings: &Settings) {
         self.can_jobs_end_in_time &= settings.can_jobs_end_in_time();
-        self.max_job_recovery_time = self.max_job_recovery_time.max(settings.recovery_time_bound());
+        self.recovery_bound = self.recovery_bound.max(settings.recovery_time_bound());
         self.max_deliveries = self.max_deliveries.max(settings.deliveries);
     }
 
@@ -213,10 +193,9 @@ impl Monitor {
         let paid = side_effects.is_paid;
         self.ended_job_count += 1;
         if self.ended_job_count.is_multiple_of(EFFECT_RETENTION_JOBS) {
-            let Self { side_effects, open_jobs, ended_job_count, .. } = self;
-            side_effects.retain(|job, side_effects| {
-                side_effects.jobs_ended_at_mention + EFFECT_RETENTION_JOBS >= *ended_job_count
-                    || open_jobs.contains_key(job)
+            self.side_effects.retain(|job, effects| {
+                effects.jobs_ended_at_mention + EFFECT_RETENTION_JOBS >= self.ended_job_count
+                    || self.open_jobs.contains_key(job)
             });
         }
         if end == WorkflowOutcome::Completed {
@@ -242,10 +221,9 @@ impl Monitor {
 
     /// Reports the first email that a job has not sent. `status` says why the email is required.
     fn report_missing_email(&self, job: JobId, status: &str, report: &mut MonitorReport) {
-        let mailed = self.side_effects.get(&job).map_or(0, |effects| effects.emailed_recipient_bitmap);
-        if let Some(missing) =
-            (0..self.emails_per_job).map(Activity::Mail).find(|call| mailed & email_recipient_bit(*call) == 0)
-        {
+        let mailed = self.side_effects.get(&job).map_or(0, |effects| effects.emailed_bitmap);
+        let mut emails = (0..self.emails_per_job).map(Activity::Mail);
+        if let Some(missing) = emails.find(|call| mailed & email_recipient_bit(*call) == 0) {
             let sentence = format!("workflow “{job}” {status}, and its activity “{missing}” never ran");
             report.violation(Invariant::EmailedAtLeastOnce, sentence);
         }
@@ -253,13 +231,11 @@ impl Monitor {
 
     /// Reports a duplicate email as a violation, unless a recent fault or poison order explains it.
     fn check_duplicate_email(&mut self, at: Time, job: JobId, email: Activity, report: &mut MonitorReport) {
-        let (Some(open), Some(healed_since)) = (self.open_jobs.get(&job), self.health.healthy_since()) else {
-            return;
-        };
+        let Some(open) = self.open_jobs.get(&job) else { return };
+        let Some(healed_since) = self.health.healthy_since() else { return };
         let last_disturbance = healed_since.max(self.last_poison_job_at);
         // A disturbance excuses duplicates until the recovery time has passed. Time zero means that there has been none.
-        if last_disturbance == Time::ZERO || last_disturbance + self.max_job_recovery_time <= open.started_at
-        {
+        if last_disturbance == Time::ZERO || last_disturbance + self.recovery_bound <= open.started_at {
             let ago = at.since(open.started_at).rounded();
             let sentence = format!(
                 "the activity “{email}” ran more than once within {ago} of the start of workflow “{job}”, \
@@ -273,32 +249,24 @@ impl Monitor {
     fn check_stuck_jobs(&mut self, at: Time, report: &mut MonitorReport) {
         self.last_stuck_check_at = at;
         let Some(healed_since) = self.health.healthy_since() else { return };
-        let is_due = |open: &OpenJob, since: Time| {
-            open.started_at.max(healed_since).max(since) + self.max_job_recovery_time < at
-        };
+        let is_due =
+            |open: &OpenJob, since| open.started_at.max(healed_since).max(since) + self.recovery_bound < at;
         // A poison workflow past its delivery limit keeps crashing workers, so those crashes must not extend the deadline.
-        let poison = self
-            .open_jobs
-            .iter()
-            .find(|(job, open)| job.is_poison() && open.latest_delivery_count > self.max_deliveries);
-        let due = self.open_jobs.iter().find(|(job, open)| {
-            let since = if poison.is_some() { Time::ZERO } else { self.last_poison_job_at };
-            !job.is_poison() && is_due(open, since)
-        });
-        let Some((job, _)) = due else {
-            if let Some((job, open)) =
-                poison.filter(|(_, open)| self.open_jobs.len() == 1 && is_due(open, Time::ZERO))
-            {
-                let (poison, times) = (job.describe(), open.latest_delivery_count);
+        let jobs = || self.open_jobs.iter();
+        let poison = jobs().find(|(job, open)| job.is_poison() && open.deliveries > self.max_deliveries);
+        let since = if poison.is_some() { Time::ZERO } else { self.last_poison_job_at };
+        let Some((&job, _)) = jobs().find(|(job, open)| !job.is_poison() && is_due(open, since)) else {
+            let is_alone = self.open_jobs.len() == 1;
+            if let Some((job, open)) = poison.filter(|(_, open)| is_alone && is_due(open, Time::ZERO)) {
+                let (poison, times) = (job.describe(), open.deliveries);
                 let sentence =
                     format!("{poison} has been delivered {times} times and is still not dead-lettered");
                 report.violation(Invariant::EveryWorkflowEnds, sentence);
             }
             return;
         };
-        let job = *job;
         if let Some((poison, open)) = poison {
-            let (poison, times) = (poison.describe(), open.latest_delivery_count);
+            let (poison, times) = (poison.describe(), open.deliveries);
             let sentence =
                 format!("workflow “{job}” is still waiting, while {poison} has been delivered {times} times");
             report.violation(Invariant::PoisonJobIsolated, sentence);

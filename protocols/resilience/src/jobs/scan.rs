@@ -5,16 +5,14 @@ use sim::protocol::Cluster;
 
 /// Returns the current violations that are visible in the nodes that are up.
 pub(super) fn find_violations(cluster: &Cluster<'_, JobsLab>) -> Vec<(Invariant, String)> {
-    let tool =
-        |pays: bool| cluster.actor_state(cluster.settings.external_service_node(pays)).and_then(Actor::store);
+    let tool = |pays| cluster.actor_state(cluster.settings.external_service_node(pays))?.store();
     let mut violations = Vec::new();
     for (_, lines) in tool(true).into_iter().flat_map(DurableJobStore::ledger_pages) {
         let jobs = lines.iter().map(|line| line.key.job);
-        let twice =
-            jobs.clone().enumerate().find(|(at, job)| jobs.clone().take(*at).any(|other| other == *job));
-        if let Some((_, job)) = twice {
-            violations
-                .push((Invariant::PaidAtMostOnce, format!("order “{job}” was paid for more than once")));
+        let is_repeat = |(at, job): &(usize, _)| jobs.clone().take(*at).any(|other| other == *job);
+        if let Some((_, job)) = jobs.clone().enumerate().find(is_repeat) {
+            let sentence = format!("order “{job}” was paid for more than once");
+            violations.push((Invariant::PaidAtMostOnce, sentence));
         }
     }
     let Some(Actor::Service(service)) = cluster.actor_state(super::settings::WORKFLOW_SERVICE_NODE) else {
@@ -25,10 +23,8 @@ pub(super) fn find_violations(cluster: &Cluster<'_, JobsLab>) -> Vec<(Invariant,
             let sentence = format!("the replay of workflow “{id}” did not match its history");
             violations.push((Invariant::ReplayMatchesHistory, sentence));
         }
-        let owes_mails = job
-            .outcome()
-            .is_some_and(|end| end == WorkflowOutcome::Completed || job.is_payment_recorded() == Some(true));
-        let Some(mails) = tool(false).filter(|_| owes_mails) else { continue };
+        let owes_mails = |end| end == WorkflowOutcome::Completed || job.is_payment_recorded() == Some(true);
+        let Some(mails) = tool(false).filter(|_| job.outcome().is_some_and(owes_mails)) else { continue };
         let mut calls = (0..cluster.settings.mails).map(Activity::Mail);
         if let Some(missing) = calls.find(|call| mails.activity_execution_count(id, *call) == 0) {
             let sentence = format!("workflow “{id}” ended without running the activity “{missing}”");

@@ -4,15 +4,11 @@
 //! when its visibility timeout expires. The service cannot tell whether the worker is dead, slow or partitioned, so a task may
 //! run twice, and the first result wins.
 
-use super::job::Job;
+use super::job::{Activity, Job, JobId, PendingTask, WorkflowOutcome};
 use super::settings::{ReplayMismatchPolicy, RetryPolicy};
-use super::{
-    Activity, Context, DiskWrite, DurableJobStore, Event, Fact, JobId, Message, PendingTask, ReplayOutcome,
-    Timer, WorkflowOutcome,
-};
+use super::{Context, DiskWrite, DurableJobStore, Event, Fact, Message, ReplayOutcome, Timer};
 use sim::prelude::*;
 use std::collections::VecDeque;
-use std::sync::Arc;
 
 /// The maximum number of open poison orders. Each crashes workers several times, so hundreds would starve all other workflows.
 const MAX_OPEN_POISON_JOBS: usize = 16;
@@ -39,10 +35,6 @@ struct WorkerCapacity {
     worker: ActorId,
     free_slots: u32,
     reported_at: Time,
-}
-
-fn is_activity(task: PendingTask) -> bool {
-    matches!(task, PendingTask::Step(_))
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -96,12 +88,10 @@ impl WorkflowService {
             (_, Some(worker)) if job.acknowledged => {
                 self.task_states.insert(id, TaskState::Acknowledged(worker));
             }
-            (_, Some(worker)) => self.set_task_state_for(
-                id,
-                TaskState::With(worker),
-                context.settings().effective_visibility_timeout(),
-                context,
-            ),
+            (_, Some(worker)) => {
+                let timeout = context.settings().effective_visibility_timeout();
+                self.set_task_state_for(id, TaskState::With(worker), timeout, context);
+            }
             (_, None) => self.enqueue_task(id, context),
         }
     }
@@ -152,11 +142,9 @@ impl WorkflowService {
                 // The reply is sent when the workflow ends.
                 Some(_) => {}
                 None if self.store.is_job_superseded(from, job) => {}
-                None if self.task_states.len() >= MAX_OPEN_JOBS => {
-                    context.rule("start", || {
-                        format!("rejects order “{job}” because {MAX_OPEN_JOBS} workflows are already open")
-                    });
-                }
+                None if self.task_states.len() >= MAX_OPEN_JOBS => context.rule("start", || {
+                    format!("rejects order “{job}” because {MAX_OPEN_JOBS} workflows are already open")
+                }),
                 None => self.start_job(job, Some((from, number)), context),
             },
             Message::Here { tasks, free } => {
@@ -164,21 +152,17 @@ impl WorkflowService {
                 if !context.settings().potholes.short_visibility {
                     // The worker may still be running an earlier activity that another worker completed. That must not extend
                     // this task.
-                    let has_it = |(job, at): &&(JobId, u32)| {
-                        self.task_state(*job) == Some(TaskState::With(from))
-                            && self.is_task_pending(*job, *at, is_activity)
-                    };
-                    let visibility_timeout = context.settings().effective_visibility_timeout();
-                    for (job, _) in tasks.iter().filter(has_it) {
+                    let timeout = context.settings().effective_visibility_timeout();
+                    for (job, _) in tasks.iter().filter(|(job, at)| self.holds_activity(from, *job, *at)) {
                         context.rule("heartbeat", || {
-                            format!("hides {from}'s task for “{job}” for another {visibility_timeout}")
+                            format!("hides {from}'s task for “{job}” for another {timeout}")
                         });
-                        context.set_timer(Timer::Job(job.0), visibility_timeout);
+                        context.set_timer(Timer::Job(job.0), timeout);
                     }
                 }
             }
             Message::Acknowledge { job, at }
-                if self.is_task_pending(job, at, |task| task != PendingTask::WaitForTimer) =>
+                if self.task_at(job, at).is_some_and(|task| task != PendingTask::WaitForTimer) =>
             {
                 context.cancel_timer(Timer::Job(job.0));
                 self.apply_and_persist(DiskWrite::Acknowledge(job, from), context);
@@ -186,8 +170,7 @@ impl WorkflowService {
             }
             Message::GiveBack { job, at, free } => {
                 self.record_worker_capacity(from, free, context);
-                let has_it = self.task_state(job) == Some(TaskState::With(from));
-                if has_it && self.is_task_pending(job, at, is_activity) {
+                if self.holds_activity(from, job, at) {
                     context.report_fact(Fact::GivenBack { job, from });
                     self.apply_and_persist(DiskWrite::GiveBack(job), context);
                     let backoff = context.settings().redelivery_backoff(1);
@@ -196,7 +179,7 @@ impl WorkflowService {
             }
             Message::Next { job, at, next, free } => {
                 self.prefer_freed_worker(from, free, context);
-                if !self.is_task_pending(job, at, |task| task == PendingTask::ReplayWorkflow) {
+                if self.task_at(job, at) != Some(PendingTask::ReplayWorkflow) {
                     context.rule("decide", || {
                         format!("ignores {from}'s replay of “{job}” because that task is no longer pending")
                     });
@@ -206,13 +189,11 @@ impl WorkflowService {
             }
             Message::Report { job, at, answer, free } => {
                 self.prefer_freed_worker(from, free, context);
-                let task = self.store.job(job).map(|job| job.pending_task());
-                let Some(PendingTask::Step(call)) = task.filter(|_| self.is_task_pending(job, at, |_| true))
-                else {
+                let Some(PendingTask::Step(call)) = self.task_at(job, at) else {
                     context.rule("record", || {
+                        let step = at + 1;
                         format!(
-                            "ignores {from}'s result because activity {} of “{job}” is no longer pending",
-                            at + 1
+                            "ignores {from}'s result because activity {step} of “{job}” is no longer pending"
                         )
                     });
                     return context.report_fact(Fact::Late { job, from });
@@ -227,17 +208,16 @@ impl WorkflowService {
         }
     }
 
-    /// Returns true if the workflow is open, has completed `completed_count` activities and has a pending task that `is_expected` accepts.
-    fn is_task_pending(
-        &self,
-        job: JobId,
-        completed_count: u32,
-        is_expected: impl Fn(PendingTask) -> bool,
-    ) -> bool {
-        let job = self.store.job(job).filter(|job| job.outcome().is_none());
-        job.is_some_and(|job| {
-            job.completed_activity_count() == completed_count && is_expected(job.pending_task())
-        })
+    /// The pending task of a workflow that is open and has completed exactly `completed_count` activities.
+    fn task_at(&self, job: JobId, completed_count: u32) -> Option<PendingTask> {
+        let job = self.store.job(job).filter(|job| job.outcome().is_none())?;
+        (job.completed_activity_count() == completed_count).then(|| job.pending_task())
+    }
+
+    /// Returns true if the workflow's pending task is activity `at` and is delivered to `worker`.
+    fn holds_activity(&self, worker: ActorId, job: JobId, at: u32) -> bool {
+        self.task_state(job) == Some(TaskState::With(worker))
+            && matches!(self.task_at(job, at), Some(PendingTask::Step(_)))
     }
 
     fn record_worker_capacity(&mut self, worker: ActorId, free_slots: u32, context: &Context<'_>) {
@@ -260,13 +240,8 @@ impl WorkflowService {
     // --- jobs ---
 
     fn start_job(&mut self, job: JobId, requester: Option<(ActorId, u64)>, context: &mut Context<'_>) {
-        context.rule("start", || {
-            format!(
-                "starts {} with version {} of the code",
-                job.describe(),
-                self.store.workflow_code_version()
-            )
-        });
+        let version = self.store.workflow_code_version();
+        context.rule("start", || format!("starts {} with version {version} of the code", job.describe()));
         context.report_fact(Fact::Begins { job });
         self.apply_and_persist(DiskWrite::Begin { job, by: requester }, context);
         self.enqueue_task(job, context);
@@ -327,11 +302,8 @@ impl WorkflowService {
     fn reply_to_client(&self, job: JobId, context: &mut Context<'_>) {
         let Some(job) = self.store.job(job) else { return };
         if let (Some((client, number)), Some(end)) = (job.by, job.outcome()) {
-            self.unsynced_writes.send_after_sync(
-                client,
-                Message::Reply { number, end, paid: job.is_payment_recorded() },
-                context,
-            );
+            let reply = Message::Reply { number, end, paid: job.is_payment_recorded() };
+            self.unsynced_writes.send_after_sync(client, reply, context);
         }
     }
 
@@ -350,7 +322,7 @@ impl WorkflowService {
     /// workers is dead-lettered after too many deliveries, unless it has started and retries are unlimited.
     fn on_visibility_timeout(&mut self, job: JobId, from: ActorId, context: &mut Context<'_>) {
         let given = self.store.job(job).map_or(0, |job| job.given);
-        let is_first_task = self.is_task_pending(job, 0, |task| task == PendingTask::ReplayWorkflow);
+        let is_first_task = self.task_at(job, 0) == Some(PendingTask::ReplayWorkflow);
         let is_limited = is_first_task || context.settings().retries == RetryPolicy::Limited;
         let limit = context.settings().deliveries;
         context.report_fact(Fact::Silent { job, from });
@@ -387,37 +359,32 @@ impl WorkflowService {
                 PendingTask::ReplayWorkflow => {
                     let newest = context.settings().potholes.deploy_over;
                     let version = if newest { self.store.workflow_code_version() } else { job.version };
-                    let steps: Vec<_> = job.completed_activities().collect();
-                    Message::Run { job: id, at, version, steps: Arc::from(steps) }
+                    Message::Run { job: id, at, version, steps: job.completed_activities().collect() }
                 }
                 PendingTask::Step(call) => Message::Do { job: id, at, call },
                 PendingTask::WaitForTimer | PendingTask::NoTask => continue,
             };
-            let visibility_timeout = context.settings().effective_visibility_timeout();
+            let (timeout, times) = (context.settings().effective_visibility_timeout(), job.given + 1);
             context.rule("deliver", || {
-                format!(
-                    "delivers “{task}” of {} to {worker} (delivery {}) and hides the task for {visibility_timeout}",
-                    id.describe(),
-                    job.given + 1
-                )
+                let workflow = id.describe();
+                format!("delivers “{task}” of {workflow} to {worker} (delivery {times}) and hides the task for {timeout}")
             });
-            context.report_fact(Fact::Gives { job: id, to: worker, task, times: job.given + 1 });
+            context.report_fact(Fact::Gives { job: id, to: worker, task, times });
             // No guarantee depends on the delivery count, so it gets no fsync of its own and becomes durable with the next write.
             let write = DiskWrite::Give(id, worker);
             self.store.apply(&write);
             context.write(write);
             self.unsynced_writes.send_after_sync(worker, message, context);
-            self.set_task_state_for(id, TaskState::With(worker), visibility_timeout, context);
+            self.set_task_state_for(id, TaskState::With(worker), timeout, context);
         }
     }
 
     /// Reserves a slot at the recently heard worker with the most capacity. The task's `previous` worker is chosen only as a last
     /// resort.
     fn pick_worker(&mut self, previous: Option<ActorId>, context: &Context<'_>) -> Option<ActorId> {
-        let (now, visibility_timeout) = (context.monotonic_time(), context.settings().hide);
-        let is_free = |free: &&mut WorkerCapacity| {
-            free.free_slots > 0 && now.since(free.reported_at) <= visibility_timeout
-        };
+        let (now, timeout) = (context.monotonic_time(), context.settings().hide);
+        let is_free =
+            |free: &&mut WorkerCapacity| free.free_slots > 0 && now.since(free.reported_at) <= timeout;
         let order = |free: &&mut WorkerCapacity| (Some(free.worker) != previous, free.free_slots);
         let candidates = self.worker_capacities.iter_mut().filter(is_free);
         let free = candidates.reduce(|one, other| if order(&other) > order(&one) { other } else { one })?;

@@ -1,6 +1,6 @@
 //! The lab's settings and potholes, and the values derived from them.
 
-use super::Invariant;
+use super::Invariant::*;
 use sim::{ActorId, ParameterValue, Span};
 
 /// The workflow service's node.
@@ -107,48 +107,37 @@ pub enum ReplayMismatchPolicy {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// The worker generates a new idempotency key for each attempt, so the payment service cannot recognise a retry.
-    #[breaks("New idempotency key per attempt", Invariant::PaidAtMostOnce, "linearizable")]
+    #[breaks("New idempotency key per attempt", PaidAtMostOnce, "linearizable")]
     pub key_per_try: bool,
     /// A worker acknowledges a task as soon as it receives it, so the task is lost if the worker crashes before
     /// finishing.
-    #[breaks(
-        "Acknowledge before processing",
-        Invariant::EveryWorkflowEnds,
-        Invariant::EmailedAtLeastOnce,
-        "progress"
-    )]
+    #[breaks("Acknowledge before processing", EveryWorkflowEnds, EmailedAtLeastOnce, "progress")]
     pub ack_first: bool,
     /// The visibility timeout is half the model's latency and heartbeats do not extend it, so tasks are redelivered
     /// while they are still running.
-    #[breaks("Visibility timeout too short", Invariant::NoDuplicateEmailIfNoFault)]
+    #[breaks("Visibility timeout too short", NoDuplicateEmailIfNoFault)]
     pub short_visibility: bool,
     /// The workflow code iterates over a hash map of email recipients, so each replay can call the activities in a
     /// different order.
     #[breaks(
         "Iterate over a hash map",
-        Invariant::ReplayMatchesHistory,
-        Invariant::EveryWorkflowEnds,
-        Invariant::EmailedAtLeastOnce,
+        ReplayMatchesHistory,
+        EveryWorkflowEnds,
+        EmailedAtLeastOnce,
         "progress"
     )]
     pub map_order: bool,
     /// A deployment also switches running workflows to the new code, which may not match their histories.
     #[breaks(
         "Deploy without versioning",
-        Invariant::ReplayMatchesHistory,
-        Invariant::EveryWorkflowEnds,
-        Invariant::EmailedAtLeastOnce,
+        ReplayMatchesHistory,
+        EveryWorkflowEnds,
+        EmailedAtLeastOnce,
         "progress"
     )]
     pub deploy_over: bool,
     /// A poison task is redelivered immediately and forever, however many workers it crashes.
-    #[breaks(
-        "No dead-letter queue",
-        Invariant::PoisonJobIsolated,
-        Invariant::EveryWorkflowEnds,
-        Invariant::EmailedAtLeastOnce,
-        "progress"
-    )]
+    #[breaks("No dead-letter queue", PoisonJobIsolated, EveryWorkflowEnds, EmailedAtLeastOnce, "progress")]
     pub poison: bool,
 }
 
@@ -208,22 +197,17 @@ impl Settings {
         // Count at least one backoff even if `deliveries` is 1, because a returned task also waits for one.
         let backoffs = (1..self.deliveries.max(2)).map(|given| self.redelivery_backoff(given).0).sum();
         // Without a limit on retries, a long outage can leave a task with the longest backoff.
-        let backoff = if self.retries == RetryPolicy::Unlimited {
-            self.redelivery_backoff(u32::MAX)
-        } else {
-            Span::ZERO
-        };
+        let is_unlimited = self.retries == RetryPolicy::Unlimited;
+        let backoff = if is_unlimited { self.redelivery_backoff(u32::MAX) } else { Span::ZERO };
         (self.hide + self.restart) * u64::from(self.deliveries) + Span(backoffs) + backoff
     }
 
     /// The time within which a client must get a response after all faults heal. Tasks that were delivered to failed workers must
     /// time out first, and an fsync that started on a disk slowed 100 times still takes that long.
     pub fn recovery_time_bound(&self) -> Span {
-        self.max_redelivery_time()
-            + self.max_fault_free_job_duration()
-            + self.timeout
-            + self.resend
-            + Span::millis(500).max(self.sync_max * 100)
+        let slowest_sync = Span::millis(500).max(self.sync_max * 100);
+        let timeouts = self.timeout + self.resend;
+        self.max_redelivery_time() + self.max_fault_free_job_duration() + timeouts + slowest_sync
     }
 
     /// Returns true if the timeouts never expire for a healthy worker, and there are enough workers for the load and for an

@@ -97,16 +97,26 @@ impl DurableJobStore {
         lines.filter(|line| line.key.job == job && line.call == call).count() as u32
     }
 
-    fn job_mut(&mut self, job: JobId) -> Option<&mut Job> {
-        self.jobs.get_mut(&job).map(Arc::make_mut)
+    fn update_job(&mut self, job: JobId, update: impl FnOnce(&mut Job)) {
+        if let Some(job) = self.jobs.get_mut(&job) {
+            update(Arc::make_mut(job));
+        }
     }
 
     /// Appends events to a workflow's history and resets the delivery state of its task.
     fn append_history(&mut self, job: JobId, entries: &[HistoryEvent]) {
-        if let Some(job) = self.job_mut(job) {
+        self.update_job(job, |job| {
             job.history.extend(entries);
             (job.given, job.to, job.acknowledged) = (0, None, false);
-        }
+        });
+    }
+
+    /// Appends a completed workflow task and the event that it decided on.
+    fn append_decision(&mut self, job: JobId, decision: HistoryEvent) {
+        self.append_history(
+            job,
+            &[HistoryEvent::WorkflowTaskStarted, HistoryEvent::WorkflowTaskCompleted, decision],
+        );
     }
 
     /// Deletes the oldest ended workflow that no client will ask about again, if more than [`MAX_RETAINED_ENDED_JOBS`] of those exist.
@@ -121,87 +131,41 @@ impl DurableJobStore {
     }
 
     pub fn apply(&mut self, write: &DiskWrite) {
-        match write {
+        use HistoryEvent::*;
+        match *write {
             DiskWrite::Deploy => self.code_deployment_count += 1,
             DiskWrite::Begin { job, by } => {
                 match by {
-                    Some((client, _)) => drop(self.latest_job_by_client.insert(*client, *job)),
+                    Some((client, _)) => drop(self.latest_job_by_client.insert(client, job)),
                     None => self.poison_job_count += 1,
                 }
-                let history = vec![HistoryEvent::Started, HistoryEvent::WorkflowTaskScheduled];
-                let version = self.workflow_code_version();
-                let (given, to, acknowledged) = Default::default();
-                let begun = Job { by: *by, version, history, given, to, acknowledged, due: Time::ZERO };
-                self.jobs.insert(*job, Arc::new(begun));
+                let (version, history) = (self.workflow_code_version(), vec![Started, WorkflowTaskScheduled]);
+                let begun =
+                    Job { by, version, history, given: 0, to: None, acknowledged: false, due: Time::ZERO };
+                self.jobs.insert(job, Arc::new(begun));
                 self.evict_ended_job();
             }
-            DiskWrite::Give(job, to) => {
-                if let Some(job) = self.job_mut(*job) {
-                    (job.given, job.to) = (job.given + 1, Some(*to));
-                }
+            DiskWrite::Give(id, to) => {
+                self.update_job(id, |job| (job.given, job.to) = (job.given + 1, Some(to)))
             }
-            DiskWrite::GiveBack(job) => {
-                if let Some(job) = self.job_mut(*job) {
-                    job.given = 0;
-                }
+            DiskWrite::GiveBack(id) => self.update_job(id, |job| job.given = 0),
+            DiskWrite::Acknowledge(id, by) => {
+                self.update_job(id, |job| (job.to, job.acknowledged) = (Some(by), true))
             }
-            DiskWrite::Acknowledge(job, by) => {
-                if let Some(job) = self.job_mut(*job) {
-                    (job.to, job.acknowledged) = (Some(*by), true);
-                }
+            DiskWrite::Ask(id, call) => self.append_decision(id, StepQueued(call)),
+            DiskWrite::Wait(id, due) => {
+                self.append_decision(id, TimerSet);
+                self.update_job(id, |job| job.due = due);
             }
-            DiskWrite::Ask(job, call) => {
-                self.append_history(
-                    *job,
-                    &[
-                        HistoryEvent::WorkflowTaskStarted,
-                        HistoryEvent::WorkflowTaskCompleted,
-                        HistoryEvent::StepQueued(*call),
-                    ],
-                );
+            DiskWrite::Record(id, answer) => {
+                self.append_history(id, &[ActivityStarted, StepDone(answer), WorkflowTaskScheduled])
             }
-            DiskWrite::Wait(job, due) => {
-                self.append_history(
-                    *job,
-                    &[
-                        HistoryEvent::WorkflowTaskStarted,
-                        HistoryEvent::WorkflowTaskCompleted,
-                        HistoryEvent::TimerSet,
-                    ],
-                );
-                if let Some(job) = self.job_mut(*job) {
-                    job.due = *due;
-                }
-            }
-            DiskWrite::Record(job, answer) => {
-                self.append_history(
-                    *job,
-                    &[
-                        HistoryEvent::ActivityStarted,
-                        HistoryEvent::StepDone(*answer),
-                        HistoryEvent::WorkflowTaskScheduled,
-                    ],
-                );
-            }
-            DiskWrite::Fire(job) => {
-                self.append_history(*job, &[HistoryEvent::TimerFired, HistoryEvent::WorkflowTaskScheduled])
-            }
-            DiskWrite::End(job, WorkflowOutcome::TaskTimedOut) => {
-                self.append_history(*job, &[HistoryEvent::Ended(WorkflowOutcome::TaskTimedOut)])
-            }
-            DiskWrite::End(job, end) => {
-                self.append_history(
-                    *job,
-                    &[
-                        HistoryEvent::WorkflowTaskStarted,
-                        HistoryEvent::WorkflowTaskCompleted,
-                        HistoryEvent::Ended(*end),
-                    ],
-                );
-            }
+            DiskWrite::Fire(id) => self.append_history(id, &[TimerFired, WorkflowTaskScheduled]),
+            DiskWrite::End(id, end @ WorkflowOutcome::TaskTimedOut) => self.append_history(id, &[Ended(end)]),
+            DiskWrite::End(id, end) => self.append_decision(id, Ended(end)),
             DiskWrite::Book(key, call) => {
                 let page = self.ledger.entry(key.job.ledger_page()).or_default();
-                Arc::make_mut(page).push(LedgerEntry { key: *key, call: *call });
+                Arc::make_mut(page).push(LedgerEntry { key, call });
             }
         }
     }

@@ -1,15 +1,13 @@
 //! The lab's picture: one workflow's history above its replay and its side effects, the other open workflows, and what each
 //! node did for that workflow over time.
 
-use super::job::Job;
+use super::job::{Activity, ActivityResult, Job, JobId, PendingTask, RecordedActivity, WorkflowOutcome};
 use super::message::{activity_label, task_label};
 use super::service::TaskState;
 use super::view::execution_count;
-use super::{
-    Activity, ActivityResult, Actor, DurableJobStore, Fact, Invariant, JobId, JobsLab, PendingTask,
-    RecordedActivity, WORKFLOW_SERVICE_NODE, WorkflowOutcome, WorkflowService,
-};
+use super::{Actor, DurableJobStore, Fact, Invariant, JobsLab, WORKFLOW_SERVICE_NODE};
 use crate::charts::{ChartTimeWindow, error_style_if};
+use WorkflowProblem::*;
 use sim::kit::capitalized;
 use sim::prelude::drawing::*;
 
@@ -41,28 +39,19 @@ struct WorkflowWhiteboard<'a> {
     cluster: &'a Cluster<'a>,
     facts: &'a TimedFacts<'a>,
     store: &'a DurableJobStore,
-    service: Option<&'a WorkflowService>,
     /// The workflow that is shown in detail.
     focused_job: JobId,
     problem: Option<WorkflowProblem>,
     /// When the focused workflow's problem occurred, or the present if no single fact shows one.
-    focused_problem_time: Time,
+    problem_at: Time,
 }
 
 pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let (facts, empty) =
-        (ChartTimeWindow::new(past, Span::secs(12)).facts::<Fact>(), DurableJobStore::default());
+    let facts = &ChartTimeWindow::new(past, Span::secs(12)).facts::<Fact>();
+    let empty = DurableJobStore::default();
     let store = cluster.memory_or_disk(WORKFLOW_SERVICE_NODE, Actor::store).unwrap_or(&empty);
-    let service = cluster.actor_state(WORKFLOW_SERVICE_NODE).and_then(Actor::service);
-    let mut scene = WorkflowWhiteboard {
-        cluster,
-        facts: &facts,
-        store,
-        service,
-        focused_job: JobId(0),
-        problem: None,
-        focused_problem_time: past.now(),
-    };
+    let (focused_job, problem_at) = (JobId(0), past.now());
+    let mut scene = WorkflowWhiteboard { cluster, facts, store, focused_job, problem: None, problem_at };
     let is_empty = scene.choose_focused_job(past).is_none();
     let mut panels = vec![scene.histories_panel(is_empty)];
     panels.extend((!is_empty).then(|| scene.timeline_panel(past)));
@@ -89,25 +78,18 @@ impl WorkflowWhiteboard<'_> {
     fn choose_focused_job(&mut self, past: &TraceSoFar<'_>) -> Option<()> {
         let violation = past.violation();
         let is = |invariant: Invariant| violation.is_some_and(|violation| violation.id == invariant.name());
+        let is_about_email = is(Invariant::NoDuplicateEmailIfNoFault) || is(Invariant::EmailedAtLeastOnce);
+        let is_paid = |job| execution_count(self.cluster, job, Activity::Pay) > 0;
         let event = self.facts.iter().find_map(|&(at, _, fact)| {
             let (job, problem) = match *fact {
-                _ if at < violation?.at
-                    && (is(Invariant::NoDuplicateEmailIfNoFault) || is(Invariant::EmailedAtLeastOnce)) =>
-                {
-                    return None;
-                }
-                Fact::Pays { job, times: 2.. } => (job, WorkflowProblem::RepeatedActivity(Activity::Pay)),
+                _ if at < violation?.at && is_about_email => return None,
+                Fact::Pays { job, times: 2.. } => (job, RepeatedActivity(Activity::Pay)),
                 Fact::Mails { job, whom, times: 2.. } if is(Invariant::NoDuplicateEmailIfNoFault) => {
-                    (job, WorkflowProblem::RepeatedActivity(whom))
+                    (job, RepeatedActivity(whom))
                 }
-                Fact::Stops { job, recorded, asks: called } => {
-                    (job, WorkflowProblem::ReplayMismatch { recorded, called })
-                }
-                Fact::Ends { job, end, .. }
-                    if end != WorkflowOutcome::Completed
-                        && execution_count(self.cluster, job, Activity::Pay) > 0 =>
-                {
-                    (job, WorkflowProblem::DeadLetteredAfterPayment)
+                Fact::Stops { job, recorded, asks: called } => (job, ReplayMismatch { recorded, called }),
+                Fact::Ends { job, end, .. } if end != WorkflowOutcome::Completed && is_paid(job) => {
+                    (job, DeadLetteredAfterPayment)
                 }
                 _ => return None,
             };
@@ -118,20 +100,15 @@ impl WorkflowWhiteboard<'_> {
         let is_late = is(Invariant::EveryWorkflowEnds)
             || is(Invariant::EmailedAtLeastOnce)
             || violation.is_some_and(|it| it.id == "progress");
-        let began_later = |id: JobId| {
-            let is_later =
-                |at: Time| violation.is_some_and(|violation| at + TIMELINE_SPAN_BOUNDS[0] > violation.at);
-            self.facts.iter().any(|(at, _, fact)| **fact == Fact::Begins { job: id } && is_later(*at))
-        };
+        let is_later = |at: Time| violation.is_some_and(|it| at + TIMELINE_SPAN_BOUNDS[0] > it.at);
+        let began_later =
+            |job| self.facts.iter().any(|(at, _, fact)| **fact == Fact::Begins { job } && is_later(*at));
         let stuck = self.store.open_jobs().filter(|(id, _)| is_late && !began_later(*id));
-        let stuck =
-            stuck.reduce(|one, other| if other.1.acknowledged && !one.1.acknowledged { other } else { one });
+        let stuck = stuck.min_by_key(|(_, job)| !job.acknowledged);
         let now = |problem| move |(id, _): (JobId, &Job)| (id, problem, past.now());
         let usual = self.store.open_jobs().next().or_else(|| self.store.jobs().next_back());
-        (self.focused_job, self.problem, self.focused_problem_time) = event
-            .or(poison.map(now(Some(WorkflowProblem::PoisonJob))))
-            .or(stuck.map(now(Some(WorkflowProblem::NeverFinishes))))
-            .or(usual.map(now(None)))?;
+        let fallback = poison.map(now(Some(PoisonJob))).or(stuck.map(now(Some(NeverFinishes))));
+        (self.focused_job, self.problem, self.problem_at) = event.or(fallback).or(usual.map(now(None)))?;
         Some(())
     }
 
@@ -146,10 +123,8 @@ impl WorkflowWhiteboard<'_> {
                 && job == id
             {
                 steps.push((call, answer));
-                steps.extend(
-                    (answer == ActivityResult::BuyLater)
-                        .then_some((Activity::Sleep, ActivityResult::Succeeded)),
-                );
+                let slept = answer == ActivityResult::BuyLater;
+                steps.extend(slept.then_some((Activity::Sleep, ActivityResult::Succeeded)));
             }
         }
         steps
@@ -157,8 +132,7 @@ impl WorkflowWhiteboard<'_> {
 
     /// A workflow's history: its completed activities, and then its pending task.
     fn history_row(&self, id: JobId) -> GridRow {
-        let recorded =
-            |(call, answer): RecordedActivity| activity_cell(call, &answer.to_string(), ItemStyle::Plain);
+        let recorded = |(call, answer)| activity_cell(call, &format!("{answer}"), ItemStyle::Plain);
         let mut cells: Vec<_> = self.completed_activities(id).into_iter().map(recorded).collect();
         let job = self.store.job(id);
         let status = match job.map(|job| job.outcome()) {
@@ -168,10 +142,9 @@ impl WorkflowWhiteboard<'_> {
             None => "ended",
         };
         if let Some(job) = job.filter(|job| job.outcome().is_none()) {
-            let place = match self.service.and_then(|service| service.task_state(id)) {
-                _ if self.problem == Some(WorkflowProblem::PoisonJob) && id.is_poison() => {
-                    format!("delivery {}", job.given)
-                }
+            let service = self.cluster.actor_state(WORKFLOW_SERVICE_NODE).and_then(Actor::service);
+            let place = match service.and_then(|service| service.task_state(id)) {
+                _ if self.problem == Some(PoisonJob) && id.is_poison() => format!("delivery {}", job.given),
                 Some(TaskState::With(worker)) => format!("on {worker}"),
                 Some(TaskState::Acknowledged(worker)) => format!("acked by {worker}"),
                 Some(TaskState::Queued) => "queued".to_owned(),
@@ -179,8 +152,7 @@ impl WorkflowWhiteboard<'_> {
                 Some(TaskState::Sleeping) => "sleeping".to_owned(),
                 None => "service down".to_owned(),
             };
-            let is_blamed = id == self.focused_job
-                && matches!(self.problem, Some(WorkflowProblem::PoisonJob | WorkflowProblem::NeverFinishes));
+            let is_blamed = id == self.focused_job && matches!(self.problem, Some(PoisonJob | NeverFinishes));
             let style = error_style_if(is_blamed, ItemStyle::Pending);
             cells.push(match job.pending_task() {
                 PendingTask::Step(call) => activity_cell(call, &place, style),
@@ -197,29 +169,24 @@ impl WorkflowWhiteboard<'_> {
     /// The calls that the workflow's code made in its latest replay.
     fn replay_row(&self, steps: &[RecordedActivity]) -> GridRow {
         let worker = self.facts.iter().rev().find_map(|&(at, _, fact)| match *fact {
-            Fact::Gives { job, to, task: PendingTask::ReplayWorkflow, .. }
-                if job == self.focused_job && at <= self.focused_problem_time =>
-            {
-                Some(to)
+            Fact::Gives { job, to, task: PendingTask::ReplayWorkflow, .. } => {
+                (job == self.focused_job && at <= self.problem_at).then_some(to)
             }
             _ => None,
         });
-        let mut cells: Vec<_> =
-            steps.iter().map(|(call, _)| activity_cell(*call, "from history", ItemStyle::Faint)).collect();
+        let replayed = steps.iter().map(|(call, _)| activity_cell(*call, "from history", ItemStyle::Faint));
+        let mut cells: Vec<_> = replayed.collect();
+        let new_call = |call| activity_cell(call, "new call", ItemStyle::InTransition);
         match (self.problem, self.pending_task()) {
-            (Some(WorkflowProblem::ReplayMismatch { recorded, called }), _) => {
+            (Some(ReplayMismatch { recorded, called }), _) => {
                 cells.truncate(steps.iter().position(|(call, _)| *call == recorded).unwrap_or(steps.len()));
                 cells.push(activity_cell(called, "mismatch", ItemStyle::Violation));
             }
-            (Some(WorkflowProblem::PoisonJob), _) => {
+            (Some(PoisonJob), _) => {
                 cells.push(Some(DiagramItem::new("crashes\nblank address", ItemStyle::Violation)))
             }
-            (_, PendingTask::Step(call)) => {
-                cells.push(activity_cell(call, "new call", ItemStyle::InTransition))
-            }
-            (_, PendingTask::WaitForTimer) => {
-                cells.push(activity_cell(Activity::Sleep, "new call", ItemStyle::InTransition))
-            }
+            (_, PendingTask::Step(call)) => cells.push(new_call(call)),
+            (_, PendingTask::WaitForTimer) => cells.push(new_call(Activity::Sleep)),
             _ => {}
         }
         let worker = worker.map(|worker| format!("\non worker {worker}")).unwrap_or_default();
@@ -231,11 +198,10 @@ impl WorkflowWhiteboard<'_> {
         let pending = if let PendingTask::Step(call) = self.pending_task() { Some(call) } else { None };
         let effect = |call: Activity| {
             let noun = if call == Activity::Pay { "payment" } else { "email" };
-            let times =
-                Some(execution_count(self.cluster, self.focused_job, call)).filter(|times| *times > 0)?;
+            let times = execution_count(self.cluster, self.focused_job, call);
             let style = if times > 1 { ItemStyle::InTransition } else { ItemStyle::Plain };
-            let style = error_style_if(self.problem == Some(WorkflowProblem::RepeatedActivity(call)), style);
-            Some(DiagramItem::new(&pluralize(times.into(), noun), style))
+            let style = error_style_if(self.problem == Some(RepeatedActivity(call)), style);
+            (times > 0).then(|| DiagramItem::new(&pluralize(times.into(), noun), style))
         };
         grid_row("its side effects", steps.iter().map(|(call, _)| *call).chain(pending).map(effect).collect())
     }
@@ -251,47 +217,44 @@ impl WorkflowWhiteboard<'_> {
         rows.extend(others.take(MAX_OTHER_JOBS_SHOWN).map(|id| self.history_row(id)));
         let min_width = 2 + usize::from(self.cluster.settings.mails);
         let width = rows.iter().map(|row| row.cells.len()).fold(min_width, usize::max);
-        let is_wrong =
-            |cell: &Option<DiagramItem>| cell.as_ref().is_some_and(|cell| cell.style == ItemStyle::Violation);
+        let is_wrong = |cell: &_| matches!(cell, Some(DiagramItem { style: ItemStyle::Violation, .. }));
         let wrong = rows.iter().find_map(|row| row.cells.iter().position(is_wrong));
         let focus = wrong.unwrap_or(rows.first().map_or(0, |row| row.cells.len().saturating_sub(1)));
         let grid = Grid { rows, focused_column: Some(focus), ..Grid::with_columns("activity", 1..=width) };
-        let mut panel = Panel::new("Workflow histories and replay", Diagram::Grid(grid));
+        let panel = Panel::new("Workflow histories and replay", Diagram::Grid(grid));
         match self.problem {
-            Some(problem) => panel.add_note(&self.describe_problem(problem), ItemStyle::Violation),
-            None if is_empty => panel.add_note("No workflow has started yet.", ItemStyle::Faint),
-            None => panel.add_note("A replay reruns the code, takes recorded results from the history, and stops at the first new call.", ItemStyle::Faint),
+            Some(problem) => panel.with_note(&self.describe_problem(problem), ItemStyle::Violation),
+            None if is_empty => panel.with_note("No workflow has started yet.", ItemStyle::Faint),
+            None => panel.with_note("A replay reruns the code, takes recorded results from the history, and stops at the first new call.", ItemStyle::Faint),
         }
-        panel
     }
 
     fn describe_problem(&self, problem: WorkflowProblem) -> String {
         let (id, job) = (self.focused_job, self.store.job(self.focused_job));
         let what = match problem {
-            WorkflowProblem::RepeatedActivity(Activity::Pay) => {
+            RepeatedActivity(Activity::Pay) => {
                 "charged the customer again, because its retry had a new idempotency key".to_owned()
             }
-            WorkflowProblem::RepeatedActivity(call) => {
+            RepeatedActivity(call) => {
                 format!("ran “{call}” again without any fault, because its task was redelivered too early")
             }
-            WorkflowProblem::ReplayMismatch { recorded, called } => {
+            ReplayMismatch { recorded, called } => {
                 let is_newer =
                     self.cluster.settings.potholes.deploy_over && self.store.workflow_code_version() > 1;
                 let code = if is_newer { "the newly deployed code" } else { "the code" };
                 format!("failed a replay: {code} called “{called}” where the history has “{recorded}”")
             }
-            WorkflowProblem::PoisonJob => format!(
-                "crashes every worker that runs it. It has been delivered {} times and never dead-lettered, with {} waiting",
-                job.map_or(0, |job| job.given),
-                pluralize(
-                    self.store.open_jobs().filter(|(id, _)| !id.is_poison()).count() as u64,
-                    "valid workflow"
+            PoisonJob => {
+                let waiting = self.store.open_jobs().filter(|(id, _)| !id.is_poison()).count() as u64;
+                let (given, waiting) = (job.map_or(0, |job| job.given), pluralize(waiting, "valid workflow"));
+                format!(
+                    "crashes every worker that runs it. It has been delivered {given} times and never dead-lettered, with {waiting} waiting"
                 )
-            ),
-            WorkflowProblem::DeadLetteredAfterPayment => {
+            }
+            DeadLetteredAfterPayment => {
                 "took its payment but was dead-lettered, so it will never finish".to_owned()
             }
-            WorkflowProblem::NeverFinishes => match job.and_then(|job| job.to.filter(|_| job.acknowledged)) {
+            NeverFinishes => match job.and_then(|job| job.to.filter(|_| job.acknowledged)) {
                 Some(worker) => format!(
                     "is stuck: worker {worker} acknowledged its task but never delivered a result, so nobody will retry it"
                 ),
@@ -303,26 +266,24 @@ impl WorkflowWhiteboard<'_> {
 
     /// The label of a fact in the lanes, if it is about the chosen workflow.
     fn timeline_label_for_fact(&self, fact: &Fact) -> Option<DiagramItem> {
+        use ItemStyle::{Faint, InTransition, Plain, Violation};
         let repeated = |call, times: u32| {
-            error_style_if(
-                times > 1 && self.problem == Some(WorkflowProblem::RepeatedActivity(call)),
-                ItemStyle::Plain,
-            )
+            error_style_if(times > 1 && self.problem == Some(RepeatedActivity(call)), Plain)
         };
         let (job, text, style) = match *fact {
-            Fact::Begins { job } => (job, "start", ItemStyle::Plain),
-            Fact::Records { job, .. } => (job, "recorded", ItemStyle::Faint),
-            Fact::Silent { job, .. } => (job, "timeout", ItemStyle::InTransition),
-            Fact::Ends { job, end: WorkflowOutcome::Completed, .. } => (job, "completed", ItemStyle::Plain),
+            Fact::Begins { job } => (job, "start", Plain),
+            Fact::Records { job, .. } => (job, "recorded", Faint),
+            Fact::Silent { job, .. } => (job, "timeout", InTransition),
+            Fact::Ends { job, end: WorkflowOutcome::Completed, .. } => (job, "completed", Plain),
             Fact::Ends { job, .. } => {
-                (job, "dead-lettered", error_style_if(self.problem.is_some(), ItemStyle::InTransition))
+                (job, "dead-lettered", error_style_if(self.problem.is_some(), InTransition))
             }
-            Fact::Takes { job, call, .. } => (job, activity_label(call), ItemStyle::Plain),
-            Fact::Stops { job, .. } => (job, "mismatch", ItemStyle::Violation),
+            Fact::Takes { job, call, .. } => (job, activity_label(call), Plain),
+            Fact::Stops { job, .. } => (job, "mismatch", Violation),
             Fact::Pays { job, times } => {
                 (job, if times > 1 { "charged again" } else { "charged" }, repeated(Activity::Pay, times))
             }
-            Fact::Knows { job } => (job, "duplicate ignored", ItemStyle::InTransition),
+            Fact::Knows { job } => (job, "duplicate ignored", InTransition),
             Fact::Mails { job, whom, times } => {
                 (job, if times > 1 { "sent again" } else { "sent" }, repeated(whom, times))
             }
@@ -333,21 +294,12 @@ impl WorkflowWhiteboard<'_> {
 
     fn timeline_panel(&self, past: &TraceSoFar<'_>) -> Panel {
         let settings = self.cluster.settings;
-        let points: Vec<(Time, ActorId, DiagramItem)> = self
-            .facts
-            .iter()
-            .filter_map(|&(at, node, fact)| Some((at, node, self.timeline_label_for_fact(fact)?)))
-            .collect();
-        let [first, last] = [points.first(), points.last()]
-            .map(|point| point.map_or(self.focused_problem_time, |point| point.0));
-        let to = last.min(self.focused_problem_time) + Span::millis(300);
-        let from = Time(
-            first
-                .0
-                .min(to.0)
-                .saturating_sub(Span::millis(50).0)
-                .max(to.0.saturating_sub(TIMELINE_SPAN_BOUNDS[1].0)),
-        );
+        let point = |&(at, node, fact)| Some((at, node, self.timeline_label_for_fact(fact)?));
+        let points: Vec<(Time, ActorId, DiagramItem)> = self.facts.iter().filter_map(point).collect();
+        let [first, last] = [points.first(), points.last()].map(|it| it.map_or(self.problem_at, |it| it.0));
+        let to = last.min(self.problem_at) + Span::millis(300);
+        let earliest = to.0.saturating_sub(TIMELINE_SPAN_BOUNDS[1].0);
+        let from = Time(first.min(to).0.saturating_sub(Span::millis(50).0).max(earliest));
         let period = (from, to.max(from + TIMELINE_SPAN_BOUNDS[0]));
         let mut lanes = Swimlanes::new(period);
         for node in (1..=settings.node_count()).map(ActorId::node) {
@@ -363,13 +315,9 @@ impl WorkflowWhiteboard<'_> {
             lane.points.extend(own.map(|(at, _, label)| (*at, label.clone())));
             for &(at, actor, fact) in self.facts {
                 if matches!(fact, Fact::Dies { .. }) && is_shown(at, actor) {
-                    let style =
-                        error_style_if(self.problem == Some(WorkflowProblem::PoisonJob), ItemStyle::Down);
-                    lane.add_bar(
-                        at,
-                        (at + settings.restart).min(past.now()),
-                        DiagramItem::new("crash", style),
-                    );
+                    let style = error_style_if(self.problem == Some(PoisonJob), ItemStyle::Down);
+                    let restarted_at = (at + settings.restart).min(past.now());
+                    lane.add_bar(at, restarted_at, DiagramItem::new("crash", style));
                 }
             }
             lanes.lanes.push(lane);

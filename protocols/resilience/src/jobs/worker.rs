@@ -1,12 +1,8 @@
 //! A worker, which replays workflow code and runs activities. It has no durable state, so if it crashes, its tasks are
 //! redelivered.
 
-use super::job::format_activities;
-use super::workflow::{self};
-use super::{
-    Activity, ActivityResult, Context, Event, Fact, IdempotencyKey, JobId, Message, RecordedActivity,
-    ReplayOutcome, Timer, WORKFLOW_SERVICE_NODE,
-};
+use super::job::{Activity, ActivityResult, IdempotencyKey, JobId, RecordedActivity, format_activities};
+use super::{Context, Event, Fact, Message, ReplayOutcome, Timer, WORKFLOW_SERVICE_NODE, workflow};
 use sim::prelude::*;
 
 /// How many times a worker calls an unresponsive external service before it returns the task, so that another worker can try.
@@ -35,11 +31,8 @@ pub struct Worker {
 
 impl Worker {
     pub fn start(recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
-        let mut worker = Self {
-            incarnation: recovery.starts,
-            is_process_running: false,
-            running_activities: SortedMap::new(),
-        };
+        let (incarnation, running_activities) = (recovery.starts, SortedMap::new());
+        let mut worker = Self { incarnation, is_process_running: false, running_activities };
         worker.start_process(context);
         worker
     }
@@ -94,42 +87,32 @@ impl Worker {
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
-            Message::Run { job, at: activity_index, version, steps } => {
-                self.maybe_ack_early(from, job, activity_index, context);
+            Message::Run { job, at, version, steps } => {
+                self.maybe_ack_early(from, job, at, context);
                 if job.is_poison() {
                     context.rule("replay", || format!("crashes on the blank address in {}", job.describe()));
                     return self.crash_process(job, context);
                 }
-                let next = replay_for_recipients(&steps, version, context);
+                let next = replay(&steps, version, context);
                 context.rule("replay", || {
-                    format!(
-                        "replays “{job}” (history: {}) and finds that version {version} of the code {next}",
-                        format_activities(&steps)
-                    )
+                    let history = format_activities(&steps);
+                    format!("replays “{job}” (history: {history}) and finds that version {version} of the code {next}")
                 });
                 if let ReplayOutcome::Stop { recorded, asks } = next {
                     context.report_fact(Fact::Stops { job, recorded, asks });
                 }
-                context.send(
-                    from,
-                    Message::Next { job, at: activity_index, next, free: self.free_task_slots(context) },
-                );
+                context.send(from, Message::Next { job, at, next, free: self.free_task_slots(context) });
             }
             // Ignore a duplicate or a redelivery of a task that this worker is already running.
-            Message::Do { job, at: activity_index, .. }
-                if self
-                    .running_activities
-                    .get(&job)
-                    .is_some_and(|task| task.activity_index >= activity_index) => {}
-            Message::Do { job, at: activity_index, call } => {
-                self.maybe_ack_early(from, job, activity_index, context);
-                context.rule("receive", || {
-                    format!("takes on activity {} of “{job}”, “{call}”", activity_index + 1)
-                });
-                context.report_fact(Fact::Takes { job, call, at: activity_index });
+            Message::Do { job, at, .. }
+                if self.running_activities.get(&job).is_some_and(|task| task.activity_index >= at) => {}
+            Message::Do { job, at, call } => {
+                self.maybe_ack_early(from, job, at, context);
+                context.rule("receive", || format!("takes on activity {} of “{job}”, “{call}”", at + 1));
+                context.report_fact(Fact::Takes { job, call, at });
                 let thinks = call != Activity::Pay;
-                self.running_activities
-                    .insert(job, RunningActivity { activity_index, call, thinks, attempt_count: 0 });
+                let task = RunningActivity { activity_index: at, call, thinks, attempt_count: 0 };
+                self.running_activities.insert(job, task);
                 if thinks {
                     context.set_timer(Timer::Job(job.0), context.settings().thinking);
                 } else {
@@ -137,9 +120,8 @@ impl Worker {
                 }
             }
             Message::Used { key, .. } => {
-                let is_expected =
-                    |task: &RunningActivity| task.activity_index + 1 == key.step && !task.thinks;
-                if self.running_activities.get(&key.job).is_some_and(is_expected) {
+                let task = self.running_activities.get(&key.job);
+                if task.is_some_and(|task| task.activity_index + 1 == key.step && !task.thinks) {
                     self.report_activity_result(key.job, ActivityResult::Succeeded, context);
                 }
             }
@@ -162,11 +144,8 @@ impl Worker {
         task.thinks = false;
         if task.call == Activity::AskAiModel {
             let waits = context.new_rng().random_range(0..100) < context.settings().later;
-            self.report_activity_result(
-                job,
-                if waits { ActivityResult::BuyLater } else { ActivityResult::BuyNow },
-                context,
-            );
+            let answer = if waits { ActivityResult::BuyLater } else { ActivityResult::BuyNow };
+            self.report_activity_result(job, answer, context);
         } else if task.attempt_count < MAX_EXTERNAL_CALL_ATTEMPTS {
             self.call_external_service(job, context);
         } else if let Some(task) = self.running_activities.remove(&job) {
@@ -176,10 +155,8 @@ impl Worker {
                     task.call
                 )
             });
-            context.send(
-                WORKFLOW_SERVICE_NODE,
-                Message::GiveBack { job, at: task.activity_index, free: self.free_task_slots(context) },
-            );
+            let free = self.free_task_slots(context);
+            context.send(WORKFLOW_SERVICE_NODE, Message::GiveBack { job, at: task.activity_index, free });
         }
     }
 
@@ -194,33 +171,23 @@ impl Worker {
         let tool = context.settings().external_service_node(task.call == Activity::Pay);
         let key = IdempotencyKey { job, step: task.activity_index + 1, salt };
         context.rule("activity", || {
-            let kind = if salt == 0 { "the" } else { "a new" };
-            format!(
-                "calls {tool} with {kind} idempotency key {key} (attempt {} of {MAX_EXTERNAL_CALL_ATTEMPTS})",
-                task.attempt_count
-            )
+            let (kind, attempt) = (if salt == 0 { "the" } else { "a new" }, task.attempt_count);
+            format!("calls {tool} with {kind} idempotency key {key} (attempt {attempt} of {MAX_EXTERNAL_CALL_ATTEMPTS})")
         });
         context.send(tool, Message::Use { key, call: task.call });
-        let resend: Span = context.settings().resend;
-        context.set_timer(Timer::Job(job.0), resend);
+        context.set_timer(Timer::Job(job.0), context.settings().resend);
     }
 
     fn report_activity_result(&mut self, job: JobId, answer: ActivityResult, context: &mut Context<'_>) {
         let Some(task) = self.running_activities.remove(&job) else { return };
         context.cancel_timer(Timer::Job(job.0));
-        context.send(
-            WORKFLOW_SERVICE_NODE,
-            Message::Report { job, at: task.activity_index, answer, free: self.free_task_slots(context) },
-        );
+        let free = self.free_task_slots(context);
+        context.send(WORKFLOW_SERVICE_NODE, Message::Report { job, at: task.activity_index, answer, free });
     }
 }
 
 /// Replays the workflow code. The `map_order` pothole shuffles the email recipients, as iterating over a hash map would.
-fn replay_for_recipients(
-    recorded: &[RecordedActivity],
-    version: u32,
-    context: &mut Context<'_>,
-) -> ReplayOutcome {
+fn replay(recorded: &[RecordedActivity], version: u32, context: &mut Context<'_>) -> ReplayOutcome {
     let mut recipients: Vec<u8> = (0..context.settings().mails).collect();
     if context.settings().potholes.map_order {
         let mut draw = context.new_rng();

@@ -37,9 +37,8 @@ impl ReplayCursor<'_> {
 
 /// Replays this version of the workflow code against `recorded`, and returns what the code does next.
 pub fn replay_workflow(recorded: &[RecordedActivity], version: u32, recipients: &[u8]) -> ReplayOutcome {
-    purchase_workflow(&mut ReplayCursor(recorded.iter()), version, recipients)
-        .err()
-        .unwrap_or(ReplayOutcome::Completed)
+    let mut cursor = ReplayCursor(recorded.iter());
+    purchase_workflow(&mut cursor, version, recipients).err().unwrap_or(ReplayOutcome::Completed)
 }
 
 /// The workflow: an agent asks a model whether the purchase can wait, pays, and emails each recipient. Even-numbered versions
