@@ -136,7 +136,7 @@ impl OutboundCallManager {
         self.open_calls.insert(call_id, call);
         context.set_timer(Timer::Due(call_id), time_limit);
         if !self.try_send_attempt(call_id, context) {
-            return self.finish_call(call_id, ResponseStatus::DownstreamFailed, context);
+            return self.finish(call_id, ResponseStatus::DownstreamFailed, context);
         }
         let (_, callee_count) = context.settings().callee_id_start_and_len(context.me());
         if callee_count > 1 && context.settings().hedge > Span::ZERO {
@@ -159,37 +159,31 @@ impl OutboundCallManager {
                 return None;
             }
             let gate = self.callee_guards.entry(target).or_default();
-            gate.try_admit(now, context.settings(), &mut draw)
-                .map(|breaker_generation| (target, breaker_generation))
+            Some((target, gate.try_admit(now, context.settings(), &mut draw)?))
         });
+        let key = call.key;
         let Some((target, breaker_generation)) = target else {
             context.rule("attempt", || {
                 format!(
-                    "sends no request for {} because its circuit breakers or throttles block every target",
-                    call.key
+                    "sends no request for {key} because its circuit breakers or throttles block every target"
                 )
             });
             return false;
         };
         call.attempt_count += 1;
-        call.attempts_in_flight.push(CallAttempt {
-            attempt_number: call.attempt_count,
-            target,
-            breaker_generation,
-        });
+        let attempt = call.attempt_count;
+        call.attempts_in_flight.push(CallAttempt { attempt_number: attempt, target, breaker_generation });
         let time = time_until(now, call.deadline);
         let propagated = (!context.settings().potholes.deadline_not_passed).then_some(time);
-        let request =
-            Message::Request { call: call_id, attempt: call.attempt_count, key: call.key, left: propagated };
         let timeout = context.settings().attempt_timeout(context.me()).min(time);
         context.rule("attempt", || {
             let deadline = match propagated {
                 Some(time) => format!("passing on the remaining {}", time.rounded()),
                 None => "without passing on the deadline".to_owned(),
             };
-            format!("sends attempt {} for {} to {target}, {deadline}", call.attempt_count, call.key)
+            format!("sends attempt {attempt} for {key} to {target}, {deadline}")
         });
-        context.send(target, request);
+        context.send(target, Message::Request { call: call_id, attempt, key, left: propagated });
         context.set_timer(Timer::Attempt(call_id), timeout);
         true
     }
@@ -211,27 +205,23 @@ impl OutboundCallManager {
         };
         let index = call.attempts_in_flight.iter().position(|other| other.attempt_number == attempt);
         let generation = index.map(|index| call.attempts_in_flight.remove(index).breaker_generation);
+        let (key, error) = (call.key, answer.label());
         context.rule("response", || match answer {
             ResponseStatus::Ok => {
-                format!("completes the call for {} with {from}'s response to attempt {attempt}", call.key)
+                format!("completes the call for {key} with {from}'s response to attempt {attempt}")
             }
-            _ => format!(
-                "learns that attempt {attempt} for {} ended at {from} with the error “{}”",
-                call.key,
-                answer.label()
-            ),
+            _ => format!("learns that attempt {attempt} for {key} ended at {from} with the error “{error}”"),
         });
         if answer == ResponseStatus::Ok {
-            let hedged = !call.attempts_in_flight.is_empty();
             if attempt > 1 {
-                context.report_fact(Fact::Helped { attempt, hedged });
+                context.report_fact(Fact::Helped { attempt, hedged: !call.attempts_in_flight.is_empty() });
             }
-            self.record_guard_outcome(from, generation, true, context);
-            return self.finish_call(call_id, ResponseStatus::Ok, context);
+            self.update_guard(from, generation, true, context);
+            return self.finish(call_id, ResponseStatus::Ok, context);
         }
         call.last_error = answer;
         generation.as_ref()?;
-        self.record_guard_outcome(from, generation, false, context);
+        self.update_guard(from, generation, false, context);
         if self.schedule_retry(call_id, context) { None } else { self.fail_if_exhausted(call_id, context) }
     }
 
@@ -243,13 +233,10 @@ impl OutboundCallManager {
         let call = self.open_calls.get_mut(&call_id)?;
         let for_cache = call.purpose == CallPurpose::CacheFill;
         for late in std::mem::take(&mut call.attempts_in_flight) {
-            self.record_guard_outcome(late.target, Some(late.breaker_generation), false, context);
+            self.update_guard(late.target, Some(late.breaker_generation), false, context);
         }
-        if self.schedule_retry(call_id, context) || !for_cache {
-            None
-        } else {
-            self.finish_call(call_id, ResponseStatus::DeadlineExceeded, context)
-        }
+        let keeps_waiting = self.schedule_retry(call_id, context) || !for_cache;
+        if keeps_waiting { None } else { self.finish(call_id, ResponseStatus::DeadlineExceeded, context) }
     }
 
     /// Sends the retry whose backoff has elapsed. Returns the call's result if the retry is blocked and that ends the call.
@@ -268,25 +255,23 @@ impl OutboundCallManager {
         if call.attempts_in_flight.len() != 1 || call.attempt_count > 1 || call.is_backing_off {
             return;
         }
-        if self.retry_budget.try_spend_retry(context.settings()) {
-            if self.try_send_attempt(call_id, context) {
-                let delay = context.settings().hedge;
-                context.rule("hedge", || {
-                    format!("hedges because its first attempt has had no response for {delay}")
-                });
-                context.report_fact(Fact::HedgedRequestSent);
-            } else {
-                self.retry_budget.refund_retry();
-            }
-        } else {
+        if !self.retry_budget.try_spend_retry(context.settings()) {
             context.rule("hedge", || "does not hedge because its retry budget is exhausted".to_owned());
             context.report_fact(Fact::RetryBudgetExhausted);
+        } else if self.try_send_attempt(call_id, context) {
+            let delay = context.settings().hedge;
+            context.rule("hedge", || {
+                format!("hedges because its first attempt has had no response for {delay}")
+            });
+            context.report_fact(Fact::HedgedRequestSent);
+        } else {
+            self.retry_budget.refund_retry();
         }
     }
 
     /// Fails the call at its deadline, and returns its result unless it had already ended.
     pub fn on_deadline(&mut self, call_id: u64, context: &mut Context<'_>) -> Option<FinishedCall> {
-        let done = self.finish_call(call_id, ResponseStatus::DeadlineExceeded, context)?;
+        let done = self.finish(call_id, ResponseStatus::DeadlineExceeded, context)?;
         context.rule("deadline", || {
             format!("abandons the call for {} at its deadline, after {}", done.key, done.took.rounded())
         });
@@ -339,50 +324,31 @@ impl OutboundCallManager {
     /// Fails the call with its last error, unless an attempt is still in flight or a retry is pending.
     fn fail_if_exhausted(&mut self, call_id: u64, context: &mut Context<'_>) -> Option<FinishedCall> {
         let call = self.open_calls.get(&call_id)?;
-        let answer = call.last_error;
-        if call.attempts_in_flight.is_empty() && !call.is_backing_off {
-            self.finish_call(call_id, answer, context)
-        } else {
-            None
-        }
+        let is_exhausted = call.attempts_in_flight.is_empty() && !call.is_backing_off;
+        if is_exhausted { self.finish(call_id, call.last_error, context) } else { None }
     }
 
-    fn finish_call(
-        &mut self,
-        call_id: u64,
-        answer: ResponseStatus,
-        context: &mut Context<'_>,
-    ) -> Option<FinishedCall> {
-        let call = self.open_calls.remove(&call_id)?;
-        for timer in
-            [Timer::Attempt(call_id), Timer::Retry(call_id), Timer::Hedge(call_id), Timer::Due(call_id)]
-        {
+    fn finish(&mut self, id: u64, answer: ResponseStatus, context: &mut Context<'_>) -> Option<FinishedCall> {
+        let call = self.open_calls.remove(&id)?;
+        for timer in [Timer::Attempt(id), Timer::Retry(id), Timer::Hedge(id), Timer::Due(id)] {
             context.cancel_timer(timer);
         }
         let took = context.monotonic_time().since(call.started_at);
         Some(FinishedCall { cause: call.purpose, key: call.key, answer, took })
     }
 
-    /// Reports an attempt's outcome to the guard for `callee`. See [`CalleeOverloadGuard::record_outcome`] for `generation`.
-    fn record_guard_outcome(
-        &mut self,
-        callee: ActorId,
-        generation: Option<u32>,
-        is_success: bool,
-        context: &mut Context<'_>,
-    ) {
+    /// Reports an attempt's outcome to the guard for `to`. See [`CalleeOverloadGuard::record_outcome`] for `generation`.
+    fn update_guard(&mut self, to: ActorId, generation: Option<u32>, is_ok: bool, context: &mut Context<'_>) {
         let now = context.monotonic_time();
-        let gate = self.callee_guards.entry(callee).or_default();
+        let gate = self.callee_guards.entry(to).or_default();
         let before = *gate;
-        let transition = gate.record_outcome(generation, is_success, now, context.settings());
-        if transition != BreakerTransition::Unchanged
-            || (!is_success && gate.breaker_state() != before.breaker_state())
-        {
-            context.rule("breaker", || before.explain_breaker_change(callee, generation, is_success));
+        let transition = gate.record_outcome(generation, is_ok, now, context.settings());
+        let has_changed = transition != BreakerTransition::Unchanged;
+        if has_changed || (!is_ok && gate.breaker_state() != before.breaker_state()) {
+            context.rule("breaker", || before.explain_change(to, generation, is_ok));
         }
-        if transition != BreakerTransition::Unchanged {
-            context
-                .report_fact(Fact::Breaker { target: callee, open: transition == BreakerTransition::Opened });
+        if has_changed {
+            context.report_fact(Fact::Breaker { target: to, open: transition == BreakerTransition::Opened });
         }
     }
 

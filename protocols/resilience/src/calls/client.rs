@@ -1,10 +1,8 @@
 //! A client that simulates many devices behind one connection to the front end. The load is open-loop: each device calls at its
 //! own pace however slow the responses are, just as a shop's customers do not slow down when the shop does.
 
-use super::caller::{CallPurpose, FinishedCall};
-use super::{
-    Context, Event, FRONT_END_NODE, Fact, ItemKey, Message, OutboundCallManager, ResponseStatus, Timer,
-};
+use super::caller::{CallPurpose, FinishedCall, OutboundCallManager};
+use super::{Context, Event, FRONT_END_NODE, Fact, ItemKey, Message, ResponseStatus, Timer};
 use sim::prelude::*;
 
 /// The number of recent call outcomes that a client tracks.
@@ -42,11 +40,8 @@ impl Client {
     /// Creates the client and, if load is on, schedules each device's first call at a random time.
     pub fn start(context: &mut Context<'_>) -> Self {
         schedule_devices(context.settings().period, context);
-        Self {
-            outbound_calls: OutboundCallManager::new(RecoveryInfo::default()),
-            load_surge_factor: 1,
-            recent_outcomes: RecentCallOutcomes::default(),
-        }
+        let outbound_calls = OutboundCallManager::new(RecoveryInfo::default());
+        Self { outbound_calls, load_surge_factor: 1, recent_outcomes: RecentCallOutcomes::default() }
     }
 
     pub fn outbound_calls(&self) -> &OutboundCallManager {
@@ -98,21 +93,16 @@ impl Client {
         });
         let mut draw = context.new_rng();
         for device in 0..context.settings().devices {
-            let wait = context.settings().reconnect_delay(&mut draw);
-            context.set_timer(Timer::Tick(device), wait);
+            context.set_timer(Timer::Tick(device), context.settings().reconnect_delay(&mut draw));
         }
     }
 
     pub fn on_timer(&mut self, timer: Timer, context: &mut Context<'_>) {
         let done = match timer {
-            Timer::Tick(device) => {
-                self.make_periodic_call(device, context);
-                None
-            }
+            Timer::Tick(device) => return self.make_periodic_call(device, context),
             Timer::SurgeEnd => {
                 self.load_surge_factor = 1;
-                context.report_fact(Fact::Surge { times: 1 });
-                None
+                return context.report_fact(Fact::Surge { times: 1 });
             }
             Timer::Attempt(call) => self.outbound_calls.on_attempt_timeout(call, context),
             Timer::Hedge(_) | Timer::WorkSliceDone => None,
@@ -126,12 +116,10 @@ impl Client {
     fn make_periodic_call(&mut self, device: u16, context: &mut Context<'_>) {
         let mut draw = context.new_rng();
         let wait = context.settings().apply_jitter(context.settings().period, &mut draw);
-        context
-            .set_timer(Timer::Tick(device), Span((wait.0 / u64::from(self.load_surge_factor.max(1))).max(1)));
-        let key = ItemKey(
-            u16::try_from(draw.random_range(0..u64::from(context.settings().keys))).unwrap_or_default(),
-        );
-        self.start_call(key, context);
+        let wait = Span((wait.0 / u64::from(self.load_surge_factor.max(1))).max(1));
+        context.set_timer(Timer::Tick(device), wait);
+        let key = draw.random_range(0..u64::from(context.settings().keys));
+        self.start_call(ItemKey(u16::try_from(key).unwrap_or_default()), context);
     }
 
     /// Starts a call for `key` and records it as an operation.
@@ -143,7 +131,7 @@ impl Client {
         self.on_call_finished(done, context);
     }
 
-    /// Handles the `load_surge_factor` command: multiplies the devices' request rate by `factor` for the duration `duration`.
+    /// Handles the `surge` command: multiplies the devices' request rate by `factor` for `duration`.
     pub fn on_surge(&mut self, factor: u32, duration: Span, context: &mut Context<'_>) {
         self.load_surge_factor = factor.max(1);
         context.report_fact(Fact::Surge { times: self.load_surge_factor });
@@ -152,9 +140,8 @@ impl Client {
     }
 
     fn on_call_finished(&mut self, result: Option<FinishedCall>, context: &mut Context<'_>) {
-        let Some(FinishedCall { cause: CallPurpose::Wish(operation), answer, took, .. }) = result else {
-            return;
-        };
+        let Some(FinishedCall { cause, answer, took, .. }) = result else { return };
+        let CallPurpose::Wish(operation) = cause else { return };
         let good = answer == ResponseStatus::Ok;
         self.recent_outcomes.record(good);
         if good {

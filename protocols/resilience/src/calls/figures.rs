@@ -140,11 +140,8 @@ fn retry_amplification_points(case: u32) -> Vec<CurvePoint> {
     let experiment = Experiment::new(&super::LAB).set("guard=off hedge=0s backoff=1ms");
     let requests = if case < 2 {
         let experiment = experiment.set(if case == 0 { "budget=1000" } else { "budget=10" });
-        experiment
-            .set("timeout=100ms")
-            .command("1ms crash n1")
-            .measure(Span::secs(60), measure)
-            .front_attempts
+        let experiment = experiment.set("timeout=100ms").command("1ms crash n1");
+        experiment.measure(Span::secs(60), measure).front_attempts
     } else {
         // Each layer's timeout is long enough for the layer below to use all its attempts.
         let experiment = experiment
@@ -197,11 +194,9 @@ const BACKOFF_CAP_MICROS: u64 = 2_000_000;
 const RUNS_PER_POINT: u64 = 8;
 
 fn backoff_jitter_points(part_index: u32) -> Vec<CurvePoint> {
-    let (strategy, clients) = (
-        part_index as usize % BACKOFF_STRATEGY_COUNT,
-        CONTENDING_CLIENT_COUNTS
-            [part_index as usize / BACKOFF_STRATEGY_COUNT % CONTENDING_CLIENT_COUNTS.len()],
-    );
+    let (row, strategy) =
+        (part_index as usize / BACKOFF_STRATEGY_COUNT, part_index as usize % BACKOFF_STRATEGY_COUNT);
+    let clients = CONTENDING_CLIENT_COUNTS[row % CONTENDING_CLIENT_COUNTS.len()];
     let calls: u64 = (0..RUNS_PER_POINT).map(|run| count_contended_calls(strategy, clients, run)).sum();
     vec![(strategy, f64::from(clients), calls as f64 / RUNS_PER_POINT as f64)]
 }
@@ -250,9 +245,9 @@ fn network_delay_micros(draw: &mut KeyedRng) -> u64 {
     (10_000 + sum).saturating_sub(12_000)
 }
 
-/// The backoff in microseconds under strategy `strategy`, an index into the figure's curves. `previous_backoff` holds the previous backoff, for
+/// The backoff in microseconds under `strategy`, an index into the figure's curves. `previous` holds the previous backoff, for
 /// decorrelated jitter.
-fn backoff_micros(strategy: usize, attempt: u32, previous_backoff: &mut u64, draw: &mut KeyedRng) -> u64 {
+fn backoff_micros(strategy: usize, attempt: u32, previous: &mut u64, draw: &mut KeyedRng) -> u64 {
     let ceiling = (BACKOFF_BASE_MICROS << attempt.min(20)).min(BACKOFF_CAP_MICROS);
     match strategy {
         0 => 0,
@@ -260,9 +255,8 @@ fn backoff_micros(strategy: usize, attempt: u32, previous_backoff: &mut u64, dra
         2 => ceiling / 2 + draw.random_below(ceiling / 2),
         3 => draw.random_below(ceiling),
         _ => {
-            *previous_backoff =
-                draw.random_between(BACKOFF_BASE_MICROS, *previous_backoff * 3).min(BACKOFF_CAP_MICROS);
-            *previous_backoff
+            *previous = draw.random_between(BACKOFF_BASE_MICROS, *previous * 3).min(BACKOFF_CAP_MICROS);
+            *previous
         }
     }
 }

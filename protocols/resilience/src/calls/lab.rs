@@ -50,16 +50,15 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(always(Invariant::GoodputRecovers));
     }
     claims.extend([Invariant::RetriesWithinBudget, Invariant::NoExpiredRequestServed].map(always));
-    if settings.guard == OverloadGuardKind::CircuitBreaker {
-        claims.push(always(Invariant::BreakerHonoursCooldown));
-    }
+    let has_breakers = settings.guard == OverloadGuardKind::CircuitBreaker;
+    claims.extend(has_breakers.then(|| always(Invariant::BreakerHonoursCooldown)));
     claims
 }
 
 /// Four tiers, each of which calls only the next.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
-    let (devices, services, store) =
-        (client_ids(settings.clients), node_ids(2, settings.services), [settings.store_node()]);
+    let (devices, services) = (client_ids(settings.clients), node_ids(2, settings.services));
+    let store = [settings.store_node()];
     Roster::default()
         .with_kind("client", ActorIcon::MobileDevice, &devices)
         .with_kind("front end", ActorIcon::Gateway, &[FRONT_END_NODE])
@@ -72,10 +71,6 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 
 /// One column per tier, in call order: clients, front end, services, store.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
-    ClusterLayout::Columns(vec![
-        client_ids(settings.clients),
-        vec![FRONT_END_NODE],
-        settings.service_ids().collect(),
-        vec![settings.store_node()],
-    ])
+    let (devices, services) = (client_ids(settings.clients), settings.service_ids().collect());
+    ClusterLayout::Columns(vec![devices, vec![FRONT_END_NODE], services, vec![settings.store_node()]])
 }

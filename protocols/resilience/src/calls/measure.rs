@@ -1,11 +1,9 @@
 //! The summary measures of a run, and its plots over time.
 
-use super::Fact;
+use super::{FRONT_END_NODE, Fact};
 use sim::figure::PlottedQuantity;
 use sim::kit::percentile_ms;
 use sim::prelude::*;
-
-const FRONT_END_NODE: ActorId = ActorId::node(1);
 
 sim::measures! {
     |trace, end|
@@ -36,10 +34,8 @@ sim::measures! {
 /// The percentage of finished calls that succeeded, among those that started at or after `from`.
 fn call_success_percent(trace: &Trace, from: Time) -> f64 {
     let succeeded = trace.count_operations(|call| call.invoked >= from && call.is_ok());
-    percent(
-        succeeded,
-        trace.count_operations(|call| call.invoked >= from && call.outcome != OperationOutcome::Pending),
-    )
+    let is_finished = |call: &OperationRecord| call.outcome != OperationOutcome::Pending;
+    percent(succeeded, trace.count_operations(|call| call.invoked >= from && is_finished(call)))
 }
 
 /// The latency of each finished call in nanoseconds.
@@ -74,8 +70,8 @@ fn service_utilisation_percent(trace: &Trace, end: Time) -> f64 {
         *total += since.map_or(0.0, |since| record.at.since(since).seconds());
         *since = busy.then_some(record.at);
     }
-    let each =
-        services.values().map(|(since, total)| total + since.map_or(0.0, |at| end.since(at).seconds()));
+    let until_end = |since: Option<Time>| since.map_or(0.0, |at| end.since(at).seconds());
+    let each = services.values().map(|(since, total)| total + until_end(*since));
     percent(each.sum(), services.len() as f64 * end.seconds())
 }
 

@@ -52,7 +52,7 @@ impl sim::Monitor<OverloadLab> for Monitor {
     fn observe(
         &mut self,
         at: Time,
-        actor: ActorId,
+        id: ActorId,
         happening: &MonitorEvent<'_, OverloadLab>,
         state: Option<&Actor>,
         report: &mut MonitorReport,
@@ -60,8 +60,32 @@ impl sim::Monitor<OverloadLab> for Monitor {
         if self.health.observe(at, happening, report) {
             self.post_recovery_outcomes = SuccessRateWindow::default();
         }
-        if let MonitorEvent::Fact(fact) = happening {
-            self.check_fact(at, actor, fact, state, report);
+        let MonitorEvent::Fact(fact) = happening else { return };
+        Invariant::report_coverage(fact, report);
+        match fact {
+            Fact::Answered { took } => self.on_call_ended(at, *took, true, report),
+            Fact::GaveUp { took, .. } => self.on_call_ended(at, *took, false, report),
+            Fact::Queue { waiting, held } => self.check_queue(id, state, waiting + held, report),
+            Fact::Fetches { .. } => check_store_reads(id, state, report),
+            Fact::Retries { .. } | Fact::HedgedRequestSent => self.check_retry_budget(id, state, report),
+            Fact::ServedLate { whom } => {
+                let sentence = format!("{id} served a request from {whom} after its deadline had passed");
+                report.violation(Invariant::NoExpiredRequestServed, sentence);
+            }
+            Fact::Breaker { target, open } => self.on_breaker_change(id, *target, *open, report),
+            Fact::CacheEmptied => {
+                report.goal_reached_if(at > Time::ZERO, Invariant::CacheLossObserved);
+                self.restart_recovery_period(at);
+            }
+            Fact::Surge { times } => {
+                if *times > 1 {
+                    self.surging_clients.insert(id);
+                } else {
+                    self.surging_clients.remove(&id);
+                }
+                self.restart_recovery_period(at);
+            }
+            _ => {}
         }
     }
 
@@ -71,62 +95,20 @@ impl sim::Monitor<OverloadLab> for Monitor {
 }
 
 impl Monitor {
-    fn check_fact(
-        &mut self,
-        at: Time,
-        actor_id: ActorId,
-        fact: &Fact,
-        state: Option<&Actor>,
-        report: &mut MonitorReport,
-    ) {
-        Invariant::report_coverage(fact, report);
-        match fact {
-            Fact::Answered { took } => self.on_call_ended(at, *took, true, report),
-            Fact::GaveUp { took, .. } => self.on_call_ended(at, *took, false, report),
-            Fact::Queue { waiting, held } => self.check_queue(actor_id, state, waiting + held, report),
-            Fact::Fetches { .. } => check_store_reads(actor_id, state, report),
-            Fact::Retries { .. } | Fact::HedgedRequestSent => {
-                self.check_retry_budget(actor_id, state, report)
-            }
-            Fact::ServedLate { whom } => {
-                let sentence =
-                    format!("{actor_id} served a request from {whom} after its deadline had passed");
-                report.violation(Invariant::NoExpiredRequestServed, sentence);
-            }
-
-            Fact::Breaker { target, open } => self.on_breaker_change(actor_id, *target, *open, report),
-            Fact::CacheEmptied => {
-                report.goal_reached_if(at > Time::ZERO, Invariant::CacheLossObserved);
-                self.restart_recovery_period(at);
-            }
-            Fact::Surge { times } => {
-                if *times > 1 {
-                    self.surging_clients.insert(actor_id);
-                } else {
-                    self.surging_clients.remove(&actor_id);
-                }
-                self.restart_recovery_period(at);
-            }
-            _ => {}
-        }
-    }
-
     /// Checks a node's backlog against its queue limit, and how long the request that it is serving had waited.
     fn check_queue(&self, id: ActorId, state: Option<&Actor>, backlog: u32, report: &mut MonitorReport) {
-        let Some(node) = state.and_then(Actor::node).filter(|node| node.tier() != Tier::Store) else {
-            return;
+        let Some(node) = state.and_then(Actor::node) else { return };
+        let limit = match node.tier() {
+            Tier::FrontEnd => self.front_queue_limit,
+            Tier::Service => self.service_queue_limit,
+            Tier::Store => return,
         };
-        let limit =
-            if node.tier() == Tier::FrontEnd { self.front_queue_limit } else { self.service_queue_limit };
         report.violation_if(backlog > limit, Invariant::QueueBounded, || {
             format!("{backlog} requests are waiting at {id}, which is more than its queue limit")
         });
         // No device waits longer than its deadline, whether or not the node was told of that deadline.
-        if let Some((sender, waited)) = node
-            .request_processor()
-            .current_sender_and_wait()
-            .filter(|(_, waited)| *waited > self.device_call_deadline)
-        {
+        let current = node.request_processor().current_sender_and_wait();
+        if let Some((sender, waited)) = current.filter(|(_, waited)| *waited > self.device_call_deadline) {
             let waited = waited.rounded();
             let sentence = format!(
                 "{id} served a request from {sender} that had been queued for {waited}, after the \
@@ -140,36 +122,21 @@ impl Monitor {
     fn check_retry_budget(&self, who: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         let Some(caller) = state.map(Actor::outbound_calls) else { return };
         let retries = caller.retry_budget().retry_count();
-        report.violation_if(
-            retries > INITIAL_RETRY_BUDGET + caller.started_call_count() * self.retry_budget_percent / 100,
-            Invariant::RetriesWithinBudget,
-            || format!("{who} made {retries} retries, more than its retry budget allows"),
-        );
+        let allowed = INITIAL_RETRY_BUDGET + caller.started_call_count() * self.retry_budget_percent / 100;
+        report.violation_if(retries > allowed, Invariant::RetriesWithinBudget, || {
+            format!("{who} made {retries} retries, more than its retry budget allows")
+        });
     }
 
-    fn on_breaker_change(
-        &mut self,
-        actor_id: ActorId,
-        target: ActorId,
-        is_open: bool,
-        report: &mut MonitorReport,
-    ) {
+    fn on_breaker_change(&mut self, id: ActorId, target: ActorId, is_open: bool, report: &mut MonitorReport) {
         if is_open {
-            self.breaker_open_time_by_link.insert((actor_id, target), report.actor_monotonic_time());
-        } else if let Some(opened) = self.breaker_open_time_by_link.remove(&(actor_id, target)) {
-            let after = report.actor_monotonic_time().since(opened);
-            report.violation_if(
-                after < self.breaker_open_duration,
-                Invariant::BreakerHonoursCooldown,
-                || {
-                    format!(
-                        "{actor_id}'s circuit breaker for {target} closed after only {}, but should have \
-                     stayed open for {}",
-                        after.rounded(),
-                        self.breaker_open_duration
-                    )
-                },
-            );
+            self.breaker_open_time_by_link.insert((id, target), report.actor_monotonic_time());
+        } else if let Some(opened) = self.breaker_open_time_by_link.remove(&(id, target)) {
+            let (after, expected) = (report.actor_monotonic_time().since(opened), self.breaker_open_duration);
+            report.violation_if(after < expected, Invariant::BreakerHonoursCooldown, || {
+                let after = after.rounded();
+                format!("{id}'s circuit breaker for {target} closed after only {after}, but should have stayed open for {expected}")
+            });
         }
     }
 
@@ -181,28 +148,23 @@ impl Monitor {
     /// Records a call's outcome and checks goodput.
     fn on_call_ended(&mut self, at: Time, latency: Span, is_success: bool, report: &mut MonitorReport) {
         self.all_recent_outcomes.record(is_success);
-        if self.all_recent_outcomes.is_success_rate_below(25, MIN_GOODPUT_SAMPLES) {
+        let is_below = |percent| self.all_recent_outcomes.is_success_rate_below(percent, MIN_GOODPUT_SAMPLES);
+        if is_below(25) {
             self.has_goodput_collapsed = true;
-        } else if self.has_goodput_collapsed
-            && !self.all_recent_outcomes.is_success_rate_below(90, MIN_GOODPUT_SAMPLES)
-        {
+        } else if self.has_goodput_collapsed && !is_below(90) {
             self.has_goodput_collapsed = false;
             report.goal_reached(Invariant::GoodputRecoveryObserved);
         }
-        let Some(healed) = self.health.healthy_since().filter(|_| self.surging_clients.is_empty()) else {
-            return;
-        };
+        let Some(healed) = self.health.healthy_since() else { return };
         let since = healed.max(self.last_disturbance_at);
-        if since + self.goodput_recovery_time + latency > at {
+        if !self.surging_clients.is_empty() || since + self.goodput_recovery_time + latency > at {
             return;
         }
         self.post_recovery_outcomes.record(is_success);
         if self.post_recovery_outcomes.is_success_rate_below(80, MIN_GOODPUT_SAMPLES) {
-            let (successes, ago) =
-                (self.post_recovery_outcomes.describe_successes(), at.since(since).rounded());
-            let sentence = format!(
-                "{successes} calls completed in time, although the last fault or surge ended {ago} ago"
-            );
+            let (calls, ago) = (self.post_recovery_outcomes.describe_successes(), at.since(since).rounded());
+            let sentence =
+                format!("{calls} calls completed in time, although the last fault or surge ended {ago} ago");
             report.violation(Invariant::GoodputRecovers, sentence);
         }
     }
@@ -213,10 +175,8 @@ fn check_store_reads(actor_id: ActorId, state: Option<&Actor>, report: &mut Moni
     let Some(node) = state.and_then(Actor::node).filter(|node| node.tier() == Tier::Service) else { return };
     let mut seen = SortedSet::new();
     if let Some(twice) = node.outbound_calls().open_call_keys().find(|key| !seen.insert(*key)) {
-        report.violation(
-            Invariant::SingleFlightPerKey,
-            format!("{actor_id} has two store reads of {twice} in flight at once"),
-        );
+        let sentence = format!("{actor_id} has two store reads of {twice} in flight at once");
+        report.violation(Invariant::SingleFlightPerKey, sentence);
     }
     let reads = node.outbound_calls().open_call_count();
     report.violation_if(reads > node.bulkhead_limit(), Invariant::BulkheadRespected, || {

@@ -1,14 +1,11 @@
 //! The front end, the services and the store. All three serve requests, and the first two also make calls.
 
 use super::cache::Cache;
-use super::caller::{CallPurpose, FinishedCall};
+use super::caller::{CallPurpose, FinishedCall, OutboundCallManager};
 use super::client::{UserCommand, parse_command};
-use super::server::{RequestProcessor, ServingConfig, build_received_request};
-use super::settings::QueueDiscipline;
-use super::{
-    Context, Event, FRONT_END_NODE, Fact, ItemKey, Message, OutboundCallManager, ReceivedRequest,
-    ResponseStatus, Settings, Timer,
-};
+use super::server::{ReceivedRequest, RequestProcessor, ServingConfig, build_received_request};
+use super::settings::{FRONT_END_NODE, QueueDiscipline, Settings};
+use super::{Context, Event, Fact, ItemKey, Message, ResponseStatus, Timer};
 use sim::prelude::*;
 
 pub use super::fact::Tier;
@@ -24,25 +21,14 @@ impl Tier {
 
     /// The processing costs and queueing policy of this tier.
     pub fn serving_config(self, settings: &Settings) -> ServingConfig {
-        let &Settings { front_work, work, refusal, store_work, queue, order, .. } = settings;
-        match self {
-            Tier::FrontEnd => ServingConfig {
-                work: front_work,
-                refusal: Span::ZERO,
-                limit: queue.saturating_mul(4),
-                looks: true,
-                order,
-            },
-            Tier::Service => ServingConfig { work, refusal, limit: queue, looks: true, order },
+        let (queue, order) = (settings.queue, settings.order);
+        let (work, refusal, limit, order) = match self {
+            Tier::FrontEnd => (settings.front_work, Span::ZERO, queue.saturating_mul(4), order),
+            Tier::Service => (settings.work, settings.refusal, queue, order),
             // The store models an off-the-shelf product: it serves in arrival order and ignores deadlines.
-            Tier::Store => ServingConfig {
-                work: store_work,
-                refusal: Span::ZERO,
-                limit: STORE_QUEUE_LIMIT,
-                looks: false,
-                order: QueueDiscipline::Fifo,
-            },
-        }
+            Tier::Store => (settings.store_work, Span::ZERO, STORE_QUEUE_LIMIT, QueueDiscipline::Fifo),
+        };
+        ServingConfig { work, refusal, limit, looks: self != Tier::Store, order }
     }
 }
 
@@ -64,12 +50,6 @@ impl Node {
     pub fn start(recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         let tier = Tier::of_node(context.me(), context.settings());
         context.report_fact(Fact::Serves { part: tier });
-        if tier == Tier::Service && recovery.starts > 0 {
-            context.report_fact(Fact::CacheEmptied);
-        }
-        if tier == Tier::FrontEnd && recovery.starts > 0 {
-            context.broadcast(client_ids(context.settings().clients), &Message::ReconnectRequired);
-        }
         let mut node = Self {
             tier,
             request_processor: RequestProcessor::default(),
@@ -77,8 +57,13 @@ impl Node {
             cache: Cache::default(),
             bulkhead_limit: context.settings().fetches,
         };
-        if tier == Tier::Service && recovery.starts == 0 {
-            node.warm_cache(context);
+        match (tier, recovery.starts) {
+            (Tier::Service, 0) => node.warm_cache(context),
+            (Tier::Service, _) => context.report_fact(Fact::CacheEmptied),
+            (Tier::FrontEnd, 1..) => {
+                context.broadcast(client_ids(context.settings().clients), &Message::ReconnectRequired)
+            }
+            _ => {}
         }
         node
     }
@@ -146,10 +131,8 @@ impl Node {
             }
             Message::Reply { call, attempt, key, answer } => {
                 // A response that is too late for its call can still fill the cache, unless coalescing is off.
-                if answer == ResponseStatus::Ok
-                    && self.tier == Tier::Service
-                    && !context.settings().potholes.cold_cache_open
-                {
+                let fills_cache = answer == ResponseStatus::Ok && self.tier == Tier::Service;
+                if fills_cache && !context.settings().potholes.cold_cache_open {
                     self.fill_cache(key, context);
                 }
                 let done = self.outbound_calls.on_reply(from, call, attempt, answer, context);
@@ -207,12 +190,7 @@ impl Node {
         match self.tier {
             Tier::Store => job.reply(ResponseStatus::Ok, context),
             Tier::FrontEnd => {
-                let done = self.outbound_calls.start_call(
-                    CallPurpose::Job(job),
-                    job.key,
-                    job.time_left(context),
-                    context,
-                );
+                let done = self.forward(job, context);
                 self.on_call_finished(done, context);
             }
             Tier::Service if self.cache.is_fresh(job.key, context.monotonic_time()) => {
@@ -227,12 +205,7 @@ impl Node {
                         "misses {key} and reads it from the store at once, with {reads} already in flight"
                     )
                 });
-                let done = self.outbound_calls.start_call(
-                    CallPurpose::Job(job),
-                    job.key,
-                    job.time_left(context),
-                    context,
-                );
+                let done = self.forward(job, context);
                 self.report_store_read(job.key, context);
                 self.on_call_finished(done, context);
             }
@@ -249,6 +222,11 @@ impl Node {
                 self.start_store_reads(context);
             }
         }
+    }
+
+    /// Starts a call to the next tier for `job`, with the time that `job` has left.
+    fn forward(&mut self, job: ReceivedRequest, context: &mut Context<'_>) -> Option<FinishedCall> {
+        self.outbound_calls.start_call(CallPurpose::Job(job), job.key, job.time_left(context), context)
     }
 
     /// Starts queued store reads while the bulkhead has room.
@@ -290,11 +268,8 @@ impl Node {
 
     /// Replies to all requests that were waiting for a finished store read.
     fn reply_to_waiters(&mut self, done: &FinishedCall, context: &mut Context<'_>) {
-        let answer = if done.answer == ResponseStatus::Ok {
-            ResponseStatus::Ok
-        } else {
-            ResponseStatus::DownstreamFailed
-        };
+        let is_ok = done.answer == ResponseStatus::Ok;
+        let answer = if is_ok { ResponseStatus::Ok } else { ResponseStatus::DownstreamFailed };
         for job in self.cache.take_waiters(done.key) {
             job.reply(answer, context);
         }
@@ -303,8 +278,7 @@ impl Node {
     fn fill_cache(&mut self, key: ItemKey, context: &mut Context<'_>) {
         let mut draw = context.new_rng();
         let ttl = context.settings().apply_jitter(context.settings().cached, &mut draw);
-        let until = context.monotonic_time() + ttl;
-        self.cache.insert(key, until);
+        self.cache.insert(key, context.monotonic_time() + ttl);
         context.rule("fill", || format!("caches {key} for {}", ttl.rounded()));
         context.report_fact(Fact::Keeps { key, size: self.cache.cached_key_count() });
     }

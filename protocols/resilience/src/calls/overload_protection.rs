@@ -24,11 +24,8 @@ pub struct RetryBudget {
 
 impl Default for RetryBudget {
     fn default() -> Self {
-        Self {
-            balance_in_retry_hundredths: INITIAL_RETRY_BUDGET * 100,
-            earned_hundredths: INITIAL_RETRY_BUDGET * 100,
-            retry_count: 0,
-        }
+        let initial = INITIAL_RETRY_BUDGET * 100;
+        Self { balance_in_retry_hundredths: initial, earned_hundredths: initial, retry_count: 0 }
     }
 }
 
@@ -130,19 +127,15 @@ impl CalleeOverloadGuard {
 
     /// The throttle's rejection probability in units of 1/10,000: max(0, (requests - K accepts) / (requests + 1)).
     pub fn rejection_basis_points(&self) -> u32 {
-        let over =
-            self.throttle_request_count.saturating_sub(THROTTLE_MULTIPLIER * self.throttle_accept_count);
-        u32::try_from(over * 10_000 / (self.throttle_request_count + 1)).unwrap_or(10_000)
+        let (requests, accepts) = (self.throttle_request_count, self.throttle_accept_count);
+        let over = requests.saturating_sub(THROTTLE_MULTIPLIER * accepts);
+        u32::try_from(over * 10_000 / (requests + 1)).unwrap_or(10_000)
     }
 
     /// Decides whether an attempt may be sent now and, if so, counts it as sent. Returns the breaker generation to pass to
     /// [`CalleeOverloadGuard::record_outcome`], or `None` if the attempt is blocked.
     pub fn try_admit(&mut self, now: Time, settings: &Settings, draw: &mut KeyedRng) -> Option<u32> {
-        self.should_admit(now, settings, draw).then_some(self.breaker_generation)
-    }
-
-    fn should_admit(&mut self, now: Time, settings: &Settings, draw: &mut KeyedRng) -> bool {
-        match settings.effective_overload_guard() {
+        let is_admitted = match settings.effective_overload_guard() {
             OverloadGuardKind::Unguarded => true,
             OverloadGuardKind::AdaptiveThrottle => {
                 let refused = draw.random_bool_basis_points(self.rejection_basis_points());
@@ -161,33 +154,26 @@ impl CalleeOverloadGuard {
                     true
                 }
             },
-        }
+        };
+        is_admitted.then_some(self.breaker_generation)
+    }
+
+    /// The failure bitmap and the outcome count of the breaker's window after one more outcome.
+    fn window_after(&self, is_success: bool) -> (u32, u32) {
+        let bitmap = self.recent_failure_bitmap << 1 | u32::from(!is_success);
+        (bitmap & ((1 << BREAKER_WINDOW_LEN) - 1), (self.recent_outcome_count + 1).min(BREAKER_WINDOW_LEN))
     }
 
     /// Says why an outcome opened or closed the breaker, given the gate as it was before that outcome.
-    pub(super) fn explain_breaker_change(
-        &self,
-        target: ActorId,
-        generation: Option<u32>,
-        is_success: bool,
-    ) -> String {
-        let (verb, reason) = match (self.breaker_state, is_success) {
+    pub(super) fn explain_change(&self, target: ActorId, generation: Option<u32>, is_ok: bool) -> String {
+        let is_trial = generation == Some(self.breaker_generation);
+        let (verb, reason) = match (self.breaker_state, is_ok) {
             (BreakerState::Closed, _) => {
-                let failed = ((self.recent_failure_bitmap << 1 | u32::from(!is_success))
-                    & ((1 << BREAKER_WINDOW_LEN) - 1))
-                    .count_ones();
-                (
-                    "opens",
-                    format!(
-                        "{failed} of the last {} attempts failed",
-                        (self.recent_outcome_count + 1).min(BREAKER_WINDOW_LEN)
-                    ),
-                )
+                let (failures, count) = self.window_after(is_ok);
+                ("opens", format!("{} of the last {count} attempts failed", failures.count_ones()))
             }
             (_, false) => ("reopens", "an attempt failed while it was half-open".to_owned()),
-            _ if generation == Some(self.breaker_generation) => {
-                ("closes", "its trial call succeeded".to_owned())
-            }
+            _ if is_trial => ("closes", "its trial call succeeded".to_owned()),
             _ => ("closes", "a late response to an earlier request arrived".to_owned()),
         };
         format!("{verb} its circuit breaker for {target}, because {reason}")
@@ -218,12 +204,9 @@ impl CalleeOverloadGuard {
         }
         match (self.breaker_state, is_success) {
             (BreakerState::Closed, _) => {
-                self.recent_failure_bitmap = (self.recent_failure_bitmap << 1 | u32::from(!is_success))
-                    & ((1 << BREAKER_WINDOW_LEN) - 1);
-                self.recent_outcome_count = (self.recent_outcome_count + 1).min(BREAKER_WINDOW_LEN);
-                if self.recent_outcome_count < BREAKER_MIN_OUTCOMES
-                    || self.recent_failure_bitmap.count_ones() * 2 < self.recent_outcome_count
-                {
+                let (failures, count) = self.window_after(is_success);
+                (self.recent_failure_bitmap, self.recent_outcome_count) = (failures, count);
+                if count < BREAKER_MIN_OUTCOMES || failures.count_ones() * 2 < count {
                     return BreakerTransition::Unchanged;
                 }
                 self.set_breaker_state(BreakerState::Open(now + settings.open_for));

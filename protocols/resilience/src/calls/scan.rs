@@ -5,20 +5,19 @@ use sim::prelude::*;
 
 pub(super) fn find_violations(cluster: &Cluster<'_, OverloadLab>) -> Vec<(Invariant, String)> {
     let mut violations = Vec::new();
-    for (actor_id, actor, _) in &cluster.actors {
+    for (id, actor, _) in &cluster.actors {
         let Some(actor) = actor else { continue };
         if let Actor::Node(node) = actor {
-            violations.extend(node_violations(*actor_id, node, cluster.settings));
+            violations.extend(node_violations(*id, node, cluster.settings));
         }
         if !actor.outbound_calls().retry_budget().is_within_budget() {
-            violations
-                .push((Invariant::RetriesWithinBudget, format!("{actor_id} has exceeded its retry budget")));
+            violations.push((Invariant::RetriesWithinBudget, format!("{id} has exceeded its retry budget")));
         }
     }
     violations
 }
 
-fn node_violations(actor_id: ActorId, node: &Node, settings: &Settings) -> Vec<(Invariant, String)> {
+fn node_violations(id: ActorId, node: &Node, settings: &Settings) -> Vec<(Invariant, String)> {
     let mut violations = Vec::new();
     let limit = match node.tier() {
         Tier::FrontEnd => settings.queue * 4,
@@ -27,24 +26,19 @@ fn node_violations(actor_id: ActorId, node: &Node, settings: &Settings) -> Vec<(
     };
     let waiting = node.request_processor().queue_len() + node.awaiting_callee_count();
     if waiting > limit {
-        let sentence =
-            format!("{waiting} requests are waiting at {actor_id}, which is more than its queue limit");
+        let sentence = format!("{waiting} requests are waiting at {id}, which is more than its queue limit");
         violations.push((Invariant::QueueBounded, sentence));
     }
     if node.tier() == Tier::Service {
         let mut reads: Vec<_> = node.outbound_calls().open_call_keys().collect();
         reads.sort_unstable();
         if let Some(pair) = reads.windows(2).find(|pair| pair[0] == pair[1]) {
-            violations.push((
-                Invariant::SingleFlightPerKey,
-                format!("{actor_id} has two reads of {} in flight", pair[0]),
-            ));
+            let sentence = format!("{id} has two reads of {} in flight", pair[0]);
+            violations.push((Invariant::SingleFlightPerKey, sentence));
         }
         if reads.len() as u64 > u64::from(node.bulkhead_limit()) {
-            violations.push((
-                Invariant::BulkheadRespected,
-                format!("{actor_id} has {} reads in flight", reads.len()),
-            ));
+            let sentence = format!("{id} has {} reads in flight", reads.len());
+            violations.push((Invariant::BulkheadRespected, sentence));
         }
     }
     violations

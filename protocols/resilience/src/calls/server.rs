@@ -89,23 +89,20 @@ impl RequestProcessor {
         policy: &ServingConfig,
         context: &mut Context<'_>,
     ) {
-        let full = self.queue_len() + awaiting_downstream + u32::from(self.is_busy()) >= policy.limit;
-        if full && policy.order == QueueDiscipline::Lifo && !self.queue.is_empty() {
-            // Shed the oldest request, which has the least time left.
-            if let Some(oldest) = self.queue.pop_front() {
+        let waiting = self.queue_len() + awaiting_downstream;
+        if waiting + u32::from(self.is_busy()) >= policy.limit {
+            // A LIFO queue sheds its oldest request, which has the least time left.
+            let oldest = if policy.order == QueueDiscipline::Lifo { self.queue.pop_front() } else { None };
+            let Some(oldest) = oldest else {
                 context.rule("admit", || {
-                    format!("sheds its oldest request because its queue is at the limit of {}", policy.limit)
+                    format!("sheds the request because its queue is full ({waiting} waiting)")
                 });
-                shed_request(&oldest, ResponseStatus::Overloaded, policy, context);
-            }
-        } else if full {
+                return shed_request(&job, policy, context);
+            };
             context.rule("admit", || {
-                format!(
-                    "sheds the request because its queue is full ({} waiting)",
-                    self.queue_len() + awaiting_downstream
-                )
+                format!("sheds its oldest request because its queue is at the limit of {}", policy.limit)
             });
-            return shed_request(&job, ResponseStatus::Overloaded, policy, context);
+            shed_request(&oldest, policy, context);
         }
         let queueing_delay = match policy.order {
             QueueDiscipline::Fifo => policy.work * u64::from(self.queue_len()),
@@ -116,7 +113,7 @@ impl RequestProcessor {
                 format!("sheds the request because it would miss its deadline after an expected queueing delay of \
                      {queueing_delay}")
             });
-            return shed_request(&job, ResponseStatus::Overloaded, policy, context);
+            return shed_request(&job, policy, context);
         }
         context.rule("admit", || {
             let (position, left) = (self.queue_len() + 1, time_until(job.arrived, job.due).rounded());
@@ -195,20 +192,14 @@ impl RequestProcessor {
 /// Returns true if `job` can meet its deadline after waiting for `delay`, or if the node does not check deadlines.
 fn should_serve(job: &ReceivedRequest, delay: Span, policy: &ServingConfig, context: &Context<'_>) -> bool {
     let left = job.time_left(context);
-    !policy.looks
-        || context.settings().potholes.stale_work_served
-        || (left > Span::ZERO && left >= delay + policy.work)
+    let is_in_time = left > Span::ZERO && left >= delay + policy.work;
+    !policy.looks || context.settings().potholes.stale_work_served || is_in_time
 }
 
-fn shed_request(
-    job: &ReceivedRequest,
-    answer: ResponseStatus,
-    policy: &ServingConfig,
-    context: &mut Context<'_>,
-) {
+fn shed_request(job: &ReceivedRequest, policy: &ServingConfig, context: &mut Context<'_>) {
     context.simulate_processing_time(policy.refusal);
     context.report_fact(Fact::TurnedAway { whom: job.from });
-    job.reply(answer, context);
+    job.reply(ResponseStatus::Overloaded, context);
 }
 
 /// Creates a job for an arriving request, converting its remaining time into a deadline on this node's clock.

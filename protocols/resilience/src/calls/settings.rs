@@ -1,6 +1,6 @@
 //! The lab's settings and potholes, and the values derived from them.
 
-use super::Invariant;
+use super::Invariant::*;
 use sim::prelude::*;
 use sim::random::KeyedRng;
 
@@ -138,44 +138,23 @@ pub enum QueueDiscipline {
 pub struct Potholes {
     /// Every layer retries until it succeeds or runs out of attempts or time, and no circuit breaker opens. This looks
     /// harmless until there is a trigger, such as both services slowing down for two seconds.
-    #[breaks(
-        "Retry without a budget",
-        Invariant::GoodputRecovers,
-        "progress",
-        Invariant::RetriesWithinBudget
-    )]
+    #[breaks("Retry without a budget", GoodputRecovers, "progress", RetriesWithinBudget)]
     pub retry_without_budget: bool,
     /// Backoffs, reconnections, request intervals and cache expiry are not randomised, so callers act in lockstep.
-    #[breaks("No jitter", Invariant::GoodputRecovers, "progress")]
+    #[breaks("No jitter", GoodputRecovers, "progress")]
     pub no_jitter: bool,
     /// Callers do not pass their remaining time downstream, so nodes keep working on calls that have already failed.
-    #[breaks(
-        "No deadline propagation",
-        Invariant::GoodputRecovers,
-        "progress",
-        Invariant::NoExpiredRequestServed
-    )]
+    #[breaks("No deadline propagation", GoodputRecovers, "progress", NoExpiredRequestServed)]
     pub deadline_not_passed: bool,
     /// Nodes ignore deadlines and serve queued requests whose callers have already given up.
-    #[breaks(
-        "Serve expired requests",
-        Invariant::GoodputRecovers,
-        "progress",
-        Invariant::NoExpiredRequestServed
-    )]
+    #[breaks("Serve expired requests", GoodputRecovers, "progress", NoExpiredRequestServed)]
     pub stale_work_served: bool,
     /// Every cache miss reads from the store at once, with no request coalescing and no bulkhead.
-    #[breaks(
-        "Cache stampede",
-        Invariant::GoodputRecovers,
-        "progress",
-        Invariant::SingleFlightPerKey,
-        Invariant::BulkheadRespected
-    )]
+    #[breaks("Cache stampede", GoodputRecovers, "progress", SingleFlightPerKey, BulkheadRespected)]
     pub cold_cache_open: bool,
     /// An open circuit breaker closes on any successful response, even a late response to a request sent before it
     /// opened.
-    #[breaks("Late response closes the breaker", Invariant::BreakerHonoursCooldown)]
+    #[breaks("Late response closes the breaker", BreakerHonoursCooldown)]
     pub stragglers_close: bool,
 }
 

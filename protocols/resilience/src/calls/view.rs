@@ -1,7 +1,7 @@
 //! The lab-specific fields and strips that the inspector shows.
 //!
-//! Conditions refer to fields by ID. A node has `waiting`, `awaiting_callee_count`, `retry_count`, `retry_budget` (retries currently available), `breaker`
-//! (the callee and the state, such as `n2 closed`) and `cached`. A client has `open_call_count`, `success_and_total_counts` and `load_surge_factor`.
+//! Conditions refer to fields by ID. A node has `waiting`, `held`, `retries`, `budget` (retries currently available), `breaker`
+//! (the callee and the state, such as `n2 closed`) and `cached`. A client has `open`, `good` and `surge`.
 
 use super::fact::display_role;
 use super::names::NAMES;
@@ -19,13 +19,12 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &(), view: &m
 }
 
 fn fill_node_view(node: &Node, view: &mut ActorView) {
-    view.role = Some(display_role(node.tier()));
-    view.headline = match node.tier() {
+    let headline = match node.tier() {
         Tier::FrontEnd => "Front end: forwards each call to a service",
         Tier::Service => "Service: serves requests from its cache",
         Tier::Store => "Store: holds all the data, but is slow",
-    }
-    .to_owned();
+    };
+    view.introduce(display_role(node.tier()), headline);
     let (waiting, held) = (node.request_processor().queue_len(), node.awaiting_callee_count());
     let work = if node.request_processor().is_busy() { "busy" } else { "idle" };
     view.subline = match (waiting, held) {
@@ -50,12 +49,8 @@ fn fill_outbound_calls_view(caller: &OutboundCallManager, view: &mut ActorView) 
     view.add_field("retries", "retries made", caller.retry_budget().retry_count(), "retries");
     view.add_field("budget", "retry budget left", caller.retry_budget().retries_left(), "unaffordable");
     for (callee, gate) in caller.callee_guards() {
-        view.add_field(
-            "breaker",
-            "circuit breaker",
-            format!("{callee} {}", gate.breaker_state().label()),
-            "breaker",
-        );
+        let state = format!("{callee} {}", gate.breaker_state().label());
+        view.add_field("breaker", "circuit breaker", state, "breaker");
     }
 }
 
@@ -90,9 +85,9 @@ pub(super) fn state_strips(cluster: &Cluster<'_, OverloadLab>) -> Vec<StatePanel
 
 /// A gauge of the percentage of recent calls, across all clients, that completed in time.
 fn goodput_strip(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
-    let clients =
-        cluster.running(Actor::client).map(|(_, client)| client.recent_outcomes().success_and_total_counts());
-    let (good, seen) = clients.fold((0, 0), |(good, seen), (g, s)| (good + g, seen + s));
+    let windows = cluster.running(Actor::client).map(|(_, client)| client.recent_outcomes());
+    let counts = windows.map(|window| window.success_and_total_counts());
+    let (good, seen) = counts.fold((0, 0), |(good, seen), (g, s)| (good + g, seen + s));
     let value = if seen == 0 { 100.0 } else { f64::from(good) * 100.0 / f64::from(seen) };
     let gauge = Gauge::new("goodput", value.round(), "%", &describe_recent_calls(good, seen));
     let legend = "The share of recent calls, across all devices, that completed before their deadline.";
@@ -104,8 +99,8 @@ fn queues_strip(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
         let part = Tier::of_node(id, cluster.settings);
         let name =
             format!("{id} {}", DisplayNames::new(NAMES).title(NameKind::Role, display_role(part).label));
-        let (waiting, held) =
-            node.map_or((0, 0), |node| (node.request_processor().queue_len(), node.awaiting_callee_count()));
+        let backlog = |node: &Node| (node.request_processor().queue_len(), node.awaiting_callee_count());
+        let (waiting, held) = node.map_or((0, 0), backlog);
         let parts = [(f64::from(waiting), Emphasis::Plain), (f64::from(held), Emphasis::InTransition)];
         let detail = format!("{waiting} queued, {held} waiting on downstream calls");
         let limit = (part == Tier::Service).then(|| f64::from(cluster.settings.queue));
@@ -118,36 +113,21 @@ fn queues_strip(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
 /// A table of each caller's remaining retry budget, circuit breaker states and cache size.
 fn callers_strip(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
     let settings = cluster.settings;
+    let warn_if = |is_empty| if is_empty { Emphasis::InTransition } else { Emphasis::Plain };
     let row = |(id, actor, _): &(ActorId, Option<&Actor>, &())| {
         let Some(actor) = actor else {
-            return TableRow::for_actor(
-                *id,
-                [
-                    TableEntry::new("down").emphasised(Emphasis::Faint),
-                    TableEntry::default(),
-                    TableEntry::default(),
-                ],
-            );
+            let down = TableEntry::new("down").emphasised(Emphasis::Faint);
+            return TableRow::for_actor(*id, [down, TableEntry::default(), TableEntry::default()]);
         };
         let caller = actor.outbound_calls();
-        let budget = TableEntry::new(caller.retry_budget().retries_left().to_string())
-            .emphasised(if caller.retry_budget().retries_left() == 0 {
-                Emphasis::InTransition
-            } else {
-                Emphasis::Plain
-            })
-            .with_tooltip(format!(
-                "retries and hedged requests so far: {}",
-                caller.retry_budget().retry_count()
-            ));
-        let cached = match actor {
-            Actor::Node(node) if node.tier() == Tier::Service => {
-                let kept = node.cache().cached_key_count();
-                let tone = if kept == 0 { Emphasis::InTransition } else { Emphasis::Plain };
-                TableEntry::new(format!("{kept} of {}", settings.keys)).emphasised(tone)
-            }
-            _ => TableEntry::default(),
-        };
+        let (left, made) = (caller.retry_budget().retries_left(), caller.retry_budget().retry_count());
+        let tooltip = format!("retries and hedged requests so far: {made}");
+        let budget = TableEntry::new(left.to_string()).emphasised(warn_if(left == 0)).with_tooltip(tooltip);
+        let service = actor.node().filter(|node| node.tier() == Tier::Service);
+        let cached = service.map_or_else(TableEntry::default, |node| {
+            let kept = node.cache().cached_key_count();
+            TableEntry::new(format!("{kept} of {}", settings.keys)).emphasised(warn_if(kept == 0))
+        });
         TableRow::for_actor(*id, [budget, breaker_states_entry(*id, caller, settings), cached])
     };
     let calls = |id: ActorId| id.is_client() || Tier::of_node(id, settings) != Tier::Store;
@@ -158,13 +138,9 @@ fn callers_strip(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
 
 fn breaker_states_entry(id: ActorId, caller: &OutboundCallManager, settings: &Settings) -> TableEntry {
     let states = settings.callees(id).map(|callee| (callee, caller.breaker_state(callee)));
-    let open: Vec<String> = states
-        .filter(|(_, s)| *s != BreakerState::Closed)
-        .map(|(who, s)| format!("{who} {}", s.label()))
-        .collect();
-    if open.is_empty() {
-        TableEntry::new("closed")
-    } else {
-        TableEntry::new(open.join(", ")).emphasised(Emphasis::InTransition)
+    let open = states.filter(|(_, state)| *state != BreakerState::Closed);
+    match join_with(open.map(|(callee, state)| format!("{callee} {}", state.label())), ", ") {
+        text if text.is_empty() => TableEntry::new("closed"),
+        text => TableEntry::new(text).emphasised(Emphasis::InTransition),
     }
 }

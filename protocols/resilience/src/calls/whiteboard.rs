@@ -1,9 +1,7 @@
 //! The lab's picture: load and goodput against capacity, the queue at each tier, and each caller's breakers and retries.
 
-use super::{
-    Actor, BreakerState, FRONT_END_NODE, Fact, INITIAL_RETRY_BUDGET, Invariant, OverloadGuardKind,
-    OverloadLab, Settings, Tier,
-};
+use super::settings::{FRONT_END_NODE, INITIAL_RETRY_BUDGET, OverloadGuardKind, Settings};
+use super::{Actor, BreakerState, Fact, Invariant, OverloadLab, Tier};
 use crate::charts::{ChartTimeWindow, CurvePoints, error_style_if};
 use sim::prelude::drawing::*;
 
@@ -13,12 +11,8 @@ type TimedFacts<'a> = crate::charts::TimedFacts<'a, Fact>;
 pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     let recent = ChartTimeWindow::new(past, Span::secs(16));
     let facts = recent.facts::<Fact>();
-    let panels = vec![
-        load_panel(cluster, &recent, &facts),
-        queues_panel(cluster, &recent, &facts),
-        callers_panel(cluster, &recent, &facts),
-    ];
-    Whiteboard { panels }
+    let panels = [load_panel, queues_panel, callers_panel].map(|panel| panel(cluster, &recent, &facts));
+    Whiteboard { panels: panels.into() }
 }
 
 fn actor_label(id: ActorId, settings: &Settings) -> String {
@@ -27,7 +21,7 @@ fn actor_label(id: ActorId, settings: &Settings) -> String {
 
 fn load_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
     let settings = cluster.settings;
-    let [mut calls, mut attempts, mut reads, mut answers] = [const { Vec::new() }; 4];
+    let [mut calls, mut attempts, mut reads] = [const { Vec::new() }; 3];
     for second in recent.one_second_periods() {
         calls.extend(recent.trace_so_far.operations(second).iter().map(|call| call.invoked));
         for (arrow, _) in recent.trace_so_far.messages(second) {
@@ -36,10 +30,9 @@ fn load_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Timed
             }
         }
     }
-    answers
-        .extend(facts.iter().filter(|(.., fact)| matches!(fact, Fact::Answered { .. })).map(|(at, ..)| *at));
-    let [calls, attempts, reads, answers] =
-        [calls, attempts, reads, answers].map(|times| recent.rate_curve(&times));
+    let answered = facts.iter().filter(|(.., fact)| matches!(fact, Fact::Answered { .. }));
+    let times = [calls, attempts, reads, answered.map(|(at, ..)| *at).collect()];
+    let [calls, attempts, reads, answers] = times.map(|times| recent.rate_curve(&times));
     let peak = |points: &CurvePoints| points.iter().fold(0.0, |peak, point| point.1.max(peak));
     let mut chart = recent.empty_chart("1/s");
     // The chart shows the load on the tier that is more overloaded.
@@ -52,46 +45,39 @@ fn load_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Timed
     if capacity <= 4.0 * peak(&load).max(settings.offered_milli_rps() as f64 / 1_000.0) {
         chart.limit_lines.push((capacity, DiagramItem::new(&format!("{tier} capacity"), ItemStyle::Plain)));
     }
-    shade_disruptions(&mut chart, settings, recent, facts);
-    let collapse =
-        recent.trace_so_far.violation().and_then(|_| shade_goodput_collapse(&mut chart, &calls, &answers));
+    for node in (1..=settings.services + 2).map(ActorId::node) {
+        recent.shade_outages(&mut chart, node);
+    }
+    shade_disruptions(&mut chart, recent.trace_so_far.now(), facts);
+    let collapse = recent.trace_so_far.violation().and_then(|_| find_collapse(&calls, &answers));
     let note = collapse.map(|(from, to)| {
-        let mean = |points: &CurvePoints| points[from..=to].iter().map(|point| point.1).sum::<f64>() / (to + 1 - from) as f64;
+        let label = DiagramItem::new("goodput collapses", ItemStyle::Violation);
+        chart.labelled_x_ranges.push((calls[from].0, calls[to].0, label));
+        let sum = |points: &CurvePoints| points[from..=to].iter().map(|point| point.1).sum::<f64>();
+        let [good, all] = [&answers, &calls].map(|points| sum(points) / (to + 1 - from) as f64);
+        let peak = peak(&load);
         format!(
-            "Only {:.0} of {:.0} calls per second completed in time. Load on the {tier} tier peaked at {:.0} requests \
-             per second, against a capacity of {capacity:.0}.",
- mean(&answers), mean(&calls), peak(&load)
+            "Only {good:.0} of {all:.0} calls per second completed in time. Load on the {tier} tier peaked at \
+             {peak:.0} requests per second, against a capacity of {capacity:.0}."
         )
     });
     chart.add_curve(DiagramItem::new("calls", ItemStyle::Plain), SeriesStyle::Dashed, calls);
-    chart.add_curve(
-        DiagramItem::new(&format!("{tier} load"), ItemStyle::SeriesColour(1)),
-        SeriesStyle::Line,
-        load,
-    );
+    let label = DiagramItem::new(&format!("{tier} load"), ItemStyle::SeriesColour(1));
+    chart.add_curve(label, SeriesStyle::Line, load);
     let goodput = DiagramItem::new("goodput", ItemStyle::SeriesColour(0))
         .tooltip("Calls that completed before their deadline.");
     chart.add_curve(goodput, SeriesStyle::Line, answers);
     Panel::new("Load and goodput", Diagram::Chart(chart)).with_violation_note(note)
 }
 
-/// Shades outages, the times when any circuit breaker was open, and the moments when a cache was emptied.
-fn shade_disruptions(
-    chart: &mut Chart,
-    settings: &Settings,
-    recent: &ChartTimeWindow<'_>,
-    facts: &TimedFacts<'_>,
-) {
-    for node in (1..=settings.services + 2).map(ActorId::node) {
-        recent.shade_outages(chart, node);
-    }
+/// Shades the times when any circuit breaker was open, and the moments when a cache was emptied.
+fn shade_disruptions(chart: &mut Chart, now: Time, facts: &TimedFacts<'_>) {
+    let ranges = &mut chart.labelled_x_ranges;
     let (mut breakers, mut since, mut emptied) = (Vec::new(), None, None);
     // Only the first of these ranges is labelled.
     let mut name = "breaker open";
-    let mut open = || {
-        DiagramItem::new(std::mem::take(&mut name), ItemStyle::InTransition)
-            .tooltip("A circuit breaker is open or half-open.")
-    };
+    let tooltip = "A circuit breaker is open or half-open.";
+    let mut open = || DiagramItem::new(std::mem::take(&mut name), ItemStyle::InTransition).tooltip(tooltip);
     for &(at, actor, fact) in facts {
         match *fact {
             Fact::Breaker { target, open: true } => breakers.push((actor, target)),
@@ -103,22 +89,16 @@ fn shade_disruptions(
         if !breakers.is_empty() {
             since.get_or_insert(at.seconds());
         } else if let Some(from) = since.take() {
-            chart.labelled_x_ranges.push((from, at.seconds(), open()));
+            ranges.push((from, at.seconds(), open()));
         }
     }
-    chart.labelled_x_ranges.extend(since.map(|from| (from, recent.trace_so_far.now().seconds(), open())));
-    chart
-        .labelled_x_ranges
-        .extend(emptied.map(|at| (at, at + 0.2, DiagramItem::new("cache emptied", ItemStyle::Leader))));
+    ranges.extend(since.map(|from| (from, now.seconds(), open())));
+    ranges.extend(emptied.map(|at| (at, at + 0.2, DiagramItem::new("cache emptied", ItemStyle::Leader))));
 }
 
-/// Shades the longest stretch of a second or more in which goodput is under 60 % of the new calls, and returns the indices
+/// Finds the longest stretch of a second or more in which goodput is under 60 % of the new calls, and returns the indices
 /// of its first and last points.
-fn shade_goodput_collapse(
-    chart: &mut Chart,
-    calls: &CurvePoints,
-    answers: &CurvePoints,
-) -> Option<(usize, usize)> {
+fn find_collapse(calls: &CurvePoints, answers: &CurvePoints) -> Option<(usize, usize)> {
     let (mut start, mut longest) = (0, (0, 0));
     for (index, (call, answer)) in calls.iter().zip(answers).enumerate() {
         if answer.1 >= call.1 * 0.6 {
@@ -127,13 +107,7 @@ fn shade_goodput_collapse(
             longest = (start, index);
         }
     }
-    let (from, to) = Some(longest).filter(|(from, to)| to - from >= 4)?;
-    chart.labelled_x_ranges.push((
-        calls[from].0,
-        calls[to].0,
-        DiagramItem::new("goodput collapses", ItemStyle::Violation),
-    ));
-    Some(longest)
+    Some(longest).filter(|(from, to)| to - from >= 4)
 }
 
 fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
@@ -141,23 +115,18 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
     let (mut meters, mut backlog) = (Vec::new(), None);
     for (id, actor, _) in cluster.actors.iter().filter(|(id, ..)| id.is_node()) {
         let mut name = actor_label(*id, settings);
-        let mut meter =
-            MeterBar { value_label: DiagramItem::new("down", ItemStyle::Down), ..MeterBar::default() };
+        let value_label = DiagramItem::new("down", ItemStyle::Down);
+        let mut meter = MeterBar { value_label, ..MeterBar::default() };
         if let Some(Actor::Node(node)) = actor {
             let (waiting, held) = (node.request_processor().queue_len(), node.awaiting_callee_count());
             let work = node.tier().serving_config(settings).work;
             let wait = (work * u64::from(waiting)).rounded();
             let is_hopeless = wait > settings.deadline && recent.trace_so_far.violation().is_some();
             backlog = backlog.or(is_hopeless.then_some((*id, wait)));
-            meter.segments = vec![
-                (
-                    waiting.into(),
-                    DiagramItem::new(&waiting.to_string(), error_style_if(is_hopeless, ItemStyle::Plain)),
-                ),
-                (held.into(), DiagramItem::new(&held.to_string(), ItemStyle::Pending)),
-            ];
-            meter.value_label =
-                DiagramItem::new(&format!("{waiting} queued"), error_style_if(is_hopeless, ItemStyle::Plain));
+            let style = error_style_if(is_hopeless, ItemStyle::Plain);
+            let segment = |count: u32, style| (count.into(), DiagramItem::new(&count.to_string(), style));
+            meter.segments = vec![segment(waiting, style), segment(held, ItemStyle::Pending)];
+            meter.value_label = DiagramItem::new(&format!("{waiting} queued"), style);
             if node.tier() == Tier::Service {
                 name += &format!("\n{} of {} cached", node.cache().cached_key_count(), settings.keys);
                 meter.capacity =
@@ -170,10 +139,8 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
         let (name, deadline) = (actor_label(id, settings), settings.deadline);
         format!("The queue at {name} is {wait} long, but devices give up after {deadline}.")
     });
-    let served_late = "A node served a request after its device had given up.";
-    let served_late = recent
-        .is_first_violated_guarantee(Invariant::NoExpiredRequestServed.name())
-        .then(|| served_late.to_owned());
+    let is_late = recent.is_first_violated_guarantee(Invariant::NoExpiredRequestServed.name());
+    let served_late = is_late.then(|| "A node served a request after its device had given up.".to_owned());
     let legend = "Outline: what a service can serve within the deadline. Dashed: waiting for the next tier.";
     Panel::new("Request queues", Diagram::Meters(meters))
         .with_violation_note(describe_cache_stampede(settings, facts).or(backlog).or(served_late))
@@ -182,32 +149,21 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
 
 /// Describes the largest burst of store reads, if it was more than a bulkhead allows.
 fn describe_cache_stampede(settings: &Settings, facts: &TimedFacts<'_>) -> Option<String> {
-    let mut peak = (settings.fetches, None);
-    for &(at, service, fact) in facts {
-        if let Fact::Fetches { on_way, .. } = *fact
-            && on_way > peak.0
-        {
-            peak = (on_way, Some((at, service)));
-        }
-    }
-    let (at, service) = peak.1.filter(|_| settings.potholes.cold_cache_open)?;
+    let bursts = facts.iter().filter_map(|&(at, service, fact)| match *fact {
+        Fact::Fetches { on_way, .. } if on_way > settings.fetches => Some((on_way, at.seconds(), service)),
+        _ => None,
+    });
+    let first_peak = bursts.min_by_key(|(reads, ..)| std::cmp::Reverse(*reads));
+    let (reads, at, service) = first_peak.filter(|_| settings.potholes.cold_cache_open)?;
     Some(format!(
-        "Cache stampede: every miss goes to the store. At {:.1}\u{a0}s, service {service} had {} reads in flight instead of {}.",
-        at.seconds(),
-        peak.0,
+        "Cache stampede: every miss goes to the store. At {at:.1}\u{a0}s, service {service} had {reads} reads in flight instead of {}.",
         settings.fetches
     ))
 }
 
 /// The caller and callee of the breaker that closed too early, if that is the violation, and how long it had been open.
-fn find_early_breaker_close(
-    recent: &ChartTimeWindow<'_>,
-    facts: &TimedFacts<'_>,
-) -> Option<(ActorId, ActorId, Span)> {
-    let violation = recent
-        .trace_so_far
-        .violation()
-        .filter(|violation| violation.id == Invariant::BreakerHonoursCooldown.name())?;
+fn find_early_close(past: &TraceSoFar<'_>, facts: &TimedFacts<'_>) -> Option<(ActorId, ActorId, Span)> {
+    let violation = past.violation().filter(|it| it.id == Invariant::BreakerHonoursCooldown.name())?;
     let mut changes = facts.iter().rev().filter_map(|&(at, caller, fact)| match *fact {
         Fact::Breaker { target, .. } if at <= violation.at => Some((caller, target, at)),
         _ => None,
@@ -218,42 +174,31 @@ fn find_early_breaker_close(
 }
 
 fn callers_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
-    let (settings, early) = (cluster.settings, find_early_breaker_close(recent, facts));
-    let guard = if settings.effective_overload_guard() == OverloadGuardKind::AdaptiveThrottle {
-        "throttle"
-    } else {
-        "breaker"
-    };
-    let (mut grid, mut overspent) = (Grid::with_columns("", [guard, "retry budget used"]), None);
+    let (settings, early) = (cluster.settings, find_early_close(&recent.trace_so_far, facts));
+    let guard = settings.effective_overload_guard();
+    let heading = if guard == OverloadGuardKind::AdaptiveThrottle { "throttle" } else { "breaker" };
+    let (mut grid, mut overspent) = (Grid::with_columns("", [heading, "retry budget used"]), None);
     let nodes = (1..=settings.services + 1).map(ActorId::node);
     for id in (1..=settings.clients).map(ActorId::client).chain(nodes) {
         let caller = cluster.actor_state(id).map(Actor::outbound_calls);
         let mut retries = caller.map(|caller| {
-            let (made, allowed) = (
-                caller.retry_budget().retry_count(),
-                INITIAL_RETRY_BUDGET + caller.started_call_count() * settings.budget / 100,
-            );
+            let made = caller.retry_budget().retry_count();
+            let allowed = INITIAL_RETRY_BUDGET + caller.started_call_count() * settings.budget / 100;
             if made > allowed && overspent.is_none_or(|(_, most, _)| made > most) {
                 overspent = Some((id, made, allowed));
             }
-            DiagramItem::new(
-                &format!("{made} of {allowed}"),
-                error_style_if(made > allowed, ItemStyle::Plain),
-            )
+            let style = error_style_if(made > allowed, ItemStyle::Plain);
+            DiagramItem::new(&format!("{made} of {allowed}"), style)
         });
         for callee in settings.callees(id) {
-            let breaker = match (
-                caller.map(|caller| caller.breaker_state(callee)),
-                settings.effective_overload_guard(),
-            ) {
+            let breaker = match (caller.map(|caller| caller.breaker_state(callee)), guard) {
                 _ if early.is_some_and(|early| (early.0, early.1) == (id, callee)) => {
                     DiagramItem::new("closed early", ItemStyle::Violation)
                 }
                 (None, _) => DiagramItem::new("down", ItemStyle::Down),
                 (_, OverloadGuardKind::Unguarded) => DiagramItem::new("none", ItemStyle::Faint),
                 (_, OverloadGuardKind::AdaptiveThrottle) => {
-                    let gate = caller
-                        .and_then(|caller| caller.callee_guards().find(|(target, _)| *target == callee));
+                    let gate = caller.and_then(|it| it.callee_guards().find(|(to, _)| *to == callee));
                     let percent = gate.map_or(0, |(_, gate)| gate.rejection_basis_points() / 100);
                     let style = if percent > 0 { ItemStyle::InTransition } else { ItemStyle::Plain };
                     DiagramItem::new(&format!("drops {percent} %"), style)
@@ -261,9 +206,8 @@ fn callers_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Ti
                 (Some(BreakerState::Closed), _) => DiagramItem::new("closed", ItemStyle::Plain),
                 (Some(state), _) => DiagramItem::new(state.label(), ItemStyle::InTransition),
             };
-            let head =
-                DiagramItem::new(&format!("{} → {callee}", actor_label(id, settings)), ItemStyle::Plain)
-                    .selecting(id);
+            let link = format!("{} → {callee}", actor_label(id, settings));
+            let head = DiagramItem::new(&link, ItemStyle::Plain).selecting(id);
             grid.push_row(head, [Some(breaker), retries.take()]);
         }
     }
@@ -275,7 +219,6 @@ fn callers_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Ti
         let (caller, retries) = (actor_label(id, settings), pluralize(made, "retry"));
         format!("Retry storm: {caller} made {retries}, but its budget allows {allowed}.")
     });
-    Panel::new("Circuit breakers and retries", Diagram::Grid(grid))
-        .with_violation_note(early)
-        .with_violation_note(storm)
+    let panel = Panel::new("Circuit breakers and retries", Diagram::Grid(grid));
+    panel.with_violation_note(early).with_violation_note(storm)
 }
