@@ -2,12 +2,11 @@
 //! may serve reads, clients are spread across the servers.
 
 use super::names::reword_trace_text;
-use super::order::{CATALOGUE_ITEM_COUNT, PARTNER_SUPPLIED_ITEM};
-use super::{
-    Architecture, ClientResponse, Context, Fact, Message, Order, OrderStep, ReadPolicy, ScalingLab,
-    ServerSet, Settings, Timer,
-};
+use super::order::{CATALOGUE_ITEM_COUNT, Order, OrderStep, PARTNER_SUPPLIED_ITEM};
+use super::settings::{Architecture, ReadPolicy, Settings};
+use super::{ClientResponse, Context, Fact, Message, ScalingLab, ServerSet, Timer};
 use crate::calls::message::ItemKey;
+use ShopClientRequest::{Buy, Look};
 use sim::client::{excerpt, split_target_node};
 use sim::prelude::*;
 use std::sync::Arc;
@@ -25,9 +24,9 @@ pub enum ShopClientRequest {
 impl ShopClientRequest {
     pub fn label(&self) -> String {
         match self {
-            ShopClientRequest::Buy(order) => format!("buy {}", order.label_without_number()),
-            ShopClientRequest::Look { whom: Some(whom), .. } => format!("look {whom}"),
-            ShopClientRequest::Look { whom: None, .. } => "look".to_owned(),
+            Buy(order) => format!("buy {}", order.label_without_number()),
+            Look { whom: Some(whom), .. } => format!("look {whom}"),
+            Look { whom: None, .. } => "look".to_owned(),
         }
     }
 }
@@ -53,10 +52,9 @@ pub struct ClientState {
 
 impl ClientState {
     pub fn new(context: &Context<'_>) -> Self {
-        let settings = context.settings();
         Self {
-            architecture: settings.shape,
-            servers_accepting_reads: ServerSet::first_n_nodes(settings.nodes),
+            architecture: context.settings().shape,
+            servers_accepting_reads: ServerSet::first_n_nodes(context.settings().nodes),
             read_server_index: u32::from(context.me().number()) - 1,
             highest_seen_log_index: 0,
             placed_order_count: 0,
@@ -77,6 +75,12 @@ impl ClientState {
             }
         }
     }
+
+    /// Returns true if this request needs a call to the external partner.
+    fn needs_partner(&self, request: &ShopClientRequest) -> bool {
+        let is_supplied = matches!(request, Buy(order) if order.good == PARTNER_SUPPLIED_ITEM);
+        self.architecture == Architecture::Microservices && is_supplied
+    }
 }
 
 impl Requests for ClientState {
@@ -87,20 +91,18 @@ impl Requests for ClientState {
 
     fn read(verb: &str, args: &[Arc<str>]) -> Result<ShopClientRequest, String> {
         if verb == "buy" {
-            return Order::parse(args).map(ShopClientRequest::Buy);
+            return Order::parse(args).map(Buy);
         }
         let (args, only) = split_target_node(args)?;
         let client = |word: &Arc<str>| match word.parse::<ActorId>() {
             Ok(whom) if whom.is_client() => Ok(whom),
             _ => Err(format!("“{}” is not a client. Use a client ID, as in “lookup c1 c2”", excerpt(word))),
         };
+        let usage = "lookup takes an optional customer and server, as in “lookup c1” or “lookup c1 c2 to n3”";
         match args {
-            [] => Ok(ShopClientRequest::Look { whom: None, only }),
-            [whom] => Ok(ShopClientRequest::Look { whom: Some(client(whom)?), only }),
-            _ => {
-                Err("lookup takes an optional customer and server, as in “lookup c1” or “lookup c1 c2 to n3”"
-                    .to_owned())
-            }
+            [] => Ok(Look { whom: None, only }),
+            [whom] => Ok(Look { whom: Some(client(whom)?), only }),
+            _ => Err(usage.to_owned()),
         }
     }
 
@@ -108,32 +110,27 @@ impl Requests for ClientState {
         let (mut draw, me) = (context.new_rng(), context.me());
         let settings = context.settings();
         if draw.random_range(0..100) < settings.reads_share {
-            let other =
-                1 + u16::try_from(draw.random_range(0..u64::from(settings.clients))).unwrap_or_default();
-            let whom =
-                if client.last_request_number().is_multiple_of(2) { me } else { ActorId::client(other) };
-            return Some(ShopClientRequest::Look { whom: Some(whom), only: None });
+            let other = ActorId::client(1 + draw.random_range(0..u64::from(settings.clients)) as u16);
+            let whom = if client.last_request_number().is_multiple_of(2) { me } else { other };
+            return Some(Look { whom: Some(whom), only: None });
         }
-        let good =
-            ItemKey(u16::try_from(draw.random_range(0..u64::from(CATALOGUE_ITEM_COUNT))).unwrap_or_default());
+        let good = ItemKey(draw.random_range(0..u64::from(CATALOGUE_ITEM_COUNT)) as u16);
         let pieces = u32::try_from(draw.random_range(1..=u64::from(settings.pieces))).unwrap_or(1);
         let gift = draw.random_range(0..4u64) == 0;
-        Some(ShopClientRequest::Buy(Order { good, pieces, gift, nth: 0 }))
+        Some(Buy(Order { good, pieces, gift, nth: 0 }))
     }
 
     fn begin(&mut self, request: &ShopClientRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         self.request_started_at = context.monotonic_time();
-        let me = context.me();
+        let (me, label) = (context.me(), reword_trace_text(&request.label()).into_owned());
         match request {
-            ShopClientRequest::Buy(order) => {
+            Buy(order) => {
                 self.placed_order_count += 1;
                 let value = Order { nth: self.placed_order_count, ..*order }.to_string();
-                let label = reword_trace_text(&request.label()).into_owned();
                 let id = context.invoke_operation("write", &me.to_string(), [value.to_value()], label);
                 (id, Settings::ORDER_ENTRY_NODE)
             }
-            ShopClientRequest::Look { whom, only } => {
-                let label = reword_trace_text(&request.label()).into_owned();
+            Look { whom, only } => {
                 let id = context.invoke_operation("read", &whom.unwrap_or(me).to_string(), [], label);
                 (id, only.unwrap_or_else(|| self.read_target(context)))
             }
@@ -148,26 +145,20 @@ impl Requests for ClientState {
         context: &mut Context<'_>,
     ) -> Option<Span> {
         let text = open.request.label().into();
-        if is_retry && matches!(open.request, ShopClientRequest::Look { only: None, .. }) {
+        if is_retry && matches!(open.request, Look { only: None, .. }) {
             self.read_server_index =
                 (self.read_server_index + 1) % self.servers_accepting_reads.count().max(1);
             open.node = self.read_target(context);
         }
-        let (node, number) = (open.node, open.number);
+        let (node, number, seen) = (open.node, open.number, self.highest_seen_log_index);
         context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
         context.rule("request", || {
             let verb = if is_retry { "times out and resends" } else { "sends" };
             format!("{verb} request {number}, “{}”, to {node}", reword_trace_text(&open.request.label()))
         });
         let message = match open.request {
-            ShopClientRequest::Buy(order) => {
-                Message::Buy { number, order: Order { nth: self.placed_order_count, ..order } }
-            }
-            ShopClientRequest::Look { whom, .. } => Message::Look {
-                number,
-                whom: whom.unwrap_or(context.me()),
-                seen: self.highest_seen_log_index,
-            },
+            Buy(order) => Message::Buy { number, order: Order { nth: self.placed_order_count, ..order } },
+            Look { whom, .. } => Message::Look { number, whom: whom.unwrap_or(context.me()), seen },
         };
         context.send(node, message);
         Some(context.settings().timeout)
@@ -175,10 +166,8 @@ impl Requests for ClientState {
 
     fn gave_up(&mut self, open: &OpenRequest<ShopClientRequest>, context: &mut Context<'_>) {
         let took = context.monotonic_time().since(self.request_started_at);
-        let text = open.request.label().into();
-        let (buys, partner) =
-            (matches!(open.request, ShopClientRequest::Buy(_)), self.needs_external_partner(&open.request));
-        context.report_fact(Fact::GaveUp { text, took, buys, partner });
+        let (buys, partner) = (matches!(open.request, Buy(_)), self.needs_partner(&open.request));
+        context.report_fact(Fact::GaveUp { text: open.request.label().into(), took, buys, partner });
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
@@ -190,11 +179,11 @@ impl Requests for ClientState {
             memory.servers_accepting_reads = servers;
         }
         let took = context.monotonic_time().since(memory.request_started_at);
-        let partner = memory.needs_external_partner(&open.request);
+        let partner = memory.needs_partner(&open.request);
         let (outcome, output) = match answer {
             ClientResponse::Found(order) => {
                 memory.last_lookup_latency = Some(took);
-                if let ShopClientRequest::Look { whom, .. } = open.request {
+                if let Look { whom, .. } = open.request {
                     let nth = order.map_or(0, |order| order.nth);
                     context.report_fact(Fact::Saw { whom: whom.unwrap_or(context.me()), nth });
                 }
@@ -211,14 +200,6 @@ impl Requests for ClientState {
             }
         };
         client.complete_request(open.id, outcome, output, from, context);
-    }
-}
-
-impl ClientState {
-    /// Returns true if this request needs a call to the external partner.
-    fn needs_external_partner(&self, request: &ShopClientRequest) -> bool {
-        self.architecture == Architecture::Microservices
-            && matches!(request, ShopClientRequest::Buy(order) if order.good == PARTNER_SUPPLIED_ITEM)
     }
 }
 

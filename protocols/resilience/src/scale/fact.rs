@@ -103,22 +103,14 @@ pub enum Fact {
 }
 
 /// Describes, as a verb phrase, a step that a service applies to an order or undoes.
-fn describe_step(
-    client: ActorId,
-    order_number: u64,
-    step: OrderStep,
-    item_count: u32,
-    is_undone: bool,
-) -> String {
-    let items = pluralize(u64::from(item_count), "item");
+fn describe_step(client: ActorId, number: u64, step: OrderStep, item_count: u32, is_undone: bool) -> String {
+    let (items, order) = (pluralize(u64::from(item_count), "item"), format!("{client}'s order {number}"));
     match (step, is_undone) {
-        (OrderStep::ReserveItems, true) => format!("releases the stock for {client}'s order {order_number}"),
-        (_, true) => format!("{}s {client}'s order {order_number}", step.action_name(true)),
-        (OrderStep::ReserveItems, _) => format!("reserves {items} for {client}'s order {order_number}"),
-        (OrderStep::ChargeClient, _) => {
-            format!("takes payment for {items} in {client}'s order {order_number}")
-        }
-        _ => format!("records {items} in {client}'s order {order_number}"),
+        (OrderStep::ReserveItems, true) => format!("releases the stock for {order}"),
+        (_, true) => format!("{}s {order}", step.action_name(true)),
+        (OrderStep::ReserveItems, _) => format!("reserves {items} for {order}"),
+        (OrderStep::ChargeClient, _) => format!("takes payment for {items} in {order}"),
+        _ => format!("records {items} in {order}"),
     }
 }
 

@@ -148,17 +148,14 @@ struct UniversalScalabilityLaw {
 }
 
 impl UniversalScalabilityLaw {
-    fn throughput_at(self, concurrency: f64) -> f64 {
-        self.base_throughput * concurrency
-            / (1.0
-                + self.contention * (concurrency - 1.0)
-                + self.coherency_cost * concurrency * (concurrency - 1.0))
+    fn throughput_at(self, n: f64) -> f64 {
+        self.base_throughput * n / (1.0 + self.contention * (n - 1.0) + self.coherency_cost * n * (n - 1.0))
     }
 
     /// Fits the law to (N, throughput X) points by iteratively reweighted least squares. N/X is linear in 1, N−1 and N(N−1), and
     /// each residual is weighted by the error in X that it causes under the previous iteration's fit.
     fn fit(points: &[(f64, f64)]) -> Self {
-        let mut law = UniversalScalabilityLaw { base_throughput: 1.0, contention: 0.0, coherency_cost: 0.0 };
+        let mut law = Self { base_throughput: 1.0, contention: 0.0, coherency_cost: 0.0 };
         for round in 0..20 {
             let mut sums = [[0.0; 4]; 3];
             for (n, x) in points {
@@ -171,11 +168,7 @@ impl UniversalScalabilityLaw {
                 }
             }
             let [a, b, c] = solve_linear_system(sums);
-            law = UniversalScalabilityLaw {
-                base_throughput: 1.0 / a,
-                contention: b / a,
-                coherency_cost: c / a,
-            };
+            law = Self { base_throughput: 1.0 / a, contention: b / a, coherency_cost: c / a };
         }
         law
     }
@@ -195,15 +188,9 @@ fn solve_linear_system(mut rows: [[f64; 4]; 3]) -> [f64; 3] {
 
 fn scalability_law_points(_: u32) -> Vec<CurvePoint> {
     let law = UniversalScalabilityLaw::fit(CISCO_THROUGHPUT_POINTS);
-    let places = (1..=60).map(f64::from);
-    places
-        .flat_map(|n| {
-            [
-                (0, n, law.throughput_at(n)),
-                (1, n, UniversalScalabilityLaw { coherency_cost: 0.0, ..law }.throughput_at(n)),
-            ]
-        })
-        .collect()
+    let amdahl = UniversalScalabilityLaw { coherency_cost: 0.0, ..law };
+    let points = |n| [(0, n, law.throughput_at(n)), (1, n, amdahl.throughput_at(n))];
+    (1..=60).map(f64::from).flat_map(points).collect()
 }
 
 // --- calls in series ---

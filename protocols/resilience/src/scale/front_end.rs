@@ -4,10 +4,10 @@
 //! Orders in progress are persisted and resumed after a restart, so none is left half done. A client's next order starts only
 //! after its previous order has finished.
 
-use super::{
-    ClientResponse, Context, DiskWrite, DurableState, Event, Fact, GroupCommitJournal, Message, NodeRole,
-    Order, OrderId, OrderStep, ServerSet, Settings, Timer, UtilisationMeter,
-};
+use super::log::{DiskWrite, DurableState, ServerSet};
+use super::message::{ClientResponse, Message};
+use super::order::{Order, OrderId, OrderStep};
+use super::{Context, Event, Fact, GroupCommitJournal, NodeRole, Settings, Timer, UtilisationMeter};
 use sim::prelude::*;
 use std::collections::VecDeque;
 
@@ -40,11 +40,8 @@ impl FrontEnd {
     pub fn start(disk: &DurableState, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         context.assert_or_abort(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
         context.report_fact(Fact::Serves { part: NodeRole::FrontEnd });
-        let mut front = Self {
-            latest_order_by_client: disk.cases.clone(),
-            utilisation_meter: UtilisationMeter::start(context),
-            ..Self::default()
-        };
+        let mut front = Self { utilisation_meter: UtilisationMeter::start(context), ..Self::default() };
+        front.latest_order_by_client = disk.cases.clone();
         for (client, _) in disk.cases.iter().filter(|(_, record)| !record.is_finished()) {
             front.start_order(*client, false, context);
         }
@@ -69,9 +66,8 @@ impl FrontEnd {
             Event::Message { from, message: Message::Buy { number, order } } => {
                 self.on_order(OrderId { client: from, number }, order, context);
             }
-            Event::Message { message: Message::Did { id, step, upto, price, undo }, .. } => {
-                self.utilisation_meter.spend_cpu_on_peer_messages(1, context);
-                self.on_step_response(id, step, upto, price, undo, context);
+            Event::Message { message: message @ Message::Did { .. }, .. } => {
+                self.on_step_response(message, context)
             }
             Event::Timer(Timer::Again(client)) => self.on_call_timeout(ActorId::client(client), context),
             Event::Timer(Timer::UtilisationTick) => self.utilisation_meter.on_second_elapsed(context),
@@ -82,43 +78,32 @@ impl FrontEnd {
     }
 
     fn on_order(&mut self, id: OrderId, order: Order, context: &mut Context<'_>) {
-        match self.latest_order_by_client.get(&id.client) {
-            Some(record) if record.number > id.number => return,
-            Some(record) if record.number == id.number => {
-                if record.is_finished() {
-                    self.reply_to_client(id.client, context);
-                }
-                return;
+        let OrderId { client, number } = id;
+        match self.latest_order_by_client.get(&client) {
+            Some(record) if record.number == number && record.is_finished() => {
+                return self.reply_to_client(client, context);
             }
+            Some(record) if record.number >= number => return,
             Some(record) if !record.is_finished() => {
                 return context.rule("begin", || {
-                    format!("ignores the order because {}'s previous order has not finished", id.client)
+                    format!("ignores the order because {client}'s previous order has not finished")
                 });
             }
             _ => {}
         }
-        self.persist_order(
-            id.client,
-            OrderRecord { number: id.number, order, stage: OrderStage::InProgress },
-            context,
-        );
-        if context.settings().potholes.one_queue && !self.pending_call_by_client.is_empty() {
-            self.queued_clients.push_back(id.client);
+        self.persist_order(client, OrderRecord { number, order, stage: OrderStage::InProgress }, context);
+        let running = self.pending_call_by_client.len();
+        if context.settings().potholes.one_queue && running > 0 {
+            self.queued_clients.push_back(client);
             context.rule("begin", || {
-                let (client, position) = (id.client, self.queued_clients.len());
-                format!(
-                    "queues {client}'s order at position {position}, because another order is in progress"
-                )
+                let place = self.queued_clients.len();
+                format!("queues {client}'s order at position {place}, because another order is in progress")
             });
         } else {
             context.rule("begin", || {
-                format!(
-                    "begins {}'s order at once, with {} already in progress",
-                    id.client,
-                    self.pending_call_by_client.len()
-                )
+                format!("begins {client}'s order at once, with {running} already in progress")
             });
-            self.start_order(id.client, true, context);
+            self.start_order(client, true, context);
         }
     }
 
@@ -129,44 +114,28 @@ impl FrontEnd {
 
     fn start_order(&mut self, client: ActorId, can_roll_back: bool, context: &mut Context<'_>) {
         let Some(record) = self.latest_order_by_client.get(&client).copied() else { return };
-        let step = if record.stage == OrderStage::RollingBack {
-            OrderStep::ChargeClient
-        } else {
-            OrderStep::LookUpPrice
-        };
+        let is_undoing = record.stage == OrderStage::RollingBack;
+        let step = if is_undoing { OrderStep::ChargeClient } else { OrderStep::LookUpPrice };
         let deadline = context.monotonic_time() + context.settings().deadline;
         let item_count = context.settings().next_call_item_total(0, record.order.pieces);
-        self.pending_call_by_client
-            .insert(client, PendingServiceCall { step, item_count, unit_price: 0, deadline, can_roll_back });
+        let call = PendingServiceCall { step, item_count, unit_price: 0, deadline, can_roll_back };
+        self.pending_call_by_client.insert(client, call);
         self.send_service_call(client, context);
     }
 
     /// Sends or resends the current call of this client's order.
     fn send_service_call(&mut self, client: ActorId, context: &mut Context<'_>) {
-        let (Some(record), Some(call)) =
-            (self.latest_order_by_client.get(&client), self.pending_call_by_client.get(&client))
-        else {
-            return;
-        };
-        let id = OrderId { client, number: record.number };
-        let PendingServiceCall { step, item_count, unit_price, .. } = *call;
-        let undo = record.stage == OrderStage::RollingBack;
+        let Some(record) = self.latest_order_by_client.get(&client) else { return };
+        let Some(call) = self.pending_call_by_client.get(&client) else { return };
+        let (id, order) = (OrderId { client, number: record.number }, record.order);
+        let PendingServiceCall { step, item_count: upto, unit_price: price, .. } = *call;
+        let (service, undo) = (Settings::service_node(step), record.stage == OrderStage::RollingBack);
         self.utilisation_meter.spend_cpu_on_peer_messages(1, context);
         context.rule("call", || {
-            let items = if undo {
-                String::new()
-            } else {
-                format!(" up to item {item_count} of {}", record.order.pieces)
-            };
-            format!(
-                "asks {} to {} {client}'s order{items}",
-                Settings::service_node(step),
-                step.action_name(undo)
-            )
+            let items = if undo { String::new() } else { format!(" up to item {upto} of {}", order.pieces) };
+            format!("asks {service} to {} {client}'s order{items}", step.action_name(undo))
         });
-        let message =
-            Message::Do { id, order: record.order, step, upto: item_count, price: unit_price, undo };
-        self.journal.send_when_durable(Settings::service_node(step), message, context);
+        self.journal.send_when_durable(service, Message::Do { id, order, step, upto, price, undo }, context);
         context.set_timer(Timer::Again(client.number()), context.settings().resend);
     }
 
@@ -178,11 +147,8 @@ impl FrontEnd {
 
     /// Starts a rollback if the order has missed its deadline and can still be undone. Returns true if it did.
     fn roll_back_if_late(&mut self, client: ActorId, context: &mut Context<'_>) -> bool {
-        let (Some(record), Some(call)) =
-            (self.latest_order_by_client.get(&client).copied(), self.pending_call_by_client.get_mut(&client))
-        else {
-            return false;
-        };
+        let Some(&record) = self.latest_order_by_client.get(&client) else { return false };
+        let Some(call) = self.pending_call_by_client.get_mut(&client) else { return false };
         if !call.can_roll_back || context.monotonic_time() < call.deadline {
             return false;
         }
@@ -197,25 +163,14 @@ impl FrontEnd {
         true
     }
 
-    fn on_step_response(
-        &mut self,
-        id: OrderId,
-        step: OrderStep,
-        item_count: u32,
-        price: u64,
-        is_compensation: bool,
-        context: &mut Context<'_>,
-    ) {
-        let record =
-            self.latest_order_by_client.get(&id.client).copied().filter(|record| record.number == id.number);
-        let (Some(record), Some(call)) = (record, self.pending_call_by_client.get_mut(&id.client)) else {
-            return;
-        };
+    fn on_step_response(&mut self, response: Message, context: &mut Context<'_>) {
+        let Message::Did { id, step, upto: item_count, price, undo } = response else { return };
+        self.utilisation_meter.spend_cpu_on_peer_messages(1, context);
+        let latest = self.latest_order_by_client.get(&id.client);
+        let Some(&record) = latest.filter(|record| record.number == id.number) else { return };
+        let Some(call) = self.pending_call_by_client.get_mut(&id.client) else { return };
         let undoing = record.stage == OrderStage::RollingBack;
-        if call.step != step
-            || is_compensation != undoing
-            || (!is_compensation && item_count != call.item_count)
-        {
+        if call.step != step || undo != undoing || (!undo && item_count != call.item_count) {
             return context.rule("call", || {
                 "ignores a late response to a call that it is no longer waiting for".to_owned()
             });
@@ -250,14 +205,9 @@ impl FrontEnd {
         self.pending_call_by_client.remove(&client);
         context.cancel_timer(Timer::Again(client.number()));
         self.persist_order(client, OrderRecord { stage, ..record }, context);
-        let OrderRecord { number, order, .. } = record;
-        context.report_fact(Fact::Ends {
-            client,
-            number,
-            pieces: order.pieces,
-            done: stage == OrderStage::Completed,
-        });
-        if stage == OrderStage::Completed {
+        let done = stage == OrderStage::Completed;
+        context.report_fact(Fact::Ends { client, number: record.number, pieces: record.order.pieces, done });
+        if done {
             self.utilisation_meter.record_order();
         }
         self.reply_to_client(client, context);
@@ -273,11 +223,8 @@ impl FrontEnd {
     /// Replies without waiting for the fsync. If a crash loses that write, the resumed order reaches the same outcome.
     fn reply_to_client(&self, client: ActorId, context: &mut Context<'_>) {
         let Some(record) = self.latest_order_by_client.get(&client) else { return };
-        let answer = if record.stage == OrderStage::Completed {
-            ClientResponse::OrderCompleted
-        } else {
-            ClientResponse::OrderRolledBack
-        };
+        let is_done = record.stage == OrderStage::Completed;
+        let answer = if is_done { ClientResponse::OrderCompleted } else { ClientResponse::OrderRolledBack };
         let reply = Message::Reply { number: record.number, answer, at: 0, servers: ServerSet::default() };
         context.send(client, reply);
     }

@@ -51,16 +51,14 @@ impl GroupCommitJournal {
     }
 
     pub fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
-        let Some((_, count)) = self.sync_in_flight.take_if(|(under_way, _)| *under_way == sync) else {
-            return;
-        };
+        let Some((_, count)) = self.sync_in_flight.take_if(|(id, _)| *id == sync) else { return };
         for _ in 0..count {
             if let Some(log_length) = self.unsynced_log_lengths.pop_front() {
                 self.durable_writes_and_length = (self.durable_writes_and_length.0 + 1, log_length);
             }
         }
-        while let Some((_, to, message)) =
-            self.messages_awaiting_sync.pop_front_if(|(after, ..)| *after <= self.durable_writes_and_length.0)
+        let durable = self.durable_writes_and_length.0;
+        while let Some((_, to, message)) = self.messages_awaiting_sync.pop_front_if(|held| held.0 <= durable)
         {
             context.send(to, message);
         }
@@ -70,14 +68,10 @@ impl GroupCommitJournal {
     /// Sends `message` once all earlier writes are durable, so that it never reveals state that a crash could lose.
     pub fn send_when_durable(&mut self, to: ActorId, message: Message, context: &mut Context<'_>) {
         if self.unsynced_log_lengths.is_empty() {
-            context.send(to, message);
-        } else {
-            self.messages_awaiting_sync.push_back((
-                self.durable_writes_and_length.0 + self.unsynced_log_lengths.len() as u64,
-                to,
-                message,
-            ));
+            return context.send(to, message);
         }
+        let writes = self.durable_writes_and_length.0 + self.unsynced_log_lengths.len() as u64;
+        self.messages_awaiting_sync.push_back((writes, to, message));
     }
 }
 

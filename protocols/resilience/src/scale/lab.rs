@@ -38,30 +38,23 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
 /// The fault classes that the lab tolerates and that chaos mode injects.
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     let faults = ToleratedFaults::standard();
-    if settings.shape == Architecture::Monolith {
-        faults.with(&[FaultClass::Verb("add {node}")])
-    } else {
-        faults
-    }
+    let can_grow = settings.shape == Architecture::Monolith;
+    if can_grow { faults.with(&[FaultClass::Verb("add {node}")]) } else { faults }
 }
 
 /// The guarantees that the lab claims under these settings. If any server may serve reads, they can be stale but are still
 /// monotonic. The latency target applies only without faults, and only if no timeout is too short.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
+    use Invariant::*;
     let tolerated = fault_model(settings);
-    let always = |guarantee| GuaranteeClaim::always(guarantee, &tolerated);
+    let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), &tolerated);
     let mut claims = Vec::new();
     if settings.shape == Architecture::Microservices || settings.reads == ReadPolicy::LeaderOnly {
-        claims.push(always("linearizable"));
+        claims.push(GuaranteeClaim::always("linearizable", &tolerated));
     }
-    claims.extend(
-        [Invariant::MonotonicReads, Invariant::ChargedExactlyOnce, Invariant::OrderIsAtomic]
-            .map(|it| always(it.name())),
-    );
+    claims.extend([MonotonicReads, ChargedExactlyOnce, OrderIsAtomic].map(always));
     // Five services are not replicas of each other, so there is nothing to compare.
-    if settings.shape == Architecture::Monolith {
-        claims.push(always(Invariant::ReplicasAgree.name()));
-    }
+    claims.extend((settings.shape == Architecture::Monolith).then(|| always(ReplicasAgree)));
     if settings.can_meet_latency_target() {
         if settings.can_answer_every_order() {
             // A client that has just given up waits for its think time before it sends a new request.
@@ -69,9 +62,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
                 settings.max_client_recovery_time() + settings.latency_target() * 2 + settings.think * 2;
             claims.push(GuaranteeClaim::liveness(within, false, &tolerated));
         }
-        claims.extend(
-            [Invariant::LatencyTargetMet, Invariant::ScaleOutDropsNoOrders].map(|it| always(it.name())),
-        );
+        claims.extend([LatencyTargetMet, ScaleOutDropsNoOrders].map(always));
     }
     claims
 }
@@ -101,10 +92,6 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     if settings.shape == Architecture::Monolith {
         return ClusterLayout::Circle;
     }
-    let clients = client_ids(settings.clients);
-    ClusterLayout::Columns(vec![
-        clients,
-        vec![Settings::ORDER_ENTRY_NODE],
-        ORDER_STEPS.map(Settings::service_node).to_vec(),
-    ])
+    let services = ORDER_STEPS.map(Settings::service_node).to_vec();
+    ClusterLayout::Columns(vec![client_ids(settings.clients), vec![Settings::ORDER_ENTRY_NODE], services])
 }

@@ -31,10 +31,8 @@ fn is_order(operation: &OperationRecord) -> bool {
 
 /// The percentage of finished orders that failed or took longer than `limit` milliseconds.
 fn late_order_percent(trace: &Trace, limit_ms: f64) -> f64 {
-    let is_finished =
-        |operation: &OperationRecord| is_order(operation) && operation.outcome != OperationOutcome::Pending;
-    let is_slow =
-        |order: &OperationRecord| order.latency().is_some_and(|took| took.milliseconds() > limit_ms);
+    let is_finished = |it: &OperationRecord| is_order(it) && it.outcome != OperationOutcome::Pending;
+    let is_slow = |it: &OperationRecord| it.latency().is_some_and(|took| took.milliseconds() > limit_ms);
     let late = trace.count_operations(|order| is_finished(order) && (!order.is_ok() || is_slow(order)));
     percent(late, trace.count_operations(is_finished))
 }

@@ -15,7 +15,7 @@
 //! that it has seen, and a server that lags behind it delays the read.
 //!
 //! # Microservices
-//! The [`front_end`] end calls the [`service`]s in series under one deadline. An order that misses the deadline is rolled back with
+//! The [`front_end`] calls the [`service`]s in series under one deadline. An order that misses the deadline is rolled back with
 //! compensating steps (the saga lab covers those in depth).
 //!
 //! # The universal scalability law (Gunther 2007)
@@ -128,30 +128,28 @@ impl Protocol for ScalingLab {
     }
 
     fn start(disk: &DurableState, recovery: RecoveryInfo, context: &mut Context<'_>) -> Actor {
+        use Architecture::{Microservices, Monolith};
         let me = context.me();
         if me.is_client() {
             return Actor::Client(Box::new(Client::start(ClientState::new(context), context)));
         }
         // A node added during the run always joins the monolith, even if the architecture setting has changed since the start.
         let is_added = recovery.starts == 0 && context.monotonic_time() > Time::ZERO;
-        let shape =
-            disk.shape.unwrap_or(if is_added { Architecture::Monolith } else { context.settings().shape });
+        let shape = disk.shape.unwrap_or(if is_added { Monolith } else { context.settings().shape });
         let step = ORDER_STEPS.into_iter().find(|step| Settings::service_node(*step) == me);
         if disk.shape.is_none() {
             context.write(DiskWrite::Is(shape));
-            if shape == Architecture::Microservices && step == Some(OrderStep::LookUpPrice) {
+            if shape == Microservices && step == Some(OrderStep::LookUpPrice) {
                 // The pricing service never writes again, so no later fsync would make this write durable.
                 context.sync();
             }
         }
         match (shape, step) {
-            (Architecture::Monolith, _) => Actor::Server(Box::new(Server::start(disk, recovery, context))),
-            (Architecture::Microservices, Some(step)) => {
+            (Monolith, _) => Actor::Server(Box::new(Server::start(disk, recovery, context))),
+            (Microservices, Some(step)) => {
                 Actor::Service(Box::new(Microservice::start(step, disk, recovery, context)))
             }
-            (Architecture::Microservices, None) => {
-                Actor::Front(Box::new(FrontEnd::start(disk, recovery, context)))
-            }
+            (Microservices, None) => Actor::Front(Box::new(FrontEnd::start(disk, recovery, context))),
         }
     }
 
@@ -160,11 +158,8 @@ impl Protocol for ScalingLab {
     }
 
     fn addressee(verb: &str, actor: ActorId, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
-        match verb {
-            "add" => matches!(cluster.actor_state(Settings::ORDER_ENTRY_NODE), Some(Actor::Server(_)))
-                .then_some(Settings::ORDER_ENTRY_NODE),
-            _ => Some(actor),
-        }
+        let leader = Settings::ORDER_ENTRY_NODE;
+        if verb == "add" { cluster.actor_state(leader)?.server().map(|_| leader) } else { Some(actor) }
     }
 
     fn switches_on(verb: &str) -> bool {

@@ -60,12 +60,7 @@ impl sim::Monitor<ScalingLab> for Monitor {
         }
         // Servers announce a checksum only every few entries, which would miss a difference in the last entries of a run.
         if let (MonitorEvent::Fact(Fact::Busy { .. }), Some(Actor::Server(server))) = (happening, state) {
-            self.check_replica_checksum(
-                actor,
-                server.applied_index(),
-                server.shop_state().checksum(),
-                report,
-            );
+            self.check_checksum(actor, server.applied_index(), server.shop_state().checksum(), report);
         }
     }
 
@@ -83,7 +78,7 @@ impl Monitor {
                     format!("{actor} charged {client} {coins} coins for an order that costs {owed}");
                 report.violation(Invariant::ChargedExactlyOnce, sentence);
             }
-            Fact::Sums { upto, sum } => self.check_replica_checksum(actor, *upto, *sum, report),
+            Fact::Sums { upto, sum } => self.check_checksum(actor, *upto, *sum, report),
             Fact::Did { client, number, step, pieces, .. } => {
                 self.applied_item_counts.insert((*client, *step), (*number, *pieces));
                 self.check_atomicity(*client, report);
@@ -92,17 +87,18 @@ impl Monitor {
                 self.last_finished_orders.insert(*client, (*number, if *done { *pieces } else { 0 }));
                 self.check_atomicity(*client, report);
             }
-            Fact::Saw { whom, nth } => self.check_monotonic_read(actor, *whom, *nth, report),
+            Fact::Saw { whom, nth } => self.check_read(actor, *whom, *nth, report),
             Fact::Bought { nth, took, partner } => {
-                self.check_monotonic_read(actor, actor, *nth, report);
+                self.check_read(actor, actor, *nth, report);
                 self.track_throughput(at, report);
-                self.track_latency_target(at, *took, *took <= self.latency_target, *partner, report);
+                if !partner {
+                    self.track_latency(at, *took, *took <= self.latency_target, report);
+                }
             }
-            Fact::Refused { took, partner } => {
-                self.track_latency_target(at, *took, false, *partner, report);
-            }
-            Fact::GaveUp { took, buys, partner, .. } => {
-                let is_counted = *buys && self.track_latency_target(at, *took, false, *partner, report);
+            // The latency target never applies to an order that needs the external partner.
+            Fact::Refused { took, partner: false } => _ = self.track_latency(at, *took, false, report),
+            Fact::GaveUp { took, buys: true, partner: false, .. } => {
+                let is_counted = self.track_latency(at, *took, false, report);
                 if is_counted && self.was_server_added {
                     let sentence = format!(
                         "once a server had been added, {actor}'s order timed out after {took}, although there were no faults"
@@ -112,10 +108,8 @@ impl Monitor {
             }
             Fact::Joins { .. } => {
                 self.was_server_added = true;
-                let window = self
-                    .order_completion_times
-                    .front()
-                    .zip(self.order_completion_times.get(THROUGHPUT_WINDOW_ORDERS - 1));
+                let times = &self.order_completion_times;
+                let window = times.front().zip(times.get(THROUGHPUT_WINDOW_ORDERS - 1));
                 self.pre_join_window_span = window.map(|(first, last)| last.since(*first));
                 self.order_completion_times.clear();
             }
@@ -124,13 +118,7 @@ impl Monitor {
     }
 
     /// Compares a server's checksum with the first checksum seen after the same number of entries.
-    fn check_replica_checksum(
-        &mut self,
-        server: ActorId,
-        entries: u64,
-        sum: u32,
-        report: &mut MonitorReport,
-    ) {
+    fn check_checksum(&mut self, server: ActorId, entries: u64, sum: u32, report: &mut MonitorReport) {
         let (other, known) = *self.first_checksum_by_log_index.entry(entries).or_insert((server, sum));
         report.violation_if(known != sum, Invariant::ReplicasAgree, || {
             let entries = pluralize(entries, "log entry");
@@ -138,20 +126,13 @@ impl Monitor {
         });
     }
 
-    fn check_monotonic_read(
-        &mut self,
-        client: ActorId,
-        customer: ActorId,
-        order_number: u64,
-        report: &mut MonitorReport,
-    ) {
+    /// Checks that `client` is never shown an older order of `customer` than one that it already knows.
+    fn check_read(&mut self, client: ActorId, customer: ActorId, nth: u64, report: &mut MonitorReport) {
         let known = self.latest_seen_orders.entry((client, customer)).or_default();
-        report.violation_if(order_number < *known, Invariant::MonotonicReads, || {
-format!(
-                "{client} was told that {customer}'s latest order is order {order_number}, although it already knew of order {known}"
-            )
+        report.violation_if(nth < *known, Invariant::MonotonicReads, || {
+            format!("{client} was told that {customer}'s latest order is order {nth}, although it already knew of order {known}")
         });
-        *known = order_number.max(*known);
+        *known = nth.max(*known);
     }
 
     /// Checks that every step of a finished order was applied to all its items, or that all steps were rolled back.
@@ -165,36 +146,24 @@ format!(
                 _ => 0,
             };
             report.violation_if(applied != due, Invariant::OrderIsAtomic, || {
-format!(
-                    "{client}'s order {number} has finished, but its “{}” step was applied to {} instead of {due}",
-                    step.action_name(false),
-                    pluralize(applied.into(), "item")
-                )
+                let (step, applied) = (step.action_name(false), pluralize(applied.into(), "item"));
+                format!("{client}'s order {number} has finished, but its “{step}” step was applied to {applied} instead of {due}")
             });
         }
     }
 
-    /// Records an order's outcome, and returns true if the latency target applied to it. The target never applies to an order
-    /// that needs the external partner.
-    fn track_latency_target(
-        &mut self,
-        at: Time,
-        latency: Span,
-        is_in_time: bool,
-        needs_partner: bool,
-        report: &mut MonitorReport,
-    ) -> bool {
-        let Some(since) = self.health.healthy_since().filter(|_| !needs_partner) else { return false };
+    /// Records an order's outcome, and returns true if the latency target applied to it.
+    fn track_latency(&mut self, at: Time, latency: Span, in_time: bool, report: &mut MonitorReport) -> bool {
+        let Some(since) = self.health.healthy_since() else { return false };
         // At the start of a run there is nothing to recover from.
         let due = if since == Time::ZERO { since } else { since + self.max_client_recovery_time };
         if due + latency > at {
             return false;
         }
-        self.latency_target_outcomes.record(is_in_time);
+        self.latency_target_outcomes.record(in_time);
         if self.latency_target_outcomes.is_success_rate_below(50, MIN_LATENCY_SAMPLES) {
-            let (successes, limit) = (self.latency_target_outcomes.describe_successes(), self.latency_target);
-            let sentence =
-                format!("{successes} orders completed within {limit}, although there were no faults");
+            let (orders, limit) = (self.latency_target_outcomes.describe_successes(), self.latency_target);
+            let sentence = format!("{orders} orders completed within {limit}, although there were no faults");
             report.violation(Invariant::LatencyTargetMet, sentence);
         }
         true

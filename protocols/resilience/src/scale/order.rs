@@ -39,15 +39,11 @@ impl Order {
     /// # Errors
     /// Returns a message that describes the expected arguments.
     pub fn parse(args: &[Arc<str>]) -> Result<Self, String> {
+        let usage = "buy needs a quantity and an item, as in “buy c1 3 milk” or “buy c1 3 milk gift”";
         let (pieces, good, gift) = match args {
             [pieces, good] => (pieces, good, false),
             [pieces, good, gift] if &**gift == "gift" => (pieces, good, true),
-            _ => {
-                return Err(
-                    "buy needs a quantity and an item, as in “buy c1 3 milk” or “buy c1 3 milk gift”"
-                        .to_owned(),
-                );
-            }
+            _ => return Err(usage.to_owned()),
         };
         let good = parse_item_key(good)?;
         if good.0 >= CATALOGUE_ITEM_COUNT {

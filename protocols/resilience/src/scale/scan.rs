@@ -9,11 +9,8 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ScalingLab>) -> Vec<(Invaria
     for (node, server) in cluster.running(Actor::server) {
         for client in (1..=cluster.settings.clients).map(sim::ActorId::client) {
             let books = server.shop_state();
-            let Some((order, charge)) =
-                books.latest_order(client).zip(books.progress_of(client, OrderStep::ChargeClient))
-            else {
-                continue;
-            };
+            let Some(order) = books.latest_order(client) else { continue };
+            let Some(charge) = books.progress_of(client, OrderStep::ChargeClient) else { continue };
             let (coins, owed) = (charge.coins, order.unit_price() * u64::from(order.pieces));
             if coins != owed {
                 let sentence = format!("{node} charged {client} {coins} coins instead of {owed}");
@@ -27,9 +24,8 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ScalingLab>) -> Vec<(Invaria
 
 /// Finds orders that the front end considers finished but that are only partially applied on the services' disks.
 fn partial_order_violations(cluster: &Cluster<'_, ScalingLab>) -> Vec<(Invariant, String)> {
-    let Some(Actor::Front(front)) = cluster.actor_state(Settings::ORDER_ENTRY_NODE) else {
-        return Vec::new();
-    };
+    let front = cluster.actor_state(Settings::ORDER_ENTRY_NODE).and_then(Actor::front);
+    let Some(front) = front else { return Vec::new() };
     let mut violations = Vec::new();
     for (client, case) in front.latest_orders().filter(|(_, case)| case.is_finished()) {
         let due = if case.stage == OrderStage::Completed { case.order.pieces } else { 0 };

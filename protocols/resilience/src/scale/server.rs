@@ -88,25 +88,19 @@ impl Server {
     /// Recovers the server's state from its disk.
     pub fn start(disk: &DurableState, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         context.assert_or_abort(!recovery.corrupt, || "a record in its log is corrupt".to_owned());
-        let (me, recovered_log_length, nodes) =
-            (context.me(), disk.log.last_index(), context.settings().nodes);
-        let leader_state = (me == Settings::ORDER_ENTRY_NODE).then(|| {
-            let first = ServerSet::first_n_nodes(nodes);
-            let joined = disk.log.joined.iter().filter(|server| !first.contains(*server));
-            let peers = first.iter().map(|server| (server, true)).chain(joined.map(|server| (server, false)));
-            let peers = peers.filter(|(server, _)| *server != me);
-            LeaderState {
-                incarnation: recovery.starts + 1,
-                followers: peers
-                    .map(|(server, counts)| (server, FollowerProgress::new(recovered_log_length + 1, counts)))
-                    .collect(),
-                latest_request_by_client: SortedMap::new(),
-            }
+        let (me, recovered_log_length) = (context.me(), disk.log.last_index());
+        let is_leader = me == Settings::ORDER_ENTRY_NODE;
+        let leader_state = is_leader.then(|| {
+            let first = ServerSet::first_n_nodes(context.settings().nodes);
+            let peers =
+                disk.log.joined.iter().fold(first, ServerSet::with_server).iter().filter(|id| *id != me);
+            let progress = |id| (id, FollowerProgress::new(recovered_log_length + 1, first.contains(id)));
+            let (incarnation, followers) = (recovery.starts + 1, peers.map(progress).collect());
+            LeaderState { incarnation, followers, latest_request_by_client: SortedMap::new() }
         });
-        context.report_fact(Fact::Serves {
-            part: if leader_state.is_some() { NodeRole::Leader } else { NodeRole::Follower },
-        });
-        if leader_state.is_some() {
+        let part = if is_leader { NodeRole::Leader } else { NodeRole::Follower };
+        context.report_fact(Fact::Serves { part });
+        if is_leader {
             if recovered_log_length > 0 {
                 context.report_fact(Fact::Returns { entries: recovered_log_length });
             }
@@ -175,9 +169,7 @@ impl Server {
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Buy { .. } | Message::Look { .. } if self.is_over_thread_limit(context) => {}
-            Message::Buy { number: request_id, order } => {
-                self.on_order(OrderId { client: from, number: request_id }, order, context)
-            }
+            Message::Buy { number, order } => self.on_order(from, number, order, context),
             Message::Look { number: request_id, whom: customer, seen: min_applied_index } => {
                 self.on_read(PendingRead { client: from, request_id, customer, min_applied_index }, context);
             }
@@ -198,7 +190,11 @@ impl Server {
                 self.journal.send_when_durable(from, Message::Has { life, upto, fits }, context);
                 self.schedule_work_batch(context);
             }
-            Message::Has { life, upto, fits } => self.on_append_response(from, life, upto, fits, context),
+            Message::Has { life, upto, fits }
+                if self.leader_state.as_ref().is_some_and(|it| it.incarnation == life) =>
+            {
+                self.on_append_response(from, upto, fits, context)
+            }
             _ => {}
         }
     }
@@ -220,8 +216,7 @@ impl Server {
 
     // --- client requests ---
 
-    fn on_order(&mut self, id: OrderId, order: Order, context: &mut Context<'_>) {
-        let OrderId { client, number } = id;
+    fn on_order(&mut self, client: ActorId, number: u64, order: Order, context: &mut Context<'_>) {
         let Some(leader) = &mut self.leader_state else {
             return context
                 .rule("accept", || "ignores the order because only the leader accepts orders".to_owned());
@@ -243,7 +238,7 @@ impl Server {
             context.rule("accept", || {
                 format!("appends {client}'s order to its log at index {}", self.log.last_index() + 1)
             });
-            self.append_to_log(EntryPayload::Order(id, order), context);
+            self.append_to_log(EntryPayload::Order(OrderId { client, number }, order), context);
         }
     }
 
@@ -278,18 +273,15 @@ impl Server {
             return context
                 .rule("read", || "ignores the read because only the leader serves reads".to_owned());
         }
-        let min_index = if self.is_leader() {
-            read.min_applied_index.max(self.recovered_log_length)
-        } else {
-            read.min_applied_index
-        };
+        let recovered = if self.is_leader() { self.recovered_log_length } else { 0 };
+        let (min_index, applied) = (read.min_applied_index.max(recovered), self.applied_index);
         let read = PendingRead { min_applied_index: min_index, ..read };
         self.pending_reads.retain(|other| other.client != read.client);
         context.rule("read", || {
-let verb = if self.applied_index >= min_index { "serves" } else { "delays" };
-format!("{verb} {}'s read, because it has applied its log up to index {} and the read needs index {min_index}", read.client, self.applied_index)
-});
-        if self.applied_index >= min_index {
+            let verb = if applied >= min_index { "serves" } else { "delays" };
+            format!("{verb} {}'s read, because it has applied its log up to index {applied} and the read needs index {min_index}", read.client)
+        });
+        if applied >= min_index {
             return self.serve_read(read, context);
         }
         context.report_fact(Fact::Parks { client: read.client });
@@ -303,15 +295,9 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
         self.reply_to_client(read.client, read.request_id, ClientResponse::Found(found), context);
     }
 
-    fn reply_to_client(
-        &self,
-        client: ActorId,
-        request_id: u64,
-        answer: ClientResponse,
-        context: &mut Context<'_>,
-    ) {
+    fn reply_to_client(&self, to: ActorId, number: u64, answer: ClientResponse, context: &mut Context<'_>) {
         let servers = self.cluster_members(context.settings().nodes);
-        context.send(client, Message::Reply { number: request_id, answer, at: self.applied_index, servers });
+        context.send(to, Message::Reply { number, answer, at: self.applied_index, servers });
     }
 
     // --- replication ---
@@ -325,9 +311,8 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
 
     fn process_work_batch(&mut self, context: &mut Context<'_>) {
         self.journal.start_sync_if_idle(context);
-        let peers: Vec<ActorId> =
-            self.leader_state.iter().flat_map(|leader| leader.followers.keys().copied()).collect();
-        for peer in peers {
+        let followers = self.leader_state.iter().flat_map(|leader| leader.followers.keys().copied());
+        for peer in followers.collect::<Vec<_>>() {
             self.replicate_to(peer, context);
         }
         self.apply_committed(context);
@@ -345,12 +330,9 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
             peer.next_index += entries.len() as u64;
             peer.appends_in_flight += 1;
             context.rule("replicate", || {
-                format!(
-                    "sends {server} a batch of {} from index {} ({} of {window} messages in flight)",
-                    pluralize(entries.len() as u64, "entry"),
-                    after + 1,
-                    peer.appends_in_flight
-                )
+                let (batch, first) = (pluralize(entries.len() as u64, "entry"), after + 1);
+                let open = peer.appends_in_flight;
+                format!("sends {server} a batch of {batch} from index {first} ({open} of {window} messages in flight)")
             });
             (peer.has_sent_since_heartbeat, peer.sent_commit_index) = (true, committed);
             self.utilisation_meter.spend_cpu_on_peer_messages(1, context);
@@ -362,19 +344,17 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
 
     /// Sends a heartbeat with the commit index to each follower that has had no recent entries or has an old commit index.
     fn on_heartbeat(&mut self, context: &mut Context<'_>) {
-        let resend = context.settings().resend;
         let Some(leader) = &mut self.leader_state else { return };
+        let (life, committed) = (leader.incarnation, self.commit_index);
         for (server, peer) in leader.followers.iter_mut() {
-            let fed = std::mem::take(&mut peer.has_sent_since_heartbeat)
-                && peer.sent_commit_index == self.commit_index;
-            if !fed && peer.appends_in_flight == 0 {
+            let was_sent = std::mem::take(&mut peer.has_sent_since_heartbeat);
+            if !(was_sent && peer.sent_commit_index == committed) && peer.appends_in_flight == 0 {
                 let after = peer.next_index - 1;
                 let before = self.log.leader_incarnation_at(after);
-                (peer.appends_in_flight, peer.sent_commit_index) = (1, self.commit_index);
+                (peer.appends_in_flight, peer.sent_commit_index) = (1, committed);
                 self.utilisation_meter.spend_cpu_on_peer_messages(1, context);
-                let (life, committed) = (leader.incarnation, self.commit_index);
                 context.send(*server, Message::Append { life, after, before, entries: [].into(), committed });
-                context.set_timer(Timer::Again(server.number()), resend);
+                context.set_timer(Timer::Again(server.number()), context.settings().resend);
             }
         }
         context.set_timer(Timer::Heartbeat, context.settings().beat);
@@ -382,10 +362,8 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
 
     /// Resends from the follower's last confirmed index after a timeout.
     fn on_append_timeout(&mut self, server: ActorId, context: &mut Context<'_>) {
-        let Some(peer) = self.leader_state.as_mut().and_then(|leader| leader.followers.get_mut(&server))
-        else {
-            return;
-        };
+        let Some(leader) = &mut self.leader_state else { return };
+        let Some(peer) = leader.followers.get_mut(&server) else { return };
         context.rule("replicate", || {
             format!("times out waiting for {server} and goes back to index {}", peer.next_index_after_timeout)
         });
@@ -393,24 +371,15 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
         self.replicate_to(server, context);
     }
 
-    fn on_append_response(
-        &mut self,
-        server: ActorId,
-        incarnation: u32,
-        match_index: u64,
-        is_accepted: bool,
-        context: &mut Context<'_>,
-    ) {
+    /// Handles a follower's response to an append of the current incarnation. See [`Message::Has`] for `upto` and `fits`.
+    fn on_append_response(&mut self, server: ActorId, upto: u64, fits: bool, context: &mut Context<'_>) {
         let committed = self.commit_index;
-        let Some(leader) = self.leader_state.as_mut().filter(|leader| leader.incarnation == incarnation)
-        else {
-            return;
-        };
+        let Some(leader) = &mut self.leader_state else { return };
         let Some(peer) = leader.followers.get_mut(&server) else { return };
         self.utilisation_meter.spend_cpu_on_peer_messages(1, context);
         peer.appends_in_flight = peer.appends_in_flight.saturating_sub(1);
-        if is_accepted {
-            peer.match_index = peer.match_index.max(match_index);
+        if fits {
+            peer.match_index = peer.match_index.max(upto);
             peer.next_index_after_timeout = peer.next_index_after_timeout.max(peer.match_index + 1);
             peer.next_index = peer.next_index.max(peer.next_index_after_timeout);
             if !peer.counts_towards_quorum && peer.match_index >= committed {
@@ -419,7 +388,7 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
                 context.report_fact(Fact::CaughtUp { who: server });
             }
         } else {
-            peer.next_index_after_timeout = match_index.max(peer.match_index) + 1;
+            peer.next_index_after_timeout = upto.max(peer.match_index) + 1;
             peer.next_index = peer.next_index_after_timeout;
         }
         if peer.appends_in_flight == 0 {
@@ -432,16 +401,11 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
     /// Advances the commit index to the highest entry that is durable on a majority that includes the leader.
     fn advance_commit_index(&mut self, context: &mut Context<'_>) {
         let Some(leader) = &self.leader_state else { return };
-        let mut match_indices: Vec<u64> = leader
-            .followers
-            .values()
-            .filter(|peer| peer.counts_towards_quorum)
-            .map(|peer| peer.match_index)
-            .collect();
+        let voters = leader.followers.values().filter(|peer| peer.counts_towards_quorum);
+        let mut match_indices: Vec<u64> = voters.map(|peer| peer.match_index).collect();
         match_indices.sort_unstable_by(|one, other| other.cmp(one));
         let others = match_indices.len().div_ceil(2);
-        let copied =
-            others.checked_sub(1).and_then(|last| match_indices.get(last)).copied().unwrap_or(u64::MAX);
+        let copied = others.checked_sub(1).map_or(u64::MAX, |last| match_indices[last]);
         let committed = self.journal.durable_log_length().min(copied);
         if committed > self.commit_index {
             context.rule("commit", || format!("commits index {committed}, which is durable on its own disk and on at least {others} of its {}", pluralize(match_indices.len() as u64, "follower")));
@@ -472,9 +436,8 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
         let other = self.log.leader_incarnation_at(prev_index);
         if other != prev_incarnation {
             // All entries from that incarnation may conflict, so the leader should resend from before them.
-            let first = (self.commit_index..prev_index)
-                .rev()
-                .find(|number| self.log.leader_incarnation_at(*number) != other);
+            let mut earlier = (self.commit_index..prev_index).rev();
+            let first = earlier.find(|number| self.log.leader_incarnation_at(*number) != other);
             return (first.unwrap_or(self.commit_index), false);
         }
         for (number, entry) in (prev_index + 1..).zip(entries) {
@@ -482,9 +445,8 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
                 if self.log.leader_incarnation_at(number) == entry.life {
                     continue;
                 }
-                if !context.assert_or_abort(number > self.applied_index, || {
-                    "the leader has lost committed entries".to_owned()
-                }) {
+                let reason = || "the leader has lost committed entries".to_owned();
+                if !context.assert_or_abort(number > self.applied_index, reason) {
                     return (prev_index, false);
                 }
                 context.report_fact(Fact::Drops { upto: number - 1 });
@@ -509,16 +471,14 @@ format!("{verb} {}'s read, because it has applied its log up to index {} and the
             left -= u64::from(is_new);
             if let EntryPayload::Order(id, order) = entry.what {
                 if is_new {
-                    self.utilisation_meter
-                        .spend_cpu_on_client_work(context.settings().order_processing_time(), context);
+                    let cpu_time = context.settings().order_processing_time();
+                    self.utilisation_meter.spend_cpu_on_client_work(cpu_time, context);
                     self.utilisation_meter.record_order();
                 }
                 self.shop_state.apply_whole_order(id, &order, twice);
                 context.rule("apply", || {
-                    let coins = self
-                        .shop_state
-                        .progress_of(id.client, OrderStep::ChargeClient)
-                        .map_or(0, |mark| mark.coins);
+                    let charge = self.shop_state.progress_of(id.client, OrderStep::ChargeClient);
+                    let coins = charge.map_or(0, |mark| mark.coins);
                     let version = if twice { " with the old code" } else { "" };
                     format!(
                         "applies entry {}{version}, and charges {} {coins} coins for {} × {}",

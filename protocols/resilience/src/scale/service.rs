@@ -1,11 +1,10 @@
 //! A microservice that applies or compensates one step of each order. Both are idempotent, so the front end can retry.
 
-use super::order::PARTNER_SUPPLIED_ITEM;
-use super::shop_state::OrderStepDecision;
-use super::{
-    Architecture, ClientResponse, Context, DiskWrite, DurableState, Event, Fact, GroupCommitJournal, Message,
-    NodeRole, Order, OrderId, OrderStep, ServerSet, ShopState, Timer, UtilisationMeter,
-};
+use super::log::{DiskWrite, DurableState, ServerSet};
+use super::message::{ClientResponse, Message};
+use super::order::{Order, OrderId, OrderStep, PARTNER_SUPPLIED_ITEM};
+use super::shop_state::{OrderStepDecision, ShopState};
+use super::{Architecture, Context, Event, Fact, GroupCommitJournal, NodeRole, Timer, UtilisationMeter};
 use sim::prelude::*;
 
 /// A call from the front end.
@@ -40,13 +39,9 @@ impl Microservice {
         context.assert_or_abort(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
         context.report_fact(Fact::Serves { part: NodeRole::Service(step) });
         let (journal, shop_state) = (GroupCommitJournal::default(), disk.books.clone());
-        Self {
-            step,
-            journal,
-            shop_state,
-            calls_awaiting_partner: SortedMap::new(),
-            utilisation_meter: UtilisationMeter::start(context),
-        }
+        let (calls_awaiting_partner, utilisation_meter) =
+            (SortedMap::new(), UtilisationMeter::start(context));
+        Self { step, journal, shop_state, calls_awaiting_partner, utilisation_meter }
     }
 
     pub fn step(&self) -> OrderStep {
@@ -63,24 +58,13 @@ impl Microservice {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message {
-                from,
-                message:
-                    Message::Do {
-                        id: order_id,
-                        order,
-                        step,
-                        upto: item_count,
-                        price: unit_price,
-                        undo: is_compensation,
-                    },
-            } => {
+            Event::Message { from, message: Message::Do { id, order, step, upto, price, undo } } => {
                 self.utilisation_meter.spend_cpu_on_peer_messages(2, context);
                 if step == self.step {
-                    self.on_request(
-                        OrderStepRequest { from, order_id, order, item_count, unit_price, is_compensation },
-                        context,
-                    );
+                    let (order_id, item_count, unit_price, is_compensation) = (id, upto, price, undo);
+                    let request =
+                        OrderStepRequest { from, order_id, order, item_count, unit_price, is_compensation };
+                    self.on_request(request, context);
                 }
             }
             // Only the order service stores orders.
@@ -107,43 +91,33 @@ impl Microservice {
 
     /// Handles a call. A reservation that needs the slow external partner waits on a timer, without blocking other calls.
     fn on_request(&mut self, request: OrderStepRequest, context: &mut Context<'_>) {
-        let OrderStepRequest { order_id, order, item_count, unit_price, is_compensation, .. } = request;
-        let needs_partner =
-            self.step == OrderStep::ReserveItems && order.good == PARTNER_SUPPLIED_ITEM && !is_compensation;
-        let is_new = || {
-            matches!(
-                self.shop_state.evaluate_step(self.step, order_id, &order, item_count, unit_price, false),
-                OrderStepDecision::New(_)
-            )
-        };
-        if !(needs_partner && is_new()) {
+        let OrderStepRequest { order_id: id, order, item_count, unit_price, .. } = request;
+        let reserves = self.step == OrderStep::ReserveItems && !request.is_compensation;
+        let needs_partner = reserves && order.good == PARTNER_SUPPLIED_ITEM;
+        let decision = || self.shop_state.evaluate_step(self.step, id, &order, item_count, unit_price, false);
+        if !(needs_partner && matches!(decision(), OrderStepDecision::New(_))) {
             return self.apply_step(request, context);
         }
-        if self
-            .calls_awaiting_partner
-            .insert(order_id.client, request)
-            .is_none_or(|before| before.order_id != order_id || before.item_count != item_count)
-        {
+        let before = self.calls_awaiting_partner.insert(id.client, request);
+        if before.is_none_or(|before| before.order_id != id || before.item_count != item_count) {
             let partner = context.settings().partner;
             context.rule("step", || {
                 format!("waits {partner} for the external partner that supplies {}", order.good)
             });
-            context.set_timer(Timer::Again(order_id.client.number()), partner);
+            context.set_timer(Timer::Again(id.client.number()), partner);
         }
     }
 
     fn apply_step(&mut self, request: OrderStepRequest, context: &mut Context<'_>) {
-        let OrderStepRequest { from, order_id, order, item_count, unit_price, is_compensation } = request;
-        let (OrderId { client, number }, step) = (order_id, self.step);
+        let OrderStepRequest { order_id: id, order, item_count: upto, is_compensation: undo, .. } = request;
+        let (OrderId { client, number }, step) = (id, self.step);
         self.utilisation_meter.spend_cpu_on_client_work(context.settings().step, context);
         let twice = context.settings().runs_old_code_version(Architecture::Microservices, context.me());
-        let unit_price = if self.step == OrderStep::LookUpPrice { order.unit_price() } else { unit_price };
-        let found = match (self.step, is_compensation) {
-            (OrderStep::LookUpPrice, _) => OrderStepDecision::Duplicate,
-            (step, true) => self.shop_state.evaluate_compensation(step, order_id, &order),
-            (step, false) => {
-                self.shop_state.evaluate_step(step, order_id, &order, item_count, unit_price, twice)
-            }
+        let price = if step == OrderStep::LookUpPrice { order.unit_price() } else { request.unit_price };
+        let found = match step {
+            OrderStep::LookUpPrice => OrderStepDecision::Duplicate,
+            _ if undo => self.shop_state.evaluate_compensation(step, id, &order),
+            _ => self.shop_state.evaluate_step(step, id, &order, upto, price, twice),
         };
         match found {
             OrderStepDecision::Superseded => {
@@ -152,46 +126,28 @@ impl Microservice {
                 });
             }
             OrderStepDecision::Duplicate => context.rule("step", || match self.step {
-                OrderStep::LookUpPrice => format!("prices {} at {unit_price} coins each", order.good),
+                OrderStep::LookUpPrice => format!("prices {} at {price} coins each", order.good),
                 _ => format!("recognises a duplicate call for {client}'s order and only replies"),
             }),
             OrderStepDecision::New(change) => {
                 self.shop_state.apply(&change);
+                let (action, good) = (step.action_name(undo), order.good);
                 context.rule("step", || match change.mark.coins {
-                    0 => format!(
-                        "applies “{}” to {client}'s order and replies after fsync",
-                        step.action_name(is_compensation)
-                    ),
-                    coins => format!(
-                        "charges {client} {coins} coins in total for {item_count} × {} at {unit_price} each",
-                        order.good
-                    ),
+                    0 => format!("applies “{action}” to {client}'s order and replies after fsync"),
+                    coins => {
+                        format!("charges {client} {coins} coins in total for {upto} × {good} at {price} each")
+                    }
                 });
                 self.journal.write(DiskWrite::Change(change), 0, context);
-                context.report_fact(Fact::Did {
-                    client,
-                    number,
-                    step,
-                    pieces: change.mark.pieces,
-                    undone: is_compensation,
-                });
-                if let Some((coins, owed)) = self.shop_state.charge_mismatch(order_id, &order) {
+                let pieces = change.mark.pieces;
+                context.report_fact(Fact::Did { client, number, step, pieces, undone: undo });
+                if let Some((coins, owed)) = self.shop_state.charge_mismatch(id, &order) {
                     context.report_fact(Fact::Overcharges { client, coins, owed });
                 }
             }
         }
         self.utilisation_meter.record_order();
-        self.journal.send_when_durable(
-            from,
-            Message::Did {
-                id: order_id,
-                step: self.step,
-                upto: item_count,
-                price: unit_price,
-                undo: is_compensation,
-            },
-            context,
-        );
+        self.journal.send_when_durable(request.from, Message::Did { id, step, upto, price, undo }, context);
     }
 }
 

@@ -1,6 +1,6 @@
 //! The lab's settings and potholes, and the values derived from them.
 
-use super::{Invariant, ORDER_STEPS, OrderStep};
+use super::{Invariant::*, ORDER_STEPS, OrderStep};
 use sim::prelude::*;
 
 /// The maximum number of entries that a server applies before it handles new messages.
@@ -111,27 +111,22 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// Each order gets its own message and its own fsync, and waits for the previous order.
-    #[breaks("No batching", Invariant::LatencyTargetMet, "progress")]
+    #[breaks("No batching", LatencyTargetMet, "progress")]
     pub sync_each: bool,
     /// Each server runs one thread per peer and one for clients, so adding a server pushes every server over its thread
     /// limit.
-    #[breaks(
-        "One thread per peer",
-        Invariant::ScaleOutDropsNoOrders,
-        Invariant::LatencyTargetMet,
-        "progress"
-    )]
+    #[breaks("One thread per peer", ScaleOutDropsNoOrders, LatencyTargetMet, "progress")]
     pub thread_per_peer: bool,
     /// The front end calls a service once per item instead of once per order. This pothole runs the shop as
     /// microservices.
-    #[breaks("One call per item", Invariant::LatencyTargetMet, "progress")]
+    #[breaks("One call per item", LatencyTargetMet, "progress")]
     pub call_per_item: bool,
     /// Orders are processed one at a time, so an order that waits for the slow partner blocks all the others
     /// (head-of-line blocking). This pothole runs the shop as microservices.
-    #[breaks("One queue for all orders", Invariant::LatencyTargetMet, "progress")]
+    #[breaks("One queue for all orders", LatencyTargetMet, "progress")]
     pub one_queue: bool,
     /// A deployment missed one server. In its old code, the flag that now marks a gift still means “charge again”.
-    #[breaks("Incomplete deployment", Invariant::ChargedExactlyOnce, Invariant::ReplicasAgree)]
+    #[breaks("Incomplete deployment", ChargedExactlyOnce, ReplicasAgree)]
     pub half_deployed: bool,
 }
 
@@ -189,42 +184,34 @@ impl Settings {
     /// An upper bound on a node's processing backlog when all clients send at once, including the resulting coordination.
     fn max_queueing_delay(&self) -> Span {
         let clients = u64::from(self.clients);
+        let per_client = self.order_processing_time() + self.query;
         match self.shape {
             Architecture::Monolith => {
                 let peers = u64::from((self.nodes + self.spares).saturating_sub(1));
-                (self.order_processing_time() + self.query) * clients + self.message * (peers * 2)
+                per_client * clients + self.message * (peers * 2)
             }
             // The front end sends and receives one message per step.
-            Architecture::Microservices => {
-                (self.message * 8 + self.order_processing_time() + self.query) * clients
-            }
+            Architecture::Microservices => (self.message * 8 + per_client) * clients,
         }
     }
 
     /// The latency target: an upper bound on an order's fault-free latency. In the monolith, an order may wait for the current
     /// replication round before its own. With microservices, each service and the front end add a round.
     pub fn latency_target(&self) -> Span {
+        let (round_trip, queueing) = (self.latency_max * 2, self.max_queueing_delay());
         match self.shape {
-            Architecture::Monolith => {
-                (self.sync_max + self.latency_max * 2 + self.max_queueing_delay()) * 2 + self.latency_max * 2
-            }
-            Architecture::Microservices => {
-                (self.sync_max * 2 + self.latency_max * 2) * 4
-                    + self.latency_max * 4
-                    + self.max_queueing_delay()
-            }
+            Architecture::Monolith => (self.sync_max + round_trip + queueing) * 2 + round_trip,
+            Architecture::Microservices => (self.sync_max * 2 + round_trip) * 4 + round_trip * 2 + queueing,
         }
     }
 
     /// The time within which orders must meet the latency target again after all faults heal. It covers an fsync that started on
     /// a disk slowed 100 times or work that started on a node slowed 50 times, and then the retransmission of lost messages.
     pub fn max_client_recovery_time(&self) -> Span {
-        let slow = (self.order_processing_time() * MAX_APPLY_BATCH
-            + self.message * u64::from(self.nodes + self.spares))
-            * 50;
-        let undone =
-            if self.shape == Architecture::Microservices { self.latency_target() } else { Span::ZERO };
-        (self.sync_max * 100).max(slow) + self.timeout + self.resend + self.latency_target() + undone
+        let messages = self.message * u64::from(self.nodes + self.spares);
+        let slow = (self.order_processing_time() * MAX_APPLY_BATCH + messages) * 50;
+        let rounds = if self.shape == Architecture::Microservices { 2 } else { 1 };
+        (self.sync_max * 100).max(slow) + self.timeout + self.resend + self.latency_target() * rounds
     }
 
     /// Returns true if every order can get a response in time: the deadline allows for the external partner, and a client waits
@@ -238,13 +225,11 @@ impl Settings {
     /// Returns true if the latency target can be guaranteed: no timeout expires early, a batch can hold all clients' orders, and
     /// the deadline is long enough that no order is rolled back.
     pub fn can_meet_latency_target(&self) -> bool {
-        let limit = self.latency_target();
-        let one =
-            self.batch >= u64::from(self.clients) && self.resend >= limit && self.message * 40 <= self.beat;
+        let (limit, holds_all) = (self.latency_target(), self.batch >= u64::from(self.clients));
+        let one = holds_all && self.resend >= limit && self.message * 40 <= self.beat;
         let five = self.deadline >= limit * 2 && self.resend * 2 >= limit;
-        self.timeout >= limit
-            && self.give_up >= limit * 3
-            && if self.shape == Architecture::Monolith { one } else { five }
+        let fits_shape = if self.shape == Architecture::Monolith { one } else { five };
+        self.timeout >= limit && self.give_up >= limit * 3 && fits_shape
     }
 }
 

@@ -4,6 +4,7 @@
 //! compensated step from being applied if its request arrives after the compensation.
 
 use super::{Order, OrderId, OrderStep};
+use OrderStepDecision::{Duplicate, New, Superseded};
 use sim::digest::mix_into_hash;
 use sim::prelude::*;
 
@@ -66,11 +67,9 @@ impl ShopState {
         let fresh = OrderStepProgress { number: id.number, pieces: 0, coins: 0, undone: false };
         let done = match self.progress_of(id.client, step) {
             Some(mark) if mark.number > id.number || mark.number == id.number && mark.undone => {
-                return OrderStepDecision::Superseded;
+                return Superseded;
             }
-            Some(mark) if mark.number == id.number && mark.pieces >= item_count => {
-                return OrderStepDecision::Duplicate;
-            }
+            Some(mark) if mark.number == id.number && mark.pieces >= item_count => return Duplicate,
             Some(mark) if mark.number == id.number => mark,
             _ => fresh,
         };
@@ -81,17 +80,17 @@ impl ShopState {
             _ => 0,
         };
         let mark = OrderStepProgress { pieces: item_count, coins, ..done };
-        OrderStepDecision::New(OrderStepChange { client: id.client, step, order: *order, mark })
+        New(OrderStepChange { client: id.client, step, order: *order, mark })
     }
 
     /// Evaluates the compensation of `step`, whether or not the step itself has arrived.
     pub fn evaluate_compensation(&self, step: OrderStep, id: OrderId, order: &Order) -> OrderStepDecision {
         match self.progress_of(id.client, step) {
-            Some(mark) if mark.number > id.number => OrderStepDecision::Superseded,
-            Some(mark) if mark.number == id.number && mark.undone => OrderStepDecision::Duplicate,
+            Some(mark) if mark.number > id.number => Superseded,
+            Some(mark) if mark.number == id.number && mark.undone => Duplicate,
             _ => {
                 let mark = OrderStepProgress { number: id.number, pieces: 0, coins: 0, undone: true };
-                OrderStepDecision::New(OrderStepChange { client: id.client, step, order: *order, mark })
+                New(OrderStepChange { client: id.client, step, order: *order, mark })
             }
         }
     }
@@ -106,10 +105,9 @@ impl ShopState {
 
     /// Applies all steps of an order at once, as the monolith does.
     pub fn apply_whole_order(&mut self, id: OrderId, order: &Order, misreads_gift_flag: bool) {
+        let (pieces, price) = (order.pieces, order.unit_price());
         for step in [OrderStep::ReserveItems, OrderStep::ChargeClient, OrderStep::RecordOrder] {
-            if let OrderStepDecision::New(change) =
-                self.evaluate_step(step, id, order, order.pieces, order.unit_price(), misreads_gift_flag)
-            {
+            if let New(change) = self.evaluate_step(step, id, order, pieces, price, misreads_gift_flag) {
                 self.apply(&change);
             }
         }
@@ -136,10 +134,9 @@ impl ShopState {
 
     /// Returns (amount charged, amount owed) if the two differ for this order.
     pub fn charge_mismatch(&self, id: OrderId, order: &Order) -> Option<(u64, u64)> {
-        let mark =
-            self.progress_of(id.client, OrderStep::ChargeClient).filter(|mark| mark.number == id.number)?;
+        let mark = self.progress_of(id.client, OrderStep::ChargeClient)?;
         let owed = order.unit_price() * u64::from(mark.pieces);
-        (mark.coins != owed).then_some((mark.coins, owed))
+        (mark.number == id.number && mark.coins != owed).then_some((mark.coins, owed))
     }
 }
 

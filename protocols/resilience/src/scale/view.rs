@@ -2,7 +2,7 @@
 //!
 //! Conditions refer to fields by ID. Every node has `orders` and `reads` (counts for the last second), and `own` and `others`
 //! (the percentages of that second spent on client work and on coordination). A server also has `log` and `committed`, and the
-//! front end has `running_and_queued_counts` and `line`. A client has `last_order_latency` and `last_lookup_latency`, the latencies of its latest order and lookup in
+//! front end has `open` and `line`. A client has `took` and `looked`, the latencies of its latest order and lookup in
 //! milliseconds.
 
 use super::names::reword_trace_text;
@@ -14,48 +14,33 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &DurableState
     let Some(actor) = state else { return };
     if let Actor::Client(client) = actor {
         client.fill_view(view, |request| reword_trace_text(&request.label()).into_owned());
-        let millis = |latency: Option<Span>| latency.map(|latency| latency.0 / 1_000_000);
-        view.add_field_if_some(
-            "took",
-            "latest order latency (ms)",
-            millis(client.memory.last_order_latency),
-            "bought",
-        );
-        view.add_field_if_some(
-            "looked",
-            "latest read latency (ms)",
-            millis(client.memory.last_lookup_latency),
-            "",
-        );
-        return;
+        let latencies = [client.memory.last_order_latency, client.memory.last_lookup_latency];
+        let [order, lookup] = latencies.map(|latency| latency.map(|latency| latency.0 / 1_000_000));
+        view.add_field_if_some("took", "latest order latency (ms)", order, "bought");
+        view.add_field_if_some("looked", "latest read latency (ms)", lookup, "");
     }
-    let part = node_role(actor);
-    view.role = part.map(NodeRole::display_role);
-    let reads = actor.utilisation_meter().is_some_and(|meter| meter.last_second_totals().reads > 0);
-    view.headline = match part {
-        Some(NodeRole::Leader) => "Leader: accepts orders and replicates them",
-        Some(NodeRole::Follower) if reads => "Follower: replicates the log and serves reads",
-        Some(NodeRole::Follower) => "Follower: replicates the log",
-        Some(NodeRole::FrontEnd) => "Front end: calls each service in turn",
-        Some(NodeRole::Service(OrderStep::LookUpPrice)) => "Pricing service: prices each order",
-        Some(NodeRole::Service(OrderStep::ReserveItems)) => "Inventory service: reserves stock",
-        Some(NodeRole::Service(OrderStep::ChargeClient)) => "Payment service: charges the client",
-        Some(NodeRole::Service(OrderStep::RecordOrder)) => "Order service: records completed orders",
-        None => "",
-    }
-    .to_owned();
-    if let Some(meter) = actor.utilisation_meter() {
-        let done = meter.last_second_totals();
-        let (own, others) = done.utilisation_percents();
-        // Work that started within the second may have run past its end.
-        let busy = (own + others).min(100);
-        view.subline = format!("{busy} % busy in the last second");
-        view.badge = format!("{busy}% busy");
-        view.add_field("orders", "orders in the last second", done.orders, "busy");
-        view.add_field("reads", "reads in the last second", done.reads, "busy");
-        view.add_field("own", "time on orders and reads (%)", own, "busy");
-        view.add_field("others", "time on coordination (%)", others, "busy");
-    }
+    let (Some(part), Some(meter)) = (node_role(actor), actor.utilisation_meter()) else { return };
+    let done = meter.last_second_totals();
+    let headline = match part {
+        NodeRole::Leader => "Leader: accepts orders and replicates them",
+        NodeRole::Follower if done.reads > 0 => "Follower: replicates the log and serves reads",
+        NodeRole::Follower => "Follower: replicates the log",
+        NodeRole::FrontEnd => "Front end: calls each service in turn",
+        NodeRole::Service(OrderStep::LookUpPrice) => "Pricing service: prices each order",
+        NodeRole::Service(OrderStep::ReserveItems) => "Inventory service: reserves stock",
+        NodeRole::Service(OrderStep::ChargeClient) => "Payment service: charges the client",
+        NodeRole::Service(OrderStep::RecordOrder) => "Order service: records completed orders",
+    };
+    view.introduce(part.display_role(), headline);
+    let (own, others) = done.utilisation_percents();
+    // Work that started within the second may have run past its end.
+    let busy = (own + others).min(100);
+    view.subline = format!("{busy} % busy in the last second");
+    view.badge = format!("{busy}% busy");
+    view.add_field("orders", "orders in the last second", done.orders, "busy");
+    view.add_field("reads", "reads in the last second", done.reads, "busy");
+    view.add_field("own", "time on orders and reads (%)", own, "busy");
+    view.add_field("others", "time on coordination (%)", others, "busy");
     if let Some((log, committed)) = actor.server().map(Server::log_length_and_commit_index) {
         view.add_field("log", "log length", log, "");
         view.add_field("committed", "commit index", committed, "");
@@ -95,12 +80,9 @@ pub(super) fn state_strips(cluster: &Cluster<'_, ScalingLab>) -> Vec<StatePanel>
 
 fn throughput_strip(cluster: &Cluster<'_, ScalingLab>) -> StatePanel {
     let actors = || cluster.actors.iter().filter_map(|(_, actor, _)| *actor);
-    let first = actors()
-        .next()
-        .and_then(Actor::utilisation_meter)
-        .map_or(0, |meter| meter.last_second_totals().orders);
-    let reads: u32 =
-        actors().filter_map(Actor::utilisation_meter).map(|meter| meter.last_second_totals().reads).sum();
+    let totals = |actor: &Actor| Some(actor.utilisation_meter()?.last_second_totals());
+    let first = actors().next().and_then(totals).map_or(0, |done| done.orders);
+    let reads: u32 = actors().filter_map(totals).map(|done| done.reads).sum();
     let took = || cluster.running(Actor::client).filter_map(|(_, client)| client.memory.last_order_latency);
     let mean = took().map(|took| took.0 as f64 / 1e6).sum::<f64>() / took().count().max(1) as f64;
     let gauges = [

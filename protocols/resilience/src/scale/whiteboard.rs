@@ -1,9 +1,9 @@
 //! The lab's picture: throughput against the number of servers (or the chain of calls between microservices), where each
 //! node's time goes, and order latency against its target.
 
-use super::{
-    Actor, Architecture, Fact, Invariant, ORDER_STEPS, OrderStep, ReadPolicy, ScalingLab, ServerSet, Settings,
-};
+use super::settings::{Architecture, ReadPolicy, Settings};
+use super::utilisation::CpuTimeTotals;
+use super::{Actor, Fact, Invariant, ORDER_STEPS, OrderStep, ScalingLab, ServerSet};
 use crate::charts::{ChartTimeWindow, CurvePoints, error_style_if};
 use sim::prelude::drawing::*;
 
@@ -18,7 +18,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     let facts = recent.facts::<Fact>();
     let members = cluster_members(cluster);
     let first = match cluster.settings.shape {
-        Architecture::Monolith => throughput_panel(cluster.settings, members, &recent, &facts),
+        Architecture::Monolith => throughput_panel(cluster, &recent, &facts),
         Architecture::Microservices => call_chain_panel(cluster, &recent),
     };
     let last = overcharge_panel(cluster.settings, members, &facts)
@@ -29,13 +29,17 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
 /// The nodes that are part of the shop, without the spares.
 fn cluster_members(cluster: &Cluster<'_>) -> ServerSet {
     let count = cluster.settings.node_and_spare_counts().0;
+    let first = ServerSet::first_n_nodes(count);
     match cluster.actors.first() {
         Some((_, Some(Actor::Server(leader)), _)) => leader.cluster_members(count),
-        Some((.., disk)) => {
-            disk.log.joined.iter().fold(ServerSet::first_n_nodes(count), ServerSet::with_server)
-        }
-        None => ServerSet::first_n_nodes(count),
+        Some((.., disk)) => disk.log.joined.iter().fold(first, ServerSet::with_server),
+        None => first,
     }
+}
+
+/// The work that a node did in the last second, or `None` if it is down.
+fn last_second_of(cluster: &Cluster<'_>, node: ActorId) -> Option<CpuTimeTotals> {
+    Some(cluster.actor_state(node)?.utilisation_meter()?.last_second_totals())
 }
 
 fn node_label(node: ActorId, settings: &Settings) -> String {
@@ -57,9 +61,8 @@ fn node_heading(node: ActorId, settings: &Settings) -> DiagramItem {
 
 /// Whether the servers need more threads than they may have.
 fn is_over_thread_limit(settings: &Settings, members: ServerSet) -> bool {
-    settings.shape == Architecture::Monolith
-        && settings.potholes.thread_per_peer
-        && members.count() > settings.threads
+    let needs_too_many = settings.potholes.thread_per_peer && members.count() > settings.threads;
+    settings.shape == Architecture::Monolith && needs_too_many
 }
 
 /// Orders and reads per second at each size that the cluster has recently had.
@@ -89,23 +92,16 @@ fn throughput_curves(servers: u32, recent: &ChartTimeWindow<'_>, facts: &TimedFa
 /// The most orders and reads per second that the processors and the disk of this many servers can handle.
 fn order_and_read_capacity(settings: &Settings, servers: f64) -> [f64; 2] {
     let batch = settings.replication_params().0.min(settings.clients.max(1).into()) as f64;
-    let per_order = settings.order_processing_time().seconds()
-        + 2.0 * (servers - 1.0) * settings.message.seconds() / batch;
-    let fsync = if settings.potholes.sync_each {
-        (settings.sync_min + settings.sync_max).seconds() / 2.0
-    } else {
-        0.0
-    };
+    let replication = 2.0 * (servers - 1.0) * settings.message.seconds() / batch;
+    let per_order = settings.order_processing_time().seconds() + replication;
+    let mean_sync = (settings.sync_min + settings.sync_max).seconds() / 2.0;
+    let fsync = if settings.potholes.sync_each { mean_sync } else { 0.0 };
     let readers = if settings.reads == ReadPolicy::AnyServer { servers } else { 1.0 };
     [1.0 / per_order.max(fsync), readers / settings.query.seconds()]
 }
 
-fn throughput_panel(
-    settings: &Settings,
-    members: ServerSet,
-    recent: &ChartTimeWindow<'_>,
-    facts: &TimedFacts<'_>,
-) -> Panel {
+fn throughput_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
+    let (settings, members) = (cluster.settings, cluster_members(cluster));
     let largest = (settings.nodes + settings.spares + 2).max(7);
     let mut chart = Chart::new("servers", "per second");
     let measured = throughput_curves(members.count(), recent, facts);
@@ -113,9 +109,8 @@ fn throughput_panel(
     let mut top: f64 = 100.0;
     for (kind, mut dots) in measured.into_iter().enumerate() {
         let style = ItemStyle::SeriesColour(kind as u8);
-        let mut curve: CurvePoints = (1..=largest)
-            .map(|size| (size.into(), order_and_read_capacity(settings, size.into())[kind]))
-            .collect();
+        let capacity = |size: f64| (size, order_and_read_capacity(settings, size)[kind]);
+        let mut curve: CurvePoints = (1..=largest).map(f64::from).map(capacity).collect();
         curve.retain(|point| point.1.is_finite());
         top = curve.iter().chain(&dots).fold(top, |top, point| top.max(point.1));
         // A logarithmic axis has no zero, so a rate below one is drawn on the axis.
@@ -148,18 +143,12 @@ fn call_chain_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>) -> Pane
     let (settings, is_violated) = (cluster.settings, recent.trace_so_far.violation().is_some());
     let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
     let card = |node: ActorId, name: String| {
-        let rate = cluster
-            .actor_state(node)
-            .and_then(Actor::utilisation_meter)
-            .map(|meter| u64::from(meter.last_second_totals().orders));
-        let mut card = GraphCard::new(
-            DiagramItem::new(&name, if rate.is_some() { ItemStyle::Plain } else { ItemStyle::Down })
-                .selecting(node),
-        );
+        let rate = last_second_of(cluster, node).map(|done| u64::from(done.orders));
+        let style = if rate.is_some() { ItemStyle::Plain } else { ItemStyle::Down };
+        let mut card = GraphCard::new(DiagramItem::new(&name, style).selecting(node));
         let is_front = node == Settings::ORDER_ENTRY_NODE;
-        let text = rate.map_or("down".to_owned(), |rate| {
-            format!("{}/s", pluralize(rate, if is_front { "order" } else { "call" }))
-        });
+        let noun = if is_front { "order" } else { "call" };
+        let text = rate.map_or("down".to_owned(), |rate| format!("{}/s", pluralize(rate, noun)));
         let is_chatty = is_violated && !is_front && settings.potholes.call_per_item;
         card.lines.push(DiagramItem::new(&text, error_style_if(is_chatty, ItemStyle::Plain)));
         card
@@ -185,18 +174,14 @@ fn utilisation_panel(cluster: &Cluster<'_>, members: ServerSet) -> Panel {
     let (settings, is_out) = (cluster.settings, is_over_thread_limit(cluster.settings, members));
     let (needed, limit) = (members.count(), settings.threads);
     let meter = |node: ActorId| {
-        let busy = cluster
-            .actor_state(node)
-            .and_then(Actor::utilisation_meter)
-            .map(|meter| meter.last_second_totals().utilisation_percents());
+        let busy = last_second_of(cluster, node).map(|done| done.utilisation_percents());
         let (own, others) = busy.unwrap_or_default();
-        let value_label = match busy {
-            None => DiagramItem::new("down", ItemStyle::Down),
-            Some(_) if is_out => {
-                DiagramItem::new(&format!("{needed} of {limit} threads"), ItemStyle::Violation)
-            }
-            Some(_) => DiagramItem::new(&format!("{} %", (own + others).min(100)), ItemStyle::Plain),
+        let (text, style) = match busy {
+            None => ("down".to_owned(), ItemStyle::Down),
+            Some(_) if is_out => (format!("{needed} of {limit} threads"), ItemStyle::Violation),
+            Some(_) => (format!("{} %", (own + others).min(100)), ItemStyle::Plain),
         };
+        let value_label = DiagramItem::new(&text, style);
         let segments = vec![
             (own as f64, DiagramItem::new("work", ItemStyle::Plain)),
             (others as f64, DiagramItem::new("coordination", ItemStyle::InTransition)),
@@ -218,10 +203,8 @@ fn overcharge_panel(settings: &Settings, members: ServerSet, facts: &TimedFacts<
         _ => None,
     })?;
     let mut grid = Grid::with_columns("", ["code version", "charges"]);
-    let charges = |node: &ActorId| {
-        settings.shape == Architecture::Monolith || *node == Settings::service_node(OrderStep::ChargeClient)
-    };
-    for node in members.iter().filter(charges) {
+    let payments = Settings::service_node(OrderStep::ChargeClient);
+    for node in members.iter().filter(|node| settings.shape == Architecture::Monolith || *node == payments) {
         let style = error_style_if(node == culprit, ItemStyle::Plain);
         let (version, coins) = if node == culprit { ("old", coins) } else { ("new", owed) };
         let cells = [DiagramItem::new(version, style), DiagramItem::new(&format!("{coins} coins"), style)];
@@ -230,10 +213,8 @@ fn overcharge_panel(settings: &Settings, members: ServerSet, facts: &TimedFacts<
     let note = format!(
         "The deployment missed {culprit}. Its old code reads the gift flag as “charge again”, and took {coins} coins instead of {owed}."
     );
-    Some(
-        Panel::new(&format!("Bill for {client}'s gift order"), Diagram::Grid(grid))
-            .with_violation_note(Some(note)),
-    )
+    let panel = Panel::new(&format!("Bill for {client}'s gift order"), Diagram::Grid(grid));
+    Some(panel.with_violation_note(Some(note)))
 }
 
 fn latency_panel(settings: &Settings, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
@@ -258,11 +239,8 @@ fn latency_panel(settings: &Settings, recent: &ChartTimeWindow<'_>, facts: &Time
         (settings.latency_target(), recent.is_first_violated_guarantee(Invariant::LatencyTargetMet.name()));
     let worst = medians.iter().chain(&timeouts).fold(0.0, |worst, point| point.1.max(worst));
     let mut chart = recent.empty_chart("ms");
-    chart.add_curve(
-        DiagramItem::new("median", error_style_if(is_slow, ItemStyle::SeriesColour(0))),
-        SeriesStyle::Line,
-        medians,
-    );
+    let style = error_style_if(is_slow, ItemStyle::SeriesColour(0));
+    chart.add_curve(DiagramItem::new("median", style), SeriesStyle::Line, medians);
     if !timeouts.is_empty() {
         let style = error_style_if(recent.trace_so_far.violation().is_some(), ItemStyle::InTransition);
         chart.add_curve(DiagramItem::new("timed out", style), SeriesStyle::Dots, timeouts);
