@@ -46,13 +46,8 @@ impl Autoscaler {
     /// Starts at half the concurrency limit, as if those instances were at the target utilisation.
     pub fn new(settings: &Settings) -> Self {
         let wanted = u32::from(settings.instances).div_ceil(2);
-        let load = u64::from(wanted) * settings.target;
-        Self {
-            wanted,
-            recent_desired_counts: [wanted].into(),
-            recent_load_hundredths: [load].into(),
-            ..Self::default()
-        }
+        let recent_load_hundredths = [u64::from(wanted) * settings.target].into();
+        Self { wanted, recent_desired_counts: [wanted].into(), recent_load_hundredths, ..Self::default() }
     }
 
     /// Records that the number of concurrent requests is `count` from `now` on.
@@ -83,16 +78,12 @@ impl Autoscaler {
         let counted = ready + if potholes.count_starting { starting } else { 0 };
         let measured = if potholes.scale_on_cpu { computed } else { load };
         let desired = desired_instance_count(counted.into(), ready.into(), measured, settings.target);
-        let max_instances = u64::from(settings.instances);
-        let clamped = u32::try_from(desired.clamp(1, max_instances)).unwrap_or(1);
+        let clamped = u32::try_from(desired.clamp(1, settings.instances.into())).unwrap_or(1);
         push_bounded(&mut self.recent_desired_counts, clamped, STABILISATION_SAMPLES);
         push_bounded(&mut self.recent_load_hundredths, load, STABILISATION_SAMPLES);
         self.wanted = self.recent_desired_counts.iter().copied().max().unwrap_or(1);
-        Fact::Scales {
-            wanted: self.wanted,
-            load,
-            most: self.recent_load_hundredths.iter().copied().max().unwrap_or(0),
-        }
+        let most = self.recent_load_hundredths.iter().copied().max().unwrap_or(0);
+        Fact::Scales { wanted: self.wanted, load, most }
     }
 }
 

@@ -1,12 +1,9 @@
 //! A client that places orders and looks them up. The load is open-loop: it does not wait for earlier responses. The last client
 //! is the back office, which counts orders by querying the database directly.
 
-use super::message::MALFORMED_PAYLOAD_PREFIX;
+use super::message::{DatabaseQuery, DatabaseResponse, MALFORMED_PAYLOAD_PREFIX, Message, OrderPayload};
 use super::names::reword_trace_text;
-use super::{
-    Context, DATABASE_NODE, DatabaseQuery, DatabaseResponse, Event, Fact, Message, OrderId, OrderPayload,
-    PLATFORM_NODE, ServerlessLab, Settings, Timer,
-};
+use super::{Context, DATABASE_NODE, Event, Fact, OrderId, PLATFORM_NODE, ServerlessLab, Settings, Timer};
 use crate::calls;
 use sim::client::{excerpt, unique_value};
 use sim::kit::open_loop::{self, OpenLoopClient, OpenLoopPacing, OpenLoopTimers};
@@ -27,14 +24,14 @@ enum ShopRequest {
 
 impl ShopRequest {
     fn target_node(&self) -> ActorId {
-        if *self == ShopRequest::CountOrders { DATABASE_NODE } else { PLATFORM_NODE }
+        if *self == Self::CountOrders { DATABASE_NODE } else { PLATFORM_NODE }
     }
 
     fn label(&self) -> String {
         match self {
-            ShopRequest::PlaceOrder { item_name, .. } => format!("order {item_name}"),
-            ShopRequest::FindOrder(order) => format!("find {order}"),
-            ShopRequest::CountOrders => "count orders".to_owned(),
+            Self::PlaceOrder { item_name, .. } => format!("order {item_name}"),
+            Self::FindOrder(order) => format!("find {order}"),
+            Self::CountOrders => "count orders".to_owned(),
         }
     }
 }
@@ -45,20 +42,18 @@ impl open_loop::Request for ShopRequest {
     const TIMERS: OpenLoopTimers<Timer> =
         OpenLoopTimers { arrival: Timer::NextRequest, retry: Timer::Again, give_up: Timer::GiveUp };
 
-    fn load(
-        &Settings { load, period, timeout: retry_timeout, give_up: deadline, .. }: &Settings,
-    ) -> OpenLoopPacing {
-        OpenLoopPacing { mean_interval: load.then_some(period), retry_timeout, deadline }
+    fn load(&Settings { load, period, timeout, give_up, .. }: &Settings) -> OpenLoopPacing {
+        OpenLoopPacing { mean_interval: load.then_some(period), retry_timeout: timeout, deadline: give_up }
     }
 
     fn invoke(&self, context: &mut Context<'_>) -> OperationId {
         let text = reword_trace_text(&self.label());
         match self {
-            ShopRequest::PlaceOrder { order, item_name } => {
+            Self::PlaceOrder { order, item_name } => {
                 context.invoke_operation("put", &order.to_string(), [item_name.to_value()], text)
             }
-            ShopRequest::FindOrder(order) => context.invoke_operation("get", &order.to_string(), [], text),
-            ShopRequest::CountOrders => context.invoke_operation("get", "", [], text),
+            Self::FindOrder(order) => context.invoke_operation("get", &order.to_string(), [], text),
+            Self::CountOrders => context.invoke_operation("get", "", [], text),
         }
     }
 
@@ -67,13 +62,9 @@ impl open_loop::Request for ShopRequest {
             format!("sends the request “{}” and will retry after {timeout}", reword_trace_text(&self.label()))
         });
         let message = match self.clone() {
-            ShopRequest::PlaceOrder { order, item_name } => {
-                Message::Order { request, order, word: item_name }
-            }
-            ShopRequest::FindOrder(order) => Message::Find { request, order },
-            ShopRequest::CountOrders => {
-                Message::Query { number: request, part: 0, ask: DatabaseQuery::CountOrders }
-            }
+            Self::PlaceOrder { order, item_name } => Message::Order { request, order, word: item_name },
+            Self::FindOrder(order) => Message::Find { request, order },
+            Self::CountOrders => Message::Query { number: request, part: 0, ask: DatabaseQuery::CountOrders },
         };
         context.send(self.target_node(), message);
     }
@@ -93,9 +84,9 @@ impl Client {
 
     /// Returns the number of requests in progress, and the description and destination of the oldest.
     pub fn pending_summary(&self) -> (u32, Option<(String, ActorId)>) {
-        let oldest =
-            self.open_loop_client.pending().next().map(|request| (request.label(), request.target_node()));
-        (u32::try_from(self.open_loop_client.pending().len()).unwrap_or(u32::MAX), oldest)
+        let mut pending = self.open_loop_client.pending();
+        let count = u32::try_from(pending.len()).unwrap_or(u32::MAX);
+        (count, pending.next().map(|request| (request.label(), request.target_node())))
     }
 
     pub fn load_surge_factor(&self) -> u32 {
@@ -203,28 +194,25 @@ impl UserCommand {
     /// # Errors
     /// Returns a message that describes the expected arguments.
     pub fn parse(verb: &str, args: &[Arc<str>]) -> Result<Self, String> {
+        let error = |usage: &str| Err(usage.to_owned());
         match (verb, args) {
-            ("order", [word]) if (1..=20).contains(&word.chars().count()) => {
-                Ok(UserCommand::Order(word.clone()))
-            }
-            ("order", [_]) => Err("an item's name must be 1 to 20 characters long".to_owned()),
-            ("order", _) => Err("order needs one item, as in “order c1 milk”".to_owned()),
-            ("find", []) => Ok(UserCommand::Find(None)),
+            ("order", [word]) if (1..=20).contains(&word.chars().count()) => Ok(Self::Order(word.clone())),
+            ("order", [_]) => error("an item's name must be 1 to 20 characters long"),
+            ("order", _) => error("order needs one item, as in “order c1 milk”"),
+            ("find", []) => Ok(Self::Find(None)),
             ("find", [number]) => match number.parse() {
-                Ok(number) if number > 0 => Ok(UserCommand::Find(Some(number))),
+                Ok(number) if number > 0 => Ok(Self::Find(Some(number))),
                 _ => Err(format!(
                     "“{}” is not an order number. Use a positive number, as in “find c1 3”",
                     excerpt(number)
                 )),
             },
-            ("find", _) => {
-                Err("find takes a client and an optional order number, as in “find c1 3”".to_owned())
-            }
-            ("count", []) => Ok(UserCommand::CountOrders),
-            ("count", _) => Err("count takes only a client, as in “count c4”".to_owned()),
+            ("find", _) => error("find takes a client and an optional order number, as in “find c1 3”"),
+            ("count", []) => Ok(Self::CountOrders),
+            ("count", _) => error("count takes only a client, as in “count c4”"),
             _ => match calls::client::parse_command(verb, args)? {
-                calls::client::UserCommand::Surge(times, span) => Ok(UserCommand::Surge(times, span)),
-                _ => Err("surge needs a factor and a duration, as in “surge c1 4x 2s”".to_owned()),
+                calls::client::UserCommand::Surge(times, span) => Ok(Self::Surge(times, span)),
+                _ => error("surge needs a factor and a duration, as in “surge c1 4x 2s”"),
             },
         }
     }

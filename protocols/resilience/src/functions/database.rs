@@ -5,11 +5,8 @@
 //! idle timeout, because a frozen or stopped instance never closes them.
 
 use super::settings::INSTANCE_POOL_SIZE;
-use super::store::BufferedOrderStore;
-use super::{
-    Context, DatabaseQuery, DatabaseResponse, DurableOrderStore, Event, Fact, Message, OrderStoreDiskWrite,
-    Timer,
-};
+use super::store::{BufferedOrderStore, DurableOrderStore, OrderStoreDiskWrite};
+use super::{Context, DatabaseQuery, DatabaseResponse, Event, Fact, Message, Timer};
 use sim::prelude::*;
 use std::collections::VecDeque;
 
@@ -22,6 +19,12 @@ struct PendingQuery {
     request_id: u64,
     batch_position: u32,
     statement: DatabaseQuery,
+}
+
+impl PendingQuery {
+    fn reply(&self, answer: DatabaseResponse) -> Message {
+        Message::Answer { number: self.request_id, part: self.batch_position, answer }
+    }
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -39,11 +42,8 @@ pub struct Database {
 impl Database {
     pub fn start(store: &DurableOrderStore, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         context.report_fact(Fact::Serves { database: true });
-        Self {
-            order_store: BufferedOrderStore::new(store),
-            last_query_id: recovery.first_request_number(),
-            ..Self::default()
-        }
+        let last_query_id = recovery.first_request_number();
+        Self { order_store: BufferedOrderStore::new(store), last_query_id, ..Self::default() }
     }
 
     pub fn order_store(&self) -> &DurableOrderStore {
@@ -55,35 +55,30 @@ impl Database {
         self.pool_size_by_instance.get(&instance).copied().unwrap_or(0)
     }
 
+    /// The sender of each running query.
+    fn running_senders(&self) -> impl Iterator<Item = ActorId> {
+        self.running_queries_by_id.values().map(|query| query.from)
+    }
+
     /// The number of connections that `actor` holds, either in its own pool or for a running query.
     pub fn connections_held_by(&self, actor: ActorId) -> u32 {
         match self.instance_pool_size(actor) {
-            0 => u32::from(self.running_queries_by_id.values().any(|query| query.from == actor)),
+            0 => u32::from(self.running_senders().any(|sender| sender == actor)),
             own => own,
         }
     }
 
     /// The number of connections in use in the shared pool.
     fn pooled_connections_in_use(&self) -> u32 {
-        let of_functions = self
-            .running_queries_by_id
-            .values()
-            .filter(|query| query.from.is_node() && !self.pool_size_by_instance.contains_key(&query.from));
-        saturating_u32(of_functions.count())
+        let is_pooled = |from: &ActorId| from.is_node() && !self.pool_size_by_instance.contains_key(from);
+        saturating_u32(self.running_senders().filter(is_pooled).count())
     }
 
     /// The number of connections in use, as (by function instances, by other clients).
     pub fn connection_counts(&self) -> (u32, u32) {
-        let others: SortedSet<ActorId> = self
-            .running_queries_by_id
-            .values()
-            .map(|query| query.from)
-            .filter(|sender| sender.is_client())
-            .collect();
-        (
-            self.pool_size_by_instance.values().sum::<u32>() + self.pooled_connections_in_use(),
-            saturating_u32(others.len()),
-        )
+        let others: SortedSet<ActorId> = self.running_senders().filter(|sender| sender.is_client()).collect();
+        let functions = self.pool_size_by_instance.values().sum::<u32>() + self.pooled_connections_in_use();
+        (functions, saturating_u32(others.len()))
     }
 
     /// The number of queries that are waiting for a pooled connection.
@@ -93,12 +88,10 @@ impl Database {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message {
-                from,
-                message: Message::Query { number: request_id, part: batch_position, ask: statement },
-            } => {
+            Event::Message { from, message: Message::Query { number, part, ask } } => {
                 context.simulate_processing_time(context.settings().query_cpu_time());
-                self.on_query(PendingQuery { from, request_id, batch_position, statement }, context);
+                let query = PendingQuery { from, request_id: number, batch_position: part, statement: ask };
+                self.on_query(query, context);
             }
             Event::Timer(Timer::Query(request_id)) => {
                 context.simulate_processing_time(context.settings().query_cpu_time());
@@ -128,10 +121,10 @@ impl Database {
         let (functions, others) = self.connection_counts();
         let (slots, pool) = (context.settings().slots, context.settings().pool);
         let free = slots.saturating_sub(functions + others);
-        let has_one = self.running_queries_by_id.values().any(|other| other.from == from);
         if from.is_node() && !context.settings().potholes.pool_per_instance {
             self.pool_size_by_instance.remove(&from);
-            if self.pooled_connections_in_use() >= pool {
+            let used = self.pooled_connections_in_use();
+            if used >= pool {
                 context.rule("connect", || {
                     let size = pluralize(pool.into(), "connection");
                     format!("queues {from}'s query because the pool of {size} is fully in use")
@@ -140,30 +133,22 @@ impl Database {
                 return self.waiting_queries.push_back(query);
             }
             context.rule("connect", || {
-                format!(
-                    "lends {from} a pooled connection, because the pool has {} of {pool} in use",
-                    self.pooled_connections_in_use()
-                )
+                format!("lends {from} a pooled connection, because the pool has {used} of {pool} in use")
             });
         } else if from.is_node() {
-            if self.instance_pool_size(from) == 0 {
-                self.pool_size_by_instance.insert(from, INSTANCE_POOL_SIZE.min(free));
-                if free > 0 {
-                    context.rule("connect", || {
-                        let (size, left) = (
-                            pluralize(INSTANCE_POOL_SIZE.min(free).into(), "connection"),
-                            free.saturating_sub(INSTANCE_POOL_SIZE),
-                        );
-                        format!("gives {from} its own pool of {size}, which leaves {left} of {slots} free")
-                    });
-                }
+            if self.instance_pool_size(from) == 0 && free > 0 {
+                let size = INSTANCE_POOL_SIZE.min(free);
+                self.pool_size_by_instance.insert(from, size);
+                context.rule("connect", || {
+                    let (left, size) = (free - size, pluralize(size.into(), "connection"));
+                    format!("gives {from} its own pool of {size}, which leaves {left} of {slots} free")
+                });
             }
             context.set_timer(Timer::Unheard(from.number()), CONNECTION_IDLE_TIMEOUT);
             if self.instance_pool_size(from) == 0 {
-                self.pool_size_by_instance.remove(&from);
                 return self.refuse_connection(&query, context);
             }
-        } else if free == 0 && !has_one {
+        } else if free == 0 && !self.running_senders().any(|sender| sender == from) {
             return self.refuse_connection(&query, context);
         } else {
             context.rule("connect", || {
@@ -174,24 +159,13 @@ impl Database {
     }
 
     fn refuse_connection(&self, query: &PendingQuery, context: &mut Context<'_>) {
-        let slots = context.settings().slots;
+        let (from, slots) = (query.from, context.settings().slots);
         context.rule("connect", || {
-            format!(
-                "refuses {}, because all {slots} connections are in use and function instances hold {}",
-                query.from,
-                self.connection_counts().0
-            )
+            let held = self.connection_counts().0;
+            format!("refuses {from}, because all {slots} connections are in use and function instances hold {held}")
         });
-        context.report_fact(Fact::Refuses { whom: query.from });
-        let PendingQuery { request_id, batch_position, .. } = *query;
-        context.send(
-            query.from,
-            Message::Answer {
-                number: request_id,
-                part: batch_position,
-                answer: DatabaseResponse::ConnectionRefused,
-            },
-        );
+        context.report_fact(Fact::Refuses { whom: from });
+        context.send(from, query.reply(DatabaseResponse::ConnectionRefused));
     }
 
     fn start_query(&mut self, query: PendingQuery, context: &mut Context<'_>) {
@@ -202,36 +176,25 @@ impl Database {
 
     /// Completes a query, replies, and passes the freed connection to a waiting query.
     fn complete_query(&mut self, query_id: u64, context: &mut Context<'_>) {
-        let Some(PendingQuery { from, request_id: query_id, batch_position, statement }) =
-            self.running_queries_by_id.remove(&query_id)
-        else {
-            return;
-        };
-        let answer = match statement {
-            DatabaseQuery::Add { order, word } => {
-                if self.order_store().done.contains_key(&order) {
-                    context.rule("store", || {
-                        format!("recognises order {order} as a duplicate and does not store it again")
-                    });
-                } else {
-                    context.rule("store", || format!("stores order {order} and replies after fsync"));
-                    context.report_fact(Fact::Done { order, word: word.clone() });
-                    self.order_store.write(OrderStoreDiskWrite::Done(order, word), context);
-                }
+        let Some(query) = self.running_queries_by_id.remove(&query_id) else { return };
+        let done = &self.order_store().done;
+        let answer = match query.statement.clone() {
+            DatabaseQuery::Add { order, .. } if done.contains_key(&order) => {
+                context.rule("store", || {
+                    format!("recognises order {order} as a duplicate and does not store it again")
+                });
                 DatabaseResponse::OrderStored
             }
-            DatabaseQuery::Find(order) => {
-                DatabaseResponse::Found { word: self.order_store().done.get(&order).cloned() }
+            DatabaseQuery::Add { order, word } => {
+                context.rule("store", || format!("stores order {order} and replies after fsync"));
+                context.report_fact(Fact::Done { order, word: word.clone() });
+                self.order_store.write(OrderStoreDiskWrite::Done(order, word), context);
+                DatabaseResponse::OrderStored
             }
-            DatabaseQuery::CountOrders => {
-                DatabaseResponse::Counted(saturating_u32(self.order_store().done.len()))
-            }
+            DatabaseQuery::Find(order) => DatabaseResponse::Found { word: done.get(&order).cloned() },
+            DatabaseQuery::CountOrders => DatabaseResponse::Counted(saturating_u32(done.len())),
         };
-        self.order_store.send_when_durable(
-            from,
-            Message::Answer { number: query_id, part: batch_position, answer },
-            context,
-        );
+        self.order_store.send_when_durable(query.from, query.reply(answer), context);
         while self.pooled_connections_in_use() < context.settings().pool
             && let Some(next) = self.waiting_queries.pop_front()
         {

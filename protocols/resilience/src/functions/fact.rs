@@ -1,5 +1,6 @@
 //! The facts that this lab's actors report to monitors, plots, measures and lesson conditions.
 
+use super::database::saturating_u32;
 use super::message::MALFORMED_PAYLOAD_PREFIX;
 use super::names::reword_trace_text;
 use super::{Order, OrderId, OrderPayload};
@@ -75,7 +76,7 @@ pub enum Fact {
         1 => " for 1 order".to_owned(),
         some => format!(" for a batch of {some} orders"),
     }, if *cold { " after a cold start" } else { "" })]
-    #[values(order_count(orders), u32::from(*cold))]
+    #[values(saturating_u32(orders.len()), u32::from(*cold))]
     Runs { orders: Arc<[Order]>, cold: bool },
     #[says("order {order} ({}) is stored in the database", describe_payload(word))]
     #[values(word, order.to_string())]
@@ -135,10 +136,6 @@ pub enum Fact {
     })]
     #[matters]
     Surge { times: u32 },
-}
-
-fn order_count(orders: &[Order]) -> u32 {
-    u32::try_from(orders.len()).unwrap_or(u32::MAX)
 }
 
 crate::deprecated::aliases!(functions::fact);

@@ -73,14 +73,11 @@ fn poison_order_points(part_index: u32) -> Vec<CurvePoint> {
 
 /// The desired number of instances by the time new ones become ready, after `part + 1` samples.
 fn autoscaler_overshoot_points(part_index: u32) -> Vec<CurvePoint> {
-    let wanted = |starting_too: bool| {
-        let ready = 2;
-        (0..=part_index).fold(ready, |all, _| {
-            desired_instance_count(if starting_too { all } else { ready }, ready, 400, 100)
-        })
-    };
+    let ready = 2;
+    let sample = |counted| desired_instance_count(counted, ready, 400, 100);
+    let counting_starting = (0..=part_index).fold(ready, |all, _| sample(all));
     let samples = f64::from(part_index + 1);
-    vec![(0, samples, wanted(true) as f64), (1, samples, wanted(false) as f64)]
+    vec![(0, samples, counting_starting as f64), (1, samples, sample(ready) as f64)]
 }
 
 #[cfg(test)]

@@ -1,11 +1,8 @@
 //! A function instance. It cold-starts when first invoked, serves one invocation at a time, and is frozen in between.
 
-use super::message::{InvocationResult, is_payload_well_formed};
-use super::settings::QueueRetryPolicy;
-use super::{
-    Context, DATABASE_NODE, DatabaseQuery, DatabaseResponse, Event, Fact, InstanceState, InvocationTask,
-    Message, Order, OrderId, PLATFORM_NODE, Timer,
-};
+use super::message::{DatabaseQuery, DatabaseResponse, InvocationResult, InvocationTask, Message, Order};
+use super::settings::{DATABASE_NODE, PLATFORM_NODE, QueueRetryPolicy};
+use super::{Context, Event, Fact, InstanceState, OrderId, Timer, message::is_payload_well_formed};
 use sim::prelude::*;
 
 #[derive(Clone, Debug, Serialize)]
@@ -55,26 +52,25 @@ impl FunctionInstance {
     }
 
     fn set_state(&mut self, state: InstanceState, context: &mut Context<'_>) {
-        let before = std::mem::replace(&mut self.state, state);
-        let was_running = matches!(before, InstanceState::Busy | InstanceState::IdleAndWarm);
-        match state {
-            _ if before == state => {}
-            InstanceState::Busy | InstanceState::IdleAndWarm if was_running => {
-                context.report_fact(Fact::Works { busy: state == InstanceState::Busy })
+        use InstanceState::{Busy, IdleAndWarm};
+        match (std::mem::replace(&mut self.state, state), state) {
+            (before, _) if before == state => {}
+            (Busy | IdleAndWarm, Busy | IdleAndWarm) => {
+                context.report_fact(Fact::Works { busy: state == Busy })
             }
             _ => context.report_fact(Fact::Is { life: state }),
         }
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
+        let (last, position) =
+            (self.last_invocation_id, self.invocation.as_ref().map(|it| it.batch_position));
         match event {
-            Event::Message { message: Message::Call { number, task }, .. }
-                if number > self.last_invocation_id =>
-            {
+            Event::Message { message: Message::Call { number, task }, .. } if number > last => {
                 self.last_invocation_id = number;
                 self.on_invoke(task, context);
             }
-            Event::Message { message: Message::Stop { before }, .. } if before > self.last_invocation_id => {
+            Event::Message { message: Message::Stop { before }, .. } if before > last => {
                 self.last_invocation_id = before - 1;
                 self.invocation = None;
                 context.cancel_timer(Timer::ColdStartDone);
@@ -82,8 +78,7 @@ impl FunctionInstance {
                 self.set_state(InstanceState::NotRunning, context);
             }
             Event::Message { message: Message::Answer { number, part, answer }, .. }
-                if number == self.last_invocation_id
-                    && self.invocation.as_ref().is_some_and(|work| work.batch_position == part) =>
+                if number == last && position == Some(part) =>
             {
                 self.on_query_result(answer, context);
             }
@@ -95,19 +90,14 @@ impl FunctionInstance {
 
     fn on_invoke(&mut self, task: InvocationTask, context: &mut Context<'_>) {
         let is_cold_start = matches!(self.state, InstanceState::NotRunning | InstanceState::ColdStarting);
-        self.invocation = Some(RunningInvocation {
-            task,
-            is_cold_start,
-            batch_position: 0,
-            failed_orders: Vec::new(),
-            cpu_time: Span::ZERO,
-        });
+        let (batch_position, failed_orders, cpu_time) = (0, Vec::new(), Span::ZERO);
+        let work = RunningInvocation { task, is_cold_start, batch_position, failed_orders, cpu_time };
+        self.invocation = Some(work);
         if !is_cold_start {
-            return self.run_function(context);
-        }
-        if self.state == InstanceState::NotRunning {
-            let is_cold_start = context.settings().cold.0;
-            let takes = Span(is_cold_start / 2 + context.new_rng().random_range(0..=is_cold_start));
+            self.run_function(context);
+        } else if self.state == InstanceState::NotRunning {
+            let mean = context.settings().cold.0;
+            let takes = Span(mean / 2 + context.new_rng().random_range(0..=mean));
             context.rule("run", || format!("needs a cold start of {} before it can run", takes.rounded()));
             self.set_state(InstanceState::ColdStarting, context);
             context.set_timer(Timer::ColdStartDone, takes);
@@ -148,14 +138,12 @@ impl FunctionInstance {
         let (compute, limit) = (context.settings().compute, context.settings().limit);
         let left = Span(limit.0.saturating_sub(work.cpu_time.0));
         work.cpu_time = work.cpu_time + compute.min(left);
-        let part = work.batch_position;
+        let (number, part) = (self.last_invocation_id, work.batch_position);
         context.simulate_processing_time(compute.min(left));
         match ask {
             // The function timeout expires during the computation.
             _ if compute > left => self.on_function_timeout(context),
-            Some(ask) => {
-                context.send(DATABASE_NODE, Message::Query { number: self.last_invocation_id, part, ask })
-            }
+            Some(ask) => context.send(DATABASE_NODE, Message::Query { number, part, ask }),
             None => {
                 context.rule("fail", || "cannot process the order because it is malformed".to_owned());
                 self.on_order_or_lookup_failure(context);
@@ -188,9 +176,8 @@ impl FunctionInstance {
             return self.finish_invocation(InvocationResult::FunctionFailed, context);
         };
         // Without partial batch responses, the only way to report a failure is to fail the whole call.
-        if potholes.whole_batch
-            || (context.settings().queue == QueueRetryPolicy::SqsWholeBatchRetry && !potholes.swallowed_error)
-        {
+        let lacks_partial_responses = context.settings().queue == QueueRetryPolicy::SqsWholeBatchRetry;
+        if potholes.whole_batch || (lacks_partial_responses && !potholes.swallowed_error) {
             context.rule("fail", || format!("fails the whole batch because order {order} failed"));
             return self.finish_invocation(InvocationResult::FunctionFailed, context);
         }
@@ -215,10 +202,8 @@ impl FunctionInstance {
             context
                 .rule("timeout", || format!("stops the function because it exceeded its timeout of {limit}"));
             let counts = context.settings().timeout_uses_attempt();
-            self.finish_invocation(
-                if counts { InvocationResult::FunctionFailed } else { InvocationResult::TimedOut },
-                context,
-            );
+            let result = if counts { InvocationResult::FunctionFailed } else { InvocationResult::TimedOut };
+            self.finish_invocation(result, context);
         }
     }
 

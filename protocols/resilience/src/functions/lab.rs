@@ -47,9 +47,8 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
 
 /// The fault classes that the lab tolerates and that chaos mode injects.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
-    ToleratedFaults::standard()
-        .without(&[FaultClass::FailingDisk, FaultClass::FullDisk])
-        .with(&[FaultClass::Verb("surge c1 10x 2s")])
+    let faults = ToleratedFaults::standard().without(&[FaultClass::FailingDisk, FaultClass::FullDisk]);
+    faults.with(&[FaultClass::Verb("surge c1 10x 2s")])
 }
 
 /// The guarantees that the lab claims under these settings.
@@ -58,20 +57,13 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 /// get a connection, and an autoscaler tracks the load. SQS counts deliveries that no function ran, so it can dead-letter an
 /// order without an attempt. Valid orders stay out of the dead-letter queue only if timeouts do not count as failures.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
+    use Invariant::*;
     let faults = &fault_model(settings);
     let always = |name| GuaranteeClaim::always(name, faults);
-    let mut claims = vec![
-        always("linearizable"),
-        always("no-lost-write"),
-        always(Invariant::ConnectionsNeverExhausted.name()),
-    ];
-    if !settings.uses_sqs() {
-        claims.push(always(Invariant::TriedBeforeDeadLetter.name()));
-    }
-    claims.push(always(Invariant::InstanceCountTracksLoad.name()));
-    if !settings.timeout_uses_attempt() {
-        claims.push(always(Invariant::NoValidOrderDeadLettered.name()));
-    }
+    let mut claims = ["linearizable", "no-lost-write", ConnectionsNeverExhausted.name()].map(always).to_vec();
+    claims.extend((!settings.uses_sqs()).then(|| always(TriedBeforeDeadLetter.name())));
+    claims.push(always(InstanceCountTracksLoad.name()));
+    claims.extend((!settings.timeout_uses_attempt()).then(|| always(NoValidOrderDeadLettered.name())));
     if settings.has_enough_capacity() && settings.timeouts_allow_progress() {
         claims.push(GuaranteeClaim::liveness(settings.max_client_recovery_time(), false, faults));
     }
@@ -94,11 +86,7 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 
 /// One column per tier, in request order: clients, platform, instances, database, and then the back office.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
-    ClusterLayout::Columns(vec![
-        client_ids(settings.clients - 1),
-        vec![PLATFORM_NODE],
-        settings.instance_nodes().collect(),
-        vec![DATABASE_NODE],
-        vec![settings.back_office_client()],
-    ])
+    let (clients, instances) = (client_ids(settings.clients - 1), settings.instance_nodes().collect());
+    let back_office = vec![settings.back_office_client()];
+    ClusterLayout::Columns(vec![clients, vec![PLATFORM_NODE], instances, vec![DATABASE_NODE], back_office])
 }

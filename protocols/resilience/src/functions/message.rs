@@ -46,11 +46,9 @@ impl InvocationTask {
     /// The task as a noun phrase.
     pub(super) fn describe(&self) -> String {
         match self {
-            InvocationTask::WarmUp => "the autoscaler's warm-up".to_owned(),
-            InvocationTask::Find { order, .. } => format!("the lookup of order {order}"),
-            InvocationTask::Orders(orders) => {
-                format!("a batch of {}", pluralize(orders.len() as u64, "order"))
-            }
+            Self::WarmUp => "the autoscaler's warm-up".to_owned(),
+            Self::Find { order, .. } => format!("the lookup of order {order}"),
+            Self::Orders(orders) => format!("a batch of {}", pluralize(orders.len() as u64, "order")),
         }
     }
 }

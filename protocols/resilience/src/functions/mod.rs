@@ -57,7 +57,7 @@ use database::Database;
 use fact::{Fact, InstanceState};
 use instance::FunctionInstance;
 use invariants::Invariant;
-use message::{DatabaseQuery, DatabaseResponse, InvocationTask, Message, Order, OrderPayload};
+use message::{DatabaseQuery, DatabaseResponse, Message, Order, OrderPayload};
 use platform::FaasPlatform;
 use settings::{DATABASE_NODE, PLATFORM_NODE, Settings};
 use sim::prelude::*;

@@ -16,25 +16,17 @@ impl sim::Monitor<ServerlessLab> for Monitor {
         Self { settings: settings.clone(), attempted_orders: SortedSet::new() }
     }
 
-    fn on_fact(
-        &mut self,
-        _: Time,
-        node: ActorId,
-        fact: &Fact,
-        _: Option<&Actor>,
-        report: &mut MonitorReport,
-    ) {
+    fn on_fact(&mut self, _: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Slots { functions, .. } if *functions >= self.settings.slots => {
                 let sentence = format!(
-                    "functions hold all {functions} database connections at {node}, leaving none for other \
-                         clients"
+                    "functions hold all {functions} database connections at {id}, leaving none for other clients"
                 );
                 report.violation(Invariant::ConnectionsNeverExhausted, sentence);
             }
             Fact::Refuses { whom } if whom.is_client() => {
-                let sentence = format!("the database, {node}, has no free connection for {whom}");
+                let sentence = format!("the database, {id}, has no free connection for {whom}");
                 report.violation(Invariant::ConnectionsNeverExhausted, sentence);
             }
             Fact::Runs { orders, .. } => {
@@ -44,11 +36,9 @@ impl sim::Monitor<ServerlessLab> for Monitor {
                 }
             }
             Fact::Handled { order } => _ = self.attempted_orders.remove(order),
-            Fact::SetAside { order, word } => self.on_dead_letter(node, *order, word, report),
+            Fact::SetAside { order, word } => self.on_dead_letter(id, *order, word, report),
             Fact::Scales { wanted, load, most } => {
-                if let Some(sentence) =
-                    describe_scaling_error(&self.settings, node, (*wanted).into(), *load, *most)
-                {
+                if let Some(sentence) = describe_scaling_error(&self.settings, id, *wanted, *load, *most) {
                     report.violation(Invariant::InstanceCountTracksLoad, sentence);
                 }
             }
@@ -58,27 +48,17 @@ impl sim::Monitor<ServerlessLab> for Monitor {
 }
 
 impl Monitor {
-    fn on_dead_letter(
-        &mut self,
-        platform: ActorId,
-        order: OrderId,
-        payload: &str,
-        report: &mut MonitorReport,
-    ) {
+    fn on_dead_letter(&mut self, node: ActorId, order: OrderId, payload: &str, report: &mut MonitorReport) {
         let was_attempted = self.attempted_orders.remove(&order);
         report.violation_if(!was_attempted, Invariant::TriedBeforeDeadLetter, || {
-            format!(
-                "{platform} dead-lettered order {order} ({}), which no function had ever attempted",
-                super::fact::describe_payload(payload)
-            )
+            let payload = super::fact::describe_payload(payload);
+            format!("{node} dead-lettered order {order} ({payload}), which no function had ever attempted")
         });
-        if !is_payload_well_formed(payload) {
-            report.goal_reached(Invariant::DeadLetterObserved);
-        } else {
-            let sentence =
-                format!("{platform} dead-lettered order {order} ({payload}), although the order is valid");
-            report.violation(Invariant::NoValidOrderDeadLettered, sentence);
-        }
+        let is_valid = is_payload_well_formed(payload);
+        report.goal_reached_if(!is_valid, Invariant::DeadLetterObserved);
+        report.violation_if(is_valid, Invariant::NoValidOrderDeadLettered, || {
+            format!("{node} dead-lettered order {order} ({payload}), although the order is valid")
+        });
     }
 }
 
@@ -87,22 +67,22 @@ impl Monitor {
 pub(super) fn describe_scaling_error(
     settings: &Settings,
     platform: ActorId,
-    desired_instances: u64,
+    wanted: u32,
     load: u64,
     peak: u64,
 ) -> Option<String> {
-    let Settings { instances, target, .. } = *settings;
+    let wanted = u64::from(wanted);
     let format_load = |load: u64| format!("{}.{} concurrent requests", load / 100, load % 100 / 10);
-    let scaled_to = || pluralize(desired_instances, "instance");
-    if desired_instances * 200 < load && desired_instances < u64::from(instances) {
+    let count = || pluralize(wanted, "instance");
+    if wanted * 200 < load && wanted < u64::from(settings.instances) {
         return Some(format!(
             "{platform} scaled to only {} despite a load of {}",
-            scaled_to(),
+            count(),
             format_load(load)
         ));
     }
-    (desired_instances > peak * 3 / 2 / target + 1)
-        .then(|| format!("{platform} scaled to {} for a peak of only {}", scaled_to(), format_load(peak)))
+    let is_too_many = wanted > peak * 3 / 2 / settings.target + 1;
+    is_too_many.then(|| format!("{platform} scaled to {} for a peak of only {}", count(), format_load(peak)))
 }
 
 #[cfg(test)]

@@ -4,13 +4,11 @@
 
 use super::autoscaler::Autoscaler;
 use super::database::saturating_u32;
-use super::message::InvocationResult;
+use super::message::{InvocationResult, InvocationTask, Message, Order};
 use super::settings::instance_node;
-use super::store::BufferedOrderStore;
-use super::{
-    Context, DurableOrderStore, Event, Fact, InvocationTask, Message, Order, OrderId, OrderStoreDiskWrite,
-    Timer,
-};
+use super::store::{BufferedOrderStore, DurableOrderStore, OrderId, OrderStoreDiskWrite};
+use super::{Context, Event, Fact, Timer};
+use InstanceSlotState::{Called, Idle, NotRunning, Unresponsive};
 use sim::prelude::*;
 use std::collections::VecDeque;
 
@@ -66,7 +64,7 @@ impl FaasPlatform {
         let next_invocation_id = recovery.first_request_number() + 1;
         let mut platform = Self {
             order_store: BufferedOrderStore::new(store),
-            instance_slots: vec![InstanceSlotState::NotRunning; context.settings().instances.into()],
+            instance_slots: vec![NotRunning; context.settings().instances.into()],
             postponements_by_due: waits.map(|(order, _)| ((now, *order), 0)).collect(),
             next_invocation_id,
             autoscaler: Autoscaler::new(context.settings()),
@@ -74,10 +72,8 @@ impl FaasPlatform {
         };
         if recovery.starts > 0 {
             // The restart lost all record of the running instances, so stop them all.
-            context.broadcast(
-                context.settings().instance_nodes(),
-                &Message::Stop { before: next_invocation_id },
-            );
+            let stop = Message::Stop { before: next_invocation_id };
+            context.broadcast(context.settings().instance_nodes(), &stop);
         }
         context.set_timer(Timer::TakeAutoscalerSample, context.settings().sample);
         platform.scale_to_desired(context);
@@ -96,7 +92,7 @@ impl FaasPlatform {
 
     /// The task of the invocation that is outstanding in this slot, if any.
     pub fn task_in_slot(&self, slot: InstanceSlotState) -> Option<&InvocationTask> {
-        let InstanceSlotState::Called(number) = slot else { return None };
+        let Called(number) = slot else { return None };
         self.running_invocations.get(&number).map(|running| &running.task)
     }
 
@@ -108,12 +104,7 @@ impl FaasPlatform {
 
     /// The number of instances that the platform believes are running.
     pub fn running_instance_count(&self) -> u32 {
-        saturating_u32(
-            self.instance_slots
-                .iter()
-                .filter(|slot| matches!(slot, InstanceSlotState::Called(_) | InstanceSlotState::Idle))
-                .count(),
-        )
+        saturating_u32(self.instance_slots.iter().filter(|slot| matches!(slot, Called(_) | Idle)).count())
     }
 
     /// The number of tasks that are waiting for an instance.
@@ -125,18 +116,13 @@ impl FaasPlatform {
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(Timer::Idle(slot)) => {
-                if context.settings().uses_autoscaler()
-                    && self.instance_slots.get(usize::from(slot)) == Some(&InstanceSlotState::Idle)
-                {
+                let (state, node) = (self.instance_slots.get(usize::from(slot)), instance_node(slot));
+                if context.settings().uses_autoscaler() && state == Some(&Idle) {
                     context.set_timer(Timer::Idle(slot), context.settings().idle);
                 } else {
-                    context.rule("idle", || match self.instance_slots.get(usize::from(slot)) {
-                        Some(InstanceSlotState::Unresponsive) => {
-                            format!("stops the unresponsive instance {}", instance_node(slot))
-                        }
-                        _ => {
-                            format!("stops instance {} because its idle timeout expired", instance_node(slot))
-                        }
+                    context.rule("idle", || match state {
+                        Some(Unresponsive) => format!("stops the unresponsive instance {node}"),
+                        _ => format!("stops instance {node} because its idle timeout expired"),
                     });
                     self.stop_instance(slot, context);
                 }
@@ -177,7 +163,7 @@ impl FaasPlatform {
                 }
             }
             Message::Return { number, outcome, computed } => {
-                self.on_invocation_result(number, outcome, computed, context)
+                self.on_result(number, outcome, computed, context)
             }
             _ => {}
         }
@@ -193,11 +179,8 @@ impl FaasPlatform {
         }
         context.rule("invoke", || {
             let verb = if scaled { "queues" } else { "throttles" };
-            format!(
-                "{verb} {}, because no instance is free ({} running)",
-                task.describe(),
-                self.running_instance_count()
-            )
+            let running = self.running_instance_count();
+            format!("{verb} {}, because no instance is free ({running} running)", task.describe())
         });
         if scaled {
             self.tasks_awaiting_instance.push_back((context.monotonic_time(), task));
@@ -207,16 +190,11 @@ impl FaasPlatform {
 
     /// Invokes an idle instance or, without an autoscaler, starts a new one. Returns false if no instance is available.
     fn try_dispatch(&mut self, task: &InvocationTask, context: &mut Context<'_>) -> bool {
-        let slot = match self.find_slot_in_state(InstanceSlotState::Idle) {
-            None if !context.settings().uses_autoscaler() => {
-                self.find_slot_in_state(InstanceSlotState::NotRunning)
-            }
-            free => free,
-        };
-        if let Some(slot) = slot {
-            self.invoke_instance_in_slot(slot, task.clone(), context);
-        }
-        slot.is_some()
+        let may_start = !context.settings().uses_autoscaler();
+        let unused = || self.find_slot_in_state(NotRunning).filter(|_| may_start);
+        let Some(slot) = self.find_slot_in_state(Idle).or_else(unused) else { return false };
+        self.invoke_instance_in_slot(slot, task.clone(), context);
+        true
     }
 
     fn find_slot_in_state(&self, state: InstanceSlotState) -> Option<u16> {
@@ -233,29 +211,24 @@ impl FaasPlatform {
         context.rule("invoke", || {
             let (node, task, running) = (instance_node(slot), task.describe(), self.running_instance_count());
             match self.instance_slots.get(usize::from(slot)) {
-                Some(InstanceSlotState::Idle) => format!("reuses the idle instance {node} for {task}"),
+                Some(Idle) => format!("reuses the idle instance {node} for {task}"),
                 _ => format!("starts a new instance, {node}, for {task} ({running} already running)"),
             }
         });
         let number = self.next_invocation_id;
         self.next_invocation_id += 1;
-        self.set_slot(slot, InstanceSlotState::Called(number));
+        self.set_slot(slot, Called(number));
         context.cancel_timer(Timer::Idle(slot));
         context.set_timer(Timer::Silence(number), context.settings().invocation_result_timeout());
-        self.running_invocations.insert(
-            number,
-            DispatchedInvocation {
-                slot_index: slot,
-                task: task.clone(),
-                invoked_at: context.monotonic_time(),
-            },
-        );
+        let invoked_at = context.monotonic_time();
+        let invocation = DispatchedInvocation { slot_index: slot, task: task.clone(), invoked_at };
+        self.running_invocations.insert(number, invocation);
         self.order_store.send_when_durable(instance_node(slot), Message::Call { number, task }, context);
     }
 
     /// Stops an instance and frees its slot.
     fn stop_instance(&mut self, slot: u16, context: &mut Context<'_>) {
-        self.set_slot(slot, InstanceSlotState::NotRunning);
+        self.set_slot(slot, NotRunning);
         context.cancel_timer(Timer::Idle(slot));
         context.send(instance_node(slot), Message::Stop { before: self.next_invocation_id });
     }
@@ -266,61 +239,49 @@ impl FaasPlatform {
             return;
         }
         while self.running_instance_count() < self.autoscaler.wanted
-            && let Some(slot) = self.find_slot_in_state(InstanceSlotState::NotRunning)
+            && let Some(slot) = self.find_slot_in_state(NotRunning)
         {
             self.invoke_instance_in_slot(slot, InvocationTask::WarmUp, context);
         }
         while self.running_instance_count() > self.autoscaler.wanted
-            && let Some(slot) = self.find_slot_in_state(InstanceSlotState::Idle)
+            && let Some(slot) = self.find_slot_in_state(Idle)
         {
             self.stop_instance(slot, context);
         }
     }
 
+    fn warm_up_count(&self) -> usize {
+        self.running_invocations.values().filter(|running| running.task == InvocationTask::WarmUp).count()
+    }
+
     fn run_autoscaler(&mut self, context: &mut Context<'_>) {
         context.set_timer(Timer::TakeAutoscalerSample, context.settings().sample);
-        let starting = saturating_u32(
-            self.running_invocations
-                .values()
-                .filter(|running| running.task == InvocationTask::WarmUp)
-                .count(),
-        );
+        let (starting, now) = (saturating_u32(self.warm_up_count()), context.monotonic_time());
         let ready = self.running_instance_count() - starting;
-        let scales =
-            self.autoscaler.take_sample(ready, starting, context.monotonic_time(), context.settings());
+        let scales = self.autoscaler.take_sample(ready, starting, now, context.settings());
         if context.settings().uses_autoscaler() {
             let (potholes, target) = (context.settings().potholes, context.settings().target);
             context.rule("autoscale", || {
-let metric = if potholes.scale_on_cpu { "CPU time alone" } else { "concurrent requests" };
-let counts = if potholes.count_starting { "counting" } else { "ignoring" };
-format!("computes a need for {} from {metric} at {target} % utilisation ({ready} ready, {counts} {starting} starting), and scales to {}, the recent maximum", pluralize(self.autoscaler.desired_instances().into(), "instance"), self.autoscaler.wanted)
-});
+                let metric = if potholes.scale_on_cpu { "CPU time alone" } else { "concurrent requests" };
+                let counts = if potholes.count_starting { "counting" } else { "ignoring" };
+                let need = pluralize(self.autoscaler.desired_instances().into(), "instance");
+                format!("computes a need for {need} from {metric} at {target} % utilisation ({ready} ready, {counts} {starting} starting), and scales to {}, the recent maximum", self.autoscaler.wanted)
+            });
             context.report_fact(scales);
             self.scale_to_desired(context);
         }
     }
 
-    fn on_invocation_result(
-        &mut self,
-        invocation_id: u64,
-        outcome: InvocationResult,
-        cpu_time: Span,
-        context: &mut Context<'_>,
-    ) {
-        let Some(DispatchedInvocation { slot_index: slot, task, invoked_at }) =
-            self.running_invocations.remove(&invocation_id)
-        else {
-            context.rule("result", || {
-                format!(
-                    "ignores a late result from invocation {}",
-                    sim::kit::strip_incarnation(invocation_id)
-                )
+    fn on_result(&mut self, id: u64, outcome: InvocationResult, cpu_time: Span, context: &mut Context<'_>) {
+        let Some(invocation) = self.running_invocations.remove(&id) else {
+            return context.rule("result", || {
+                format!("ignores a late result from invocation {}", sim::kit::strip_incarnation(id))
             });
-            return;
         };
-        context.cancel_timer(Timer::Silence(invocation_id));
+        let DispatchedInvocation { slot_index: slot, task, invoked_at } = invocation;
+        context.cancel_timer(Timer::Silence(id));
         self.autoscaler.add_cpu_time(cpu_time);
-        self.set_slot(slot, InstanceSlotState::Idle);
+        self.set_slot(slot, Idle);
         context.set_timer(Timer::Idle(slot), context.settings().idle);
         match (task, outcome) {
             (InvocationTask::WarmUp, _) => {}
@@ -331,19 +292,19 @@ format!("computes a need for {} from {metric} at {target} % utilisation ({ready}
                 context.send(client, Message::Refused { request, full: false });
             }
             (InvocationTask::Orders(orders), outcome) => {
-                for Order { id, .. } in orders.iter() {
+                for &Order { id, .. } in orders.iter() {
                     match &outcome {
-                        InvocationResult::Done { failed } if !failed.contains(id) => {
-                            self.delete_order(*id, context)
+                        InvocationResult::Done { failed } if !failed.contains(&id) => {
+                            self.delete_order(id, context)
                         }
                         InvocationResult::TimedOut => {
                             context.rule("result", || {
                                 format!("will retry order {id} without counting the timeout as a failure")
                             });
-                            self.postponements_by_due
-                                .insert((context.monotonic_time() + context.settings().again, *id), 0);
+                            let due = context.monotonic_time() + context.settings().again;
+                            self.postponements_by_due.insert((due, id), 0);
                         }
-                        _ => self.on_failed_order_attempt(*id, invoked_at, context),
+                        _ => self.on_failed_order_attempt(id, invoked_at, context),
                     }
                 }
             }
@@ -353,11 +314,8 @@ format!("computes a need for {} from {metric} at {target} % utilisation ({ready}
 
     /// Handles an invocation that has had no result for longer than a function may run: marks its instance as unresponsive.
     fn on_instance_unresponsive(&mut self, invocation_id: u64, context: &mut Context<'_>) {
-        let Some(DispatchedInvocation { slot_index: slot, task, invoked_at }) =
-            self.running_invocations.remove(&invocation_id)
-        else {
-            return;
-        };
+        let Some(invocation) = self.running_invocations.remove(&invocation_id) else { return };
+        let DispatchedInvocation { slot_index: slot, task, invoked_at } = invocation;
         let silence = context.settings().invocation_result_timeout();
         context.rule("silence", || {
             let (node, silence) = (instance_node(slot), silence.rounded());
@@ -365,7 +323,7 @@ format!("computes a need for {} from {metric} at {target} % utilisation ({ready}
         });
         context.report_fact(Fact::Silent { instance: instance_node(slot) });
         context.set_timer(Timer::Idle(slot), MAX_ORDER_RETRY_BACKOFF);
-        self.set_slot(slot, InstanceSlotState::Unresponsive);
+        self.set_slot(slot, Unresponsive);
         match task {
             InvocationTask::WarmUp => {}
             InvocationTask::Find { client, request, .. } => {
@@ -375,7 +333,7 @@ format!("computes a need for {} from {metric} at {target} % utilisation ({ready}
                 orders.iter().for_each(|order| self.on_failed_order_attempt(order.id, invoked_at, context));
             }
             InvocationTask::Orders(orders) => {
-                orders.iter().for_each(|order| self.postpone_order(order.id, 0, context))
+                orders.iter().for_each(|it| self.postpone_order(it.id, 0, context))
             }
         }
         self.scale_to_desired(context);
@@ -405,13 +363,9 @@ format!("computes a need for {} from {metric} at {target} % utilisation ({ready}
             return context.report_fact(Fact::SetAside { order, word });
         }
         context.report_fact(Fact::Returns { order, runs });
-        let settings = context.settings();
-        let due = if settings.uses_sqs() {
-            delivered_at + settings.visibility
-        } else {
-            context.monotonic_time() + settings.again * (1 << (runs - 1).min(20))
-        };
-        let now = context.monotonic_time();
+        let (settings, now) = (context.settings(), context.monotonic_time());
+        let backoff = || settings.again * (1 << (runs - 1).min(20));
+        let due = if settings.uses_sqs() { delivered_at + settings.visibility } else { now + backoff() };
         context.rule("retry", || {
             let wait = due.since(now).rounded();
             format!("will retry order {order} in {wait}, because attempt {runs} of {limit} failed")
@@ -419,28 +373,23 @@ format!("computes a need for {} from {metric} at {target} % utilisation ({ready}
         self.postponements_by_due.insert((due, order), 0);
     }
 
-    /// Retries an order after a backoff, without counting an attempt. `postponement_count` is the number of earlier postponements.
-    fn postpone_order(&mut self, order: OrderId, postponement_count: u32, context: &mut Context<'_>) {
-        let wait =
-            (INITIAL_ORDER_RETRY_BACKOFF * (1 << postponement_count.min(20))).min(MAX_ORDER_RETRY_BACKOFF);
-        self.postponements_by_due.insert((context.monotonic_time() + wait, order), postponement_count + 1);
+    /// Retries an order after a backoff, without counting an attempt. `earlier` is the number of earlier postponements.
+    fn postpone_order(&mut self, order: OrderId, earlier: u32, context: &mut Context<'_>) {
+        let wait = (INITIAL_ORDER_RETRY_BACKOFF * (1 << earlier.min(20))).min(MAX_ORDER_RETRY_BACKOFF);
+        self.postponements_by_due.insert((context.monotonic_time() + wait, order), earlier + 1);
     }
 
     /// Delivers due orders in batches until no instance is available.
     fn deliver_due_orders(&mut self, context: &mut Context<'_>) {
         let now = context.monotonic_time();
-        while self.order_delivery_paused_until <= now
-            && self.postponements_by_due.first_key_value().is_some_and(|((at, _), _)| *at <= now)
-        {
+        let is_due = |orders: &SortedMap<(Time, _), _>| orders.keys().next().is_some_and(|due| due.0 <= now);
+        while self.order_delivery_paused_until <= now && is_due(&self.postponements_by_due) {
             let mut taken: Vec<(OrderId, u32)> = Vec::new();
-            while saturating_u32(taken.len()) < context.settings().batch
-                && let Some(((at, order), before)) = self.postponements_by_due.pop_first()
+            while saturating_u32(taken.len()) < context.settings().batch && is_due(&self.postponements_by_due)
             {
-                if at > now {
-                    self.postponements_by_due.insert((at, order), before);
-                    break;
-                }
-                taken.push((order, before));
+                taken.extend(
+                    self.postponements_by_due.pop_first().map(|((_, order), before)| (order, before)),
+                );
             }
             let queue = &self.order_store().queue;
             let order = |(id, _): &(OrderId, u32)| Some(Order { id: *id, word: queue.get(id)?.word.clone() });
@@ -471,12 +420,10 @@ format!("computes a need for {} from {metric} at {target} % utilisation ({ready}
 
     /// Dispatches waiting tasks first and then due orders. A lookup that has waited longer than the function timeout gets a 429.
     fn dispatch_pending_work(&mut self, context: &mut Context<'_>) {
-        let max_wait = context.settings().limit;
+        let (now, max_wait) = (context.monotonic_time(), context.settings().limit);
         while let Some((since, task)) = self.tasks_awaiting_instance.front().cloned() {
             match task {
-                InvocationTask::Find { client, request, .. }
-                    if context.monotonic_time().since(since) > max_wait =>
-                {
+                InvocationTask::Find { client, request, .. } if now.since(since) > max_wait => {
                     context.send(client, Message::Refused { request, full: true });
                 }
                 task if !self.try_dispatch(&task, context) => break,
@@ -485,15 +432,8 @@ format!("computes a need for {} from {metric} at {target} % utilisation ({ready}
             self.tasks_awaiting_instance.pop_front();
         }
         self.deliver_due_orders(context);
-        let at_work = self
-            .running_invocations
-            .values()
-            .filter(|running| running.task != InvocationTask::WarmUp)
-            .count();
-        self.autoscaler.record_concurrency(
-            (at_work + self.tasks_awaiting_instance.len()) as u64,
-            context.monotonic_time(),
-        );
+        let at_work = self.running_invocations.len() - self.warm_up_count();
+        self.autoscaler.record_concurrency((at_work + self.tasks_awaiting_instance.len()) as u64, now);
         let instances = self.running_instance_count();
         if self.reported_instance_count != instances {
             self.reported_instance_count = instances;

@@ -7,8 +7,7 @@ use sim::protocol::Cluster;
 pub(super) fn find_violations(cluster: &Cluster<'_, ServerlessLab>) -> Vec<(Invariant, String)> {
     let mut violations = Vec::new();
     if let Some(Actor::Database(database)) = cluster.actor_state(DATABASE_NODE) {
-        let held: u32 =
-            cluster.settings.instance_nodes().map(|instance| database.connections_held_by(instance)).sum();
+        let held: u32 = cluster.settings.instance_nodes().map(|id| database.connections_held_by(id)).sum();
         if held >= cluster.settings.slots {
             let sentence = format!("function instances hold all {held} database connections");
             violations.push((Invariant::ConnectionsNeverExhausted, sentence));
@@ -17,10 +16,8 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ServerlessLab>) -> Vec<(Inva
     if let Some(Actor::Platform(platform)) = cluster.actor_state(PLATFORM_NODE) {
         for (order, queued) in &platform.order_store().queue {
             if queued.aside && is_payload_well_formed(&queued.word) {
-                violations.push((
-                    Invariant::NoValidOrderDeadLettered,
-                    format!("order {order} is valid but was dead-lettered"),
-                ));
+                let sentence = format!("order {order} is valid but was dead-lettered");
+                violations.push((Invariant::NoValidOrderDeadLettered, sentence));
             }
         }
     }

@@ -1,6 +1,6 @@
 //! The lab's settings and potholes, and the values derived from them.
 
-use super::Invariant;
+use super::Invariant::*;
 use sim::{ActorId, ParameterValue, Span};
 
 /// The settings of a run.
@@ -122,8 +122,8 @@ pub struct Potholes {
     /// Each instance opens its own pool of ten database connections and keeps them while it is frozen.
     #[breaks(
         "Connection pool per instance",
-        Invariant::ConnectionsNeverExhausted,
-        Invariant::NoValidOrderDeadLettered,
+        ConnectionsNeverExhausted,
+        NoValidOrderDeadLettered,
         "progress"
     )]
     pub pool_per_instance: bool,
@@ -131,21 +131,17 @@ pub struct Potholes {
     #[breaks("Swallow errors", "no-lost-write", "linearizable")]
     pub swallowed_error: bool,
     /// One malformed order fails the whole invocation, so the valid orders in its batch fail too.
-    #[breaks("Fail the whole batch", Invariant::NoValidOrderDeadLettered)]
+    #[breaks("Fail the whole batch", NoValidOrderDeadLettered)]
     pub whole_batch: bool,
     /// An order that is throttled because no instance is free uses up one of its attempts.
-    #[breaks(
-        "Count throttling as a failure",
-        Invariant::TriedBeforeDeadLetter,
-        Invariant::NoValidOrderDeadLettered
-    )]
+    #[breaks("Count throttling as a failure", TriedBeforeDeadLetter, NoValidOrderDeadLettered)]
     pub throttled_is_tried: bool,
     /// Enables an autoscaler that measures only CPU time, so instances that are waiting for the database look idle.
-    #[breaks("Scale on CPU alone", Invariant::InstanceCountTracksLoad)]
+    #[breaks("Scale on CPU alone", InstanceCountTracksLoad)]
     pub scale_on_cpu: bool,
     /// Enables an autoscaler that multiplies the utilisation of ready instances by the number of all instances,
     /// including those still starting, so it overshoots.
-    #[breaks("Count instances that are starting", Invariant::InstanceCountTracksLoad)]
+    #[breaks("Count instances that are starting", InstanceCountTracksLoad)]
     pub count_starting: bool,
 }
 
@@ -159,7 +155,7 @@ pub const INSTANCE_POOL_SIZE: u32 = 10;
 /// The request rate multiplier of the surges that chaos mode injects.
 const CHAOS_SURGE_FACTOR: u64 = 10;
 
-/// The node ID of the instance in slot `seat`, counted from 0.
+/// The node ID of the instance in slot `slot_index`, counted from 0.
 pub fn instance_node(slot_index: u16) -> ActorId {
     ActorId::node(FIRST_INSTANCE_NODE_NUMBER + slot_index)
 }

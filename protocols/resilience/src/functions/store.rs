@@ -62,12 +62,8 @@ impl DurableOrderStore {
                     queued.aside = true;
                 }
             }
-            OrderStoreDiskWrite::Handled(order) => {
-                self.queue.remove(order);
-            }
-            OrderStoreDiskWrite::Done(order, word) => {
-                self.done.insert(*order, word.clone());
-            }
+            OrderStoreDiskWrite::Handled(order) => _ = self.queue.remove(order),
+            OrderStoreDiskWrite::Done(order, word) => _ = self.done.insert(*order, word.clone()),
         }
     }
 }

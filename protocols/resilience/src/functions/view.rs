@@ -2,15 +2,12 @@
 //! state, and the order queue.
 //!
 //! Conditions refer to fields by ID. The platform has `queue`, `aside`, `instances` and `waiting`. An instance has `life`. The
-//! database has `connection_counts`, `functions`, `done` and `waiting`. A client has `pending_summary` and `load_surge_factor`.
+//! database has `taken`, `functions`, `done` and `waiting`. A client has `open` and `surge`.
 
-use super::fact::{DATABASE_ROLE as IS_DATABASE, PLATFORM_ROLE as IS_PLATFORM};
-use super::platform::InstanceSlotState;
-use super::store::QueuedOrder;
-use super::{
-    Actor, Client, DATABASE_NODE, Database, DurableOrderStore, FaasPlatform, FunctionInstance, InstanceState,
-    InvocationTask, OrderId, PLATFORM_NODE, ServerlessLab,
-};
+use super::fact::{DATABASE_ROLE, InstanceState, PLATFORM_ROLE};
+use super::platform::{FaasPlatform, InstanceSlotState};
+use super::store::{DurableOrderStore, OrderId, QueuedOrder};
+use super::{Actor, Client, DATABASE_NODE, Database, FunctionInstance, PLATFORM_NODE, ServerlessLab};
 use sim::kit::inspector::*;
 use sim::view::Bar;
 
@@ -53,8 +50,10 @@ fn describe_client(client: &Client, view: &mut ActorView) {
 }
 
 fn fill_platform_view(platform: &FaasPlatform, view: &mut ActorView) {
-    let (queue, aside) = queue_and_dlq_lens(platform);
-    view.introduce(IS_PLATFORM, "Platform: starts and invokes function instances");
+    let orders = &platform.order_store().queue;
+    let aside = orders.values().filter(|queued| queued.aside).count();
+    let queue = orders.len() - aside;
+    view.introduce(PLATFORM_ROLE, "Platform: starts and invokes function instances");
     view.subline = format!("{} queued, {aside} dead-lettered", pluralize(queue as u64, "order"));
     view.badge = format!("{queue} queued");
     view.add_field("queue", "queued orders", queue, "accepts");
@@ -65,20 +64,13 @@ fn fill_platform_view(platform: &FaasPlatform, view: &mut ActorView) {
 
 fn fill_database_view(database: &Database, view: &mut ActorView) {
     let (functions, others) = database.connection_counts();
-    view.introduce(IS_DATABASE, "Database: stores completed orders");
+    view.introduce(DATABASE_ROLE, "Database: stores completed orders");
     view.subline = format!("{} in use", pluralize(u64::from(functions + others), "connection"));
     view.badge = format!("{} in use", functions + others);
     view.add_field("taken", "connections in use", functions + others, "slots");
     view.add_field("functions", "connections used by functions", functions, "slots");
     view.add_field("waiting", "queries waiting for a connection", database.waiting_query_count(), "waits");
     view.add_field("done", "completed orders", database.order_store().done.len(), "done");
-}
-
-/// Returns the numbers of queued and of dead-lettered orders.
-fn queue_and_dlq_lens(platform: &FaasPlatform) -> (usize, usize) {
-    let all = &platform.order_store().queue;
-    let aside = all.values().filter(|queued| queued.aside).count();
-    (all.len() - aside, aside)
 }
 
 // --- strips ---
@@ -103,14 +95,11 @@ fn instance_state(cluster: &Cluster<'_, ServerlessLab>, node: ActorId) -> Option
 fn connections_strip(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let (database, slots) = (running_database(cluster), cluster.settings.slots);
     let instances = cluster.settings.instance_nodes().map(|node| {
-        let (state, held) = (
-            instance_state(cluster, node),
-            database.map_or(0, |database| database.connections_held_by(node)),
-        );
+        let state = instance_state(cluster, node);
+        let held = database.map_or(0, |database| database.connections_held_by(node));
         let tone = if state == Some(InstanceState::Busy) { Emphasis::Plain } else { Emphasis::Faint };
-        let (status, connections) =
-            (state.map_or("down", InstanceState::label), pluralize(held.into(), "connection"));
-        let detail = format!("{node} ({status}) holds {connections}");
+        let status = state.map_or("down", InstanceState::label);
+        let detail = format!("{node} ({status}) holds {}", pluralize(held.into(), "connection"));
         Bar::stacked(Some(node), &node.to_string(), [(held.into(), tone)], &detail)
     });
     let (functions, others) = database.map_or((0, 0), Database::connection_counts);
@@ -126,20 +115,18 @@ fn connections_strip(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
 
 /// A table of the platform's view of each instance beside its real state.
 fn instances_strip(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
-    let platform = running_platform(cluster);
-    let believed = |seat: Option<InstanceSlotState>| match (platform, seat) {
-        (Some(_), Some(InstanceSlotState::NotRunning)) => {
-            TableEntry::new(InstanceState::NotRunning.label()).emphasised(Emphasis::Faint)
-        }
-        (Some(_), Some(InstanceSlotState::Idle)) => TableEntry::new("idle"),
-        (Some(_), Some(InstanceSlotState::Unresponsive)) => {
-            TableEntry::new("unresponsive").emphasised(Emphasis::Divergent)
-        }
-        (Some(platform), Some(seat)) => TableEntry::new(
-            platform.task_in_slot(seat).map_or_else(|| "invoked".to_owned(), InvocationTask::label),
-        )
-        .emphasised(Emphasis::Leader),
-        _ => TableEntry::default(),
+    let believed = |at: usize| {
+        let platform = running_platform(cluster)?;
+        let entry = |text: &str, tone| TableEntry::new(text).emphasised(tone);
+        Some(match *platform.instance_slots().get(at)? {
+            InstanceSlotState::NotRunning => entry(InstanceState::NotRunning.label(), Emphasis::Faint),
+            InstanceSlotState::Idle => TableEntry::new("idle"),
+            InstanceSlotState::Unresponsive => entry("unresponsive", Emphasis::Divergent),
+            slot => entry(
+                &platform.task_in_slot(slot).map_or("invoked".into(), |it| it.label()),
+                Emphasis::Leader,
+            ),
+        })
     };
     let row = |(at, node): (usize, ActorId)| {
         let is = instance_state(cluster, node);
@@ -149,14 +136,9 @@ fn instances_strip(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
             _ => Emphasis::Faint,
         };
         let held = running_database(cluster).map_or(0, |database| database.connections_held_by(node));
-        let believed = believed(platform.and_then(|platform| platform.instance_slots().get(at).copied()));
         let actual = TableEntry::new(is.map_or("down", InstanceState::label)).emphasised(tone);
-        let held = if held == 0 {
-            TableEntry::default()
-        } else {
-            TableEntry::new(held.to_string()).emphasised(Emphasis::InTransition)
-        };
-        TableRow::for_actor(node, [believed, actual, held])
+        let held = (held > 0).then(|| TableEntry::new(held.to_string()).emphasised(Emphasis::InTransition));
+        TableRow::for_actor(node, [believed(at).unwrap_or_default(), actual, held.unwrap_or_default()])
     };
     let rows = cluster.settings.instance_nodes().enumerate().map(row);
     let legend = "The platform's view of each instance, beside the instance's actual state and its database connections.";
@@ -172,15 +154,11 @@ fn order_queue_strip(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
             Some(node) => TableEntry::new(format!("running on {node}")).emphasised(Emphasis::Leader),
             None => TableEntry::new("queued"),
         };
-        let done =
-            running_database(cluster).is_some_and(|database| database.order_store().done.contains_key(order));
+        let done = running_database(cluster).is_some_and(|it| it.order_store().done.contains_key(order));
         let attempts = TableEntry::new(format!("{} of {}", queued.runs, cluster.settings.runs));
         let stored = TableEntry::new(if done { "yes" } else { "no" });
-        TableRow::with_label(
-            Some(order.client),
-            order,
-            [TableEntry::new(queued.word.clone()), place, attempts, stored],
-        )
+        let item = TableEntry::new(queued.word.clone());
+        TableRow::with_label(Some(order.client), order, [item, place, attempts, stored])
     };
     let orders = running_platform(cluster).map(|platform| platform.order_store().queue.iter());
     let hidden = orders.as_ref().map_or(0, |orders| orders.len().saturating_sub(MAX_LISTED_ORDERS));

@@ -1,15 +1,12 @@
 //! The lab's picture: connections climbing to the database's limit (or instances following the load), who holds those
 //! connections, and where the orders are.
 
-use super::fact::describe_payload;
-use super::message::is_payload_well_formed;
+use super::fact::{Fact, InstanceState, describe_payload};
+use super::message::{InvocationTask, is_payload_well_formed};
 use super::monitor::describe_scaling_error;
-use super::settings::INSTANCE_POOL_SIZE;
+use super::settings::{DATABASE_NODE, INSTANCE_POOL_SIZE, PLATFORM_NODE};
 use super::view::{running_database, running_platform};
-use super::{
-    Actor, DATABASE_NODE, DurableOrderStore, Fact, FunctionInstance, InstanceState, InvocationTask, OrderId,
-    PLATFORM_NODE, ServerlessLab,
-};
+use super::{Actor, Database, DurableOrderStore, FunctionInstance, OrderId, ServerlessLab};
 use crate::charts::{ChartTimeWindow, error_style_if};
 use sim::prelude::drawing::*;
 
@@ -35,10 +32,14 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     Whiteboard { panels }
 }
 
+/// The label of a chart's curve, in the colour with this number.
+fn curve_label(name: &str, colour: u8) -> DiagramItem {
+    DiagramItem::new(name, ItemStyle::SeriesColour(colour))
+}
+
 fn connections_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
     let limit = cluster.settings.slots;
-    let (functions, others) =
-        running_database(cluster).map_or((0, 0), |database| database.connection_counts());
+    let (functions, others) = running_database(cluster).map_or((0, 0), Database::connection_counts);
     let (mut used, mut instances, mut refusals) = (Vec::new(), Vec::new(), Vec::new());
     let mut is_exhausted = functions >= limit;
     for &(at, _, fact) in facts {
@@ -56,21 +57,12 @@ fn connections_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts:
     }
     let mut chart = recent.empty_chart("");
     let running = running_platform(cluster).map_or(0, |platform| platform.running_instance_count());
-    let used = recent.gauge_curve(&used, functions + others);
-    chart.add_curve(
-        DiagramItem::new("connections", ItemStyle::SeriesColour(0)),
-        SeriesStyle::Staircase,
-        used,
-    );
-    chart.add_curve(
-        DiagramItem::new("instances", ItemStyle::SeriesColour(1)),
-        SeriesStyle::Staircase,
-        recent.gauge_curve(&instances, running),
-    );
-    let label = format!("max_connections = {limit}");
-    chart
-        .limit_lines
-        .push((limit.into(), DiagramItem::new(&label, error_style_if(is_exhausted, ItemStyle::Plain))));
+    let (used, instances) =
+        (recent.gauge_curve(&used, functions + others), recent.gauge_curve(&instances, running));
+    chart.add_curve(curve_label("connections", 0), SeriesStyle::Staircase, used);
+    chart.add_curve(curve_label("instances", 1), SeriesStyle::Staircase, instances);
+    let style = error_style_if(is_exhausted, ItemStyle::Plain);
+    chart.limit_lines.push((limit.into(), DiagramItem::new(&format!("max_connections = {limit}"), style)));
     recent.shade_outages(&mut chart, DATABASE_NODE);
     let mut note = format!("Function instances took all {limit} connections.");
     if !refusals.is_empty() {
@@ -89,9 +81,7 @@ fn autoscaler_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: 
         let Fact::Scales { wanted, load, most } = *fact else { continue };
         instances.push((at.seconds(), f64::from(wanted)));
         loads.push((at.seconds(), load as f64 / 100.0));
-        if let Some(error) =
-            describe_scaling_error(cluster.settings, PLATFORM_NODE, wanted.into(), load, most)
-        {
+        if let Some(error) = describe_scaling_error(cluster.settings, PLATFORM_NODE, wanted, load, most) {
             errors.push((at.seconds(), f64::from(wanted)));
             let size = load.abs_diff(u64::from(wanted) * 100);
             if worst.as_ref().is_none_or(|(largest, _)| size > *largest) {
@@ -106,24 +96,12 @@ fn autoscaler_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: 
         (chart.y_axis.log, chart.y_axis.range) = (true, Some((0.5, peak * 1.5)));
         loads.iter_mut().for_each(|point| point.1 = point.1.max(0.5));
     }
-    chart.add_curve(
-        DiagramItem::new("concurrent requests", ItemStyle::SeriesColour(0)),
-        SeriesStyle::Line,
-        loads,
-    );
-    chart.add_curve(
-        DiagramItem::new("instances", ItemStyle::SeriesColour(1)),
-        SeriesStyle::Staircase,
-        instances,
-    );
-    chart.add_curve(
-        DiagramItem::new("", error_style_if(worst.is_some(), ItemStyle::Plain)),
-        SeriesStyle::Dots,
-        errors,
-    );
-    chart
-        .limit_lines
-        .push((cluster.settings.instances.into(), DiagramItem::new("concurrency limit", ItemStyle::Plain)));
+    chart.add_curve(curve_label("concurrent requests", 0), SeriesStyle::Line, loads);
+    chart.add_curve(curve_label("instances", 1), SeriesStyle::Staircase, instances);
+    let style = error_style_if(worst.is_some(), ItemStyle::Plain);
+    chart.add_curve(DiagramItem::new("", style), SeriesStyle::Dots, errors);
+    let limit = DiagramItem::new("concurrency limit", ItemStyle::Plain);
+    chart.limit_lines.push((cluster.settings.instances.into(), limit));
     recent.shade_outages(&mut chart, PLATFORM_NODE);
     let is_cpu_only = cluster.settings.potholes.scale_on_cpu;
     let title = if is_cpu_only { "Autoscaler (measures only CPU)" } else { "Autoscaler" };
@@ -137,27 +115,23 @@ fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pa
     let (functions, others) = database.map_or((0, 0), |database| database.connection_counts());
     let (has_own_pool, is_full) = (settings.potholes.pool_per_instance, functions >= settings.slots);
     let limit = if has_own_pool { settings.slots } else { settings.pool };
-    let value_label = match database {
-        Some(_) => {
-            DiagramItem::new(&format!("{functions} of {limit}"), error_style_if(is_full, ItemStyle::Plain))
-        }
-        None => DiagramItem::new("down", ItemStyle::Down),
+    let meter = |id, heading: &str, (value, style): (&str, ItemStyle), segments| {
+        let heading = DiagramItem::new(heading, ItemStyle::Plain).selecting(id);
+        MeterBar { heading, segments, capacity: None, value_label: DiagramItem::new(value, style) }
     };
-    let heading =
-        DiagramItem::new(if has_own_pool { "database n2" } else { "shared pool" }, ItemStyle::Plain)
-            .selecting(DATABASE_NODE);
-    let mut meters =
-        vec![MeterBar { heading, segments: Vec::new(), capacity: Some(limit.into()), value_label }];
+    let usage = (&*format!("{functions} of {limit}"), error_style_if(is_full, ItemStyle::Plain));
+    let value = if database.is_some() { usage } else { ("down", ItemStyle::Down) };
+    let total = meter(DATABASE_NODE, if has_own_pool { "database n2" } else { "shared pool" }, value, vec![]);
+    let mut meters = vec![MeterBar { capacity: Some(limit.into()), ..total }];
+    let was_refused = |whom| facts.iter().any(|(.., fact)| **fact == Fact::Refuses { whom });
     let mut unlisted = 0;
     for id in settings.instance_nodes() {
         let held = database.map_or(0, |database| database.connections_held_by(id));
         let instance = cluster.actor_state(id).and_then(Actor::instance);
         let (status, life) =
             (instance.map_or("down", FunctionInstance::status_label), instance.map(FunctionInstance::state));
-        let share = (
-            held.into(),
-            DiagramItem::new(&held.to_string(), ItemStyle::series_colour_for(id.number().into())),
-        );
+        let colour = ItemStyle::series_colour_for(id.number().into());
+        let share = (held.into(), DiagramItem::new(&held.to_string(), colour));
         meters[0].segments.push(share.clone());
         if held == 0 && life == Some(InstanceState::NotRunning) {
             continue;
@@ -166,48 +140,30 @@ fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pa
             unlisted += 1;
             continue;
         }
-        let value_label = match life {
-            _ if is_full && held == 0 && was_connection_refused(id, facts) => {
-                DiagramItem::new("refused", ItemStyle::Violation)
-            }
-            Some(InstanceState::Busy) => DiagramItem::new(status, ItemStyle::Plain),
-            Some(InstanceState::ColdStarting) => DiagramItem::new(status, ItemStyle::InTransition),
-            _ => DiagramItem::new(status, ItemStyle::Down),
+        let value = match life {
+            _ if is_full && held == 0 && was_refused(id) => ("refused", ItemStyle::Violation),
+            Some(InstanceState::Busy) => (status, ItemStyle::Plain),
+            Some(InstanceState::ColdStarting) => (status, ItemStyle::InTransition),
+            _ => (status, ItemStyle::Down),
         };
-        let heading = DiagramItem::new(&format!("instance {id}"), ItemStyle::Plain).selecting(id);
-        meters.push(MeterBar { heading, segments: vec![share], capacity: None, value_label });
+        meters.push(meter(id, &format!("instance {id}"), value, vec![share]));
     }
     let office = settings.back_office_client();
-    let value_label = match is_full {
-        true => DiagramItem::new(
-            if was_connection_refused(office, facts) { "refused" } else { "none left" },
-            ItemStyle::Violation,
-        ),
-        false => DiagramItem::new(if others > 0 { "connected" } else { "idle" }, ItemStyle::Faint),
+    let value = match is_full {
+        true => (if was_refused(office) { "refused" } else { "none left" }, ItemStyle::Violation),
+        false => (if others > 0 { "connected" } else { "idle" }, ItemStyle::Faint),
     };
-    let heading = DiagramItem::new(&format!("back office {office}"), ItemStyle::Plain).selecting(office);
-    meters.push(MeterBar {
-        heading,
-        segments: vec![(others.into(), DiagramItem::default())],
-        capacity: None,
-        value_label,
-    });
-    let mut panel = Panel::new("Connections held by serverless functions", Diagram::Meters(meters));
+    let share = (others.into(), DiagramItem::default());
+    meters.push(meter(office, &format!("back office {office}"), value, vec![share]));
+    let panel = Panel::new("Connections held by serverless functions", Diagram::Meters(meters));
     let mut key = match has_own_pool {
-        true => {
-            format!("Each instance keeps its own pool of {INSTANCE_POOL_SIZE}, even while frozen.")
-        }
+        true => format!("Each instance keeps its own pool of {INSTANCE_POOL_SIZE}, even while frozen."),
         false => "Instances borrow a connection for each query.".to_owned(),
     };
     if unlisted > 0 {
         key += &format!(" Not shown: {}.", pluralize(unlisted, "more instance"));
     }
-    panel.add_note(&key, error_style_if(is_full, ItemStyle::Faint));
-    panel
-}
-
-fn was_connection_refused(actor: ActorId, facts: &TimedFacts<'_>) -> bool {
-    facts.iter().any(|(.., fact)| matches!(fact, Fact::Refuses { whom } if *whom == actor))
+    panel.with_note(&key, error_style_if(is_full, ItemStyle::Faint))
 }
 
 /// An order in the picture: its ID, its payload and its style.
@@ -219,9 +175,8 @@ fn order_row(heading: &str, count: usize, orders: &[ShownOrderCell<'_>]) -> Grid
         Some(DiagramItem::new(&format!("{}\n{id}", describe_payload(word)), *style))
     };
     let cells = orders[orders.len().saturating_sub(MAX_ORDERS_PER_ROW)..].iter().map(cell).collect();
-    let head =
-        DiagramItem::new(&format!("{heading}\n{}", pluralize(count as u64, "order")), ItemStyle::Plain);
-    GridRow { cells, ..GridRow::new(head) }
+    let heading = format!("{heading}\n{}", pluralize(count as u64, "order"));
+    GridRow { cells, ..GridRow::new(DiagramItem::new(&heading, ItemStyle::Plain)) }
 }
 
 fn orders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Panel {
@@ -230,11 +185,8 @@ fn orders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Panel {
         .map(|node| cluster.memory_or_disk(node, Actor::store).unwrap_or(&empty));
     let [mut queued, mut running, mut done, mut dead, mut valid_dead, mut lost] = [const { Vec::new() }; 6];
     if let Some(platform) = running_platform(cluster) {
-        let orders = platform
-            .instance_slots()
-            .iter()
-            .filter_map(|seat| platform.task_in_slot(*seat))
-            .flat_map(InvocationTask::orders);
+        let tasks = platform.instance_slots().iter().filter_map(|slot| platform.task_in_slot(*slot));
+        let orders = tasks.flat_map(InvocationTask::orders);
         running.extend(orders.map(|order| (order.id, &*order.word, ItemStyle::InTransition)));
     }
     for (id, letter) in accepted.queue.iter() {
@@ -245,14 +197,11 @@ fn orders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Panel {
             _ => queued.push((*id, &*letter.word, ItemStyle::Pending)),
         }
     }
+    let is_gone = |order| !stored.done.contains_key(order) && !accepted.queue.contains_key(order);
     for (.., fact) in facts {
         match fact {
             Fact::Done { order, word } => done.push((*order, &**word, ItemStyle::Plain)),
-            Fact::Swallows { order }
-                if !stored.done.contains_key(order) && !accepted.queue.contains_key(order) =>
-            {
-                lost.push((*order, "lost", ItemStyle::Violation));
-            }
+            Fact::Swallows { order } if is_gone(order) => lost.push((*order, "lost", ItemStyle::Violation)),
             _ => {}
         }
     }
@@ -273,8 +222,7 @@ fn orders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Panel {
         potholes if potholes.throttled_is_tried => ", because throttling counts as a failure",
         _ => "",
     };
-    let dead_lettered = valid_dead
-        .last()
-        .map(|(id, payload, _)| format!("The valid order {id} ({payload}) was dead-lettered{reason}."));
+    let describe = |&(id, item, _)| format!("The valid order {id} ({item}) was dead-lettered{reason}.");
+    let dead_lettered = valid_dead.last().map(describe);
     Panel::new("Orders", Diagram::Grid(grid)).with_violation_note(swallowed.or(dead_lettered))
 }
