@@ -29,12 +29,10 @@ sim::figures! {
         provenance: DerivedFromPublishedFormula,
         x: Axis::logarithmic("virtual nodes", "per node"),
         y: Axis::logarithmic("standard deviation of node load", "× mean"),
-        published: &[
-            ReferenceCurve {
-                name: "ring",
-                points: &[(1.0, 0.999), (10.0, 0.3161), (100.0, 0.0999), (1_000.0, 0.0316)],
-            },
-        ],
+        published: &[ReferenceCurve {
+            name: "ring",
+            points: &[(1.0, 0.999), (10.0, 0.3161), (100.0, 0.0999), (1_000.0, 0.0316)],
+        }],
         ours: FigureMethod::Computed { names: &["ring"], parts: 4, part: measure_ring_load_deviation },
         tolerance: "within 8 %",
     }
@@ -108,31 +106,22 @@ fn measure_keys_moved_on_join(point_index: u32) -> Vec<CurvePoint> {
     const KEY_COUNT: u32 = 40_000;
     let scheme = PlacementScheme::DISPLAY_ORDER[point_index as usize];
     let tuning = PlacementTuning { points: 200, percent: 105, slots: MAGLEV_SLOT_COUNT };
-    let (ten, eleven): (Vec<u32>, Vec<u32>) = ((1..=10).collect(), (1..=11).collect());
-    let (before, after) =
-        (assign_shards(scheme, KEY_COUNT, &ten, tuning), assign_shards(scheme, KEY_COUNT, &eleven, tuning));
+    let [before, after] = [10, 11].map(|n| assign_shards(scheme, KEY_COUNT, &Vec::from_iter(1..=n), tuning));
     let moved = before.iter().zip(&after).filter(|(old, new)| old != new);
-    let (mut all, mut needless) = (0u32, 0u32);
-    for (_, new) in moved {
-        all += 1;
-        needless += u32::from(*new != 11);
-    }
-    let percent = |count: u32| 100.0 * f64::from(count) / f64::from(KEY_COUNT);
+    let (all, needless) = (moved.clone().count(), moved.filter(|(_, new)| **new != 11).count());
+    let percent = |count: usize| 100.0 * count as f64 / f64::from(KEY_COUNT);
     vec![(0, f64::from(point_index), percent(all)), (1, f64::from(point_index), percent(needless))]
 }
 
 fn measure_overprovisioning(point_index: u32) -> Vec<CurvePoint> {
-    const CLUSTER_NODE_COUNT: u32 = 1_000;
-    let nodes: Vec<u32> = (0..CLUSTER_NODE_COUNT).collect();
+    const NODE_COUNT: u32 = 1_000;
     let owners = match point_index {
-        0 => maglev::build_lookup_table(&nodes, MAGLEV_SLOT_COUNT),
-        _ => (0..MAGLEV_SLOT_COUNT)
-            .filter_map(|slot| rendezvous_owner(u64::from(slot), 0..CLUSTER_NODE_COUNT))
-            .collect(),
+        0 => maglev::build_lookup_table(&Vec::from_iter(0..NODE_COUNT), MAGLEV_SLOT_COUNT),
+        _ => (0..MAGLEV_SLOT_COUNT).filter_map(|slot| rendezvous_owner(slot.into(), 0..NODE_COUNT)).collect(),
     };
-    let mut counts = [0u32; CLUSTER_NODE_COUNT as usize];
+    let mut counts = [0u32; NODE_COUNT as usize];
     owners.iter().for_each(|owner| counts[*owner as usize] += 1);
-    let average = f64::from(MAGLEV_SLOT_COUNT) / f64::from(CLUSTER_NODE_COUNT);
+    let average = f64::from(MAGLEV_SLOT_COUNT) / f64::from(NODE_COUNT);
     let max_load = counts.iter().copied().max().unwrap_or_default();
     vec![(0, f64::from(point_index), 100.0 * (f64::from(max_load) / average - 1.0))]
 }
@@ -144,10 +133,8 @@ fn measure_maglev_slot_changes(point_index: u32) -> Vec<CurvePoint> {
         let node = |at: u32| PreferenceList::for_node(at + 10_000 * table, MAGLEV_SLOT_COUNT);
         let all: Vec<PreferenceList> = (0..1_000).map(node).collect();
         // Failing the first nodes is as good as a random choice, because their preference lists are random.
-        let (before, after) = (
-            maglev::populate_table(&all, MAGLEV_SLOT_COUNT),
-            maglev::populate_table(&all[failed as usize..], MAGLEV_SLOT_COUNT),
-        );
+        let before = maglev::populate_table(&all, MAGLEV_SLOT_COUNT);
+        let after = maglev::populate_table(&all[failed as usize..], MAGLEV_SLOT_COUNT);
         let changed = before.iter().zip(&after).filter(|(old, new)| **old != **new + failed);
         changed.count() as f64 / f64::from(MAGLEV_SLOT_COUNT)
     };
@@ -157,22 +144,18 @@ fn measure_maglev_slot_changes(point_index: u32) -> Vec<CurvePoint> {
 }
 
 fn measure_bounded_load_moves(point_index: u32) -> Vec<CurvePoint> {
-    const BOUNDED_LOAD_TRIAL_COUNT: u64 = 120;
-    const BOUNDED_LOAD_KEY_COUNT: u64 = 20_000;
+    const TRIAL_COUNT: u64 = 120;
+    const KEY_COUNT: u64 = 20_000;
     let spare = SPARE_CAPACITY_FRACTIONS[point_index as usize];
     let max_load = (100.0 * (1.0 + spare)) as u32;
-    let one = |run: u64| {
-        let positions: Vec<u64> =
-            (0..BOUNDED_LOAD_KEY_COUNT).map(|ball| hash_pair(ball, splitmix(run))).collect();
+    let trial = |run: u64| {
+        let positions: Vec<u64> = (0..KEY_COUNT).map(|ball| hash_pair(ball, splitmix(run))).collect();
+        let assign = |nodes| bounded::assign_balls(&HashRing::new(nodes, 1), &positions, max_load);
         let first = run as u32 * 200;
-        let (all, fewer) = (HashRing::new(first..first + 200, 1), HashRing::new(first + 1..first + 200, 1));
-        let (before, after) = (
-            bounded::assign_balls(&all, &positions, max_load),
-            bounded::assign_balls(&fewer, &positions, max_load),
-        );
+        let (before, after) = (assign(first..first + 200), assign(first + 1..first + 200));
         before.iter().zip(&after).filter(|((old, _), (new, _))| old != new).count() as f64 / 100.0
     };
-    vec![(0, spare, (0..BOUNDED_LOAD_TRIAL_COUNT).map(one).sum::<f64>() / BOUNDED_LOAD_TRIAL_COUNT as f64)]
+    vec![(0, spare, (0..TRIAL_COUNT).map(trial).sum::<f64>() / TRIAL_COUNT as f64)]
 }
 
 #[cfg(test)]

@@ -55,12 +55,9 @@ pub fn populate_table(preferences: &[PreferenceList], slot_count: u32) -> Vec<u3
 
 /// Builds the lookup table for `nodes`, in which each slot holds its owner's node number.
 pub fn build_lookup_table(nodes: &[u32], slot_count: u32) -> Vec<u32> {
-    let preferences: Vec<PreferenceList> =
-        nodes.iter().map(|node| PreferenceList::for_node(*node, slot_count)).collect();
-    populate_table(&preferences, slot_count)
-        .into_iter()
-        .map(|index| nodes.get(index as usize).copied().unwrap_or_default())
-        .collect()
+    let preferences: Vec<_> = nodes.iter().map(|node| PreferenceList::for_node(*node, slot_count)).collect();
+    let node_at = |index: u32| nodes.get(index as usize).copied().unwrap_or_default();
+    populate_table(&preferences, slot_count).into_iter().map(node_at).collect()
 }
 
 crate::deprecated::aliases!(placement::maglev);

@@ -39,13 +39,13 @@ pub enum PlacementScheme {
 impl PlacementScheme {
     /// All schemes in display order, simplest first.
     pub const DISPLAY_ORDER: [PlacementScheme; 7] = [
-        PlacementScheme::Range,
-        PlacementScheme::Modulo,
-        PlacementScheme::Ring,
-        PlacementScheme::Rendezvous,
-        PlacementScheme::Jump,
-        PlacementScheme::Maglev,
-        PlacementScheme::BoundedLoads,
+        Self::Range,
+        Self::Modulo,
+        Self::Ring,
+        Self::Rendezvous,
+        Self::Jump,
+        Self::Maglev,
+        Self::BoundedLoads,
     ];
 
     pub const fn name(self) -> &'static str {
@@ -54,18 +54,12 @@ impl PlacementScheme {
 
     /// Returns true if shards move only to the new node when a node joins.
     pub fn has_minimal_join_movement(self) -> bool {
-        matches!(
-            self,
-            PlacementScheme::Range
-                | PlacementScheme::Ring
-                | PlacementScheme::Rendezvous
-                | PlacementScheme::Jump
-        )
+        matches!(self, Self::Range | Self::Ring | Self::Rendezvous | Self::Jump)
     }
 
     /// Returns true if only the departing node's shards move when any node leaves.
     pub fn has_minimal_leave_movement(self) -> bool {
-        matches!(self, PlacementScheme::Range | PlacementScheme::Ring | PlacementScheme::Rendezvous)
+        matches!(self, Self::Range | Self::Ring | Self::Rendezvous)
     }
 }
 
@@ -90,33 +84,29 @@ pub fn assign_shards(
     nodes: &[u32],
     tuning: PlacementTuning,
 ) -> Vec<u32> {
-    let count = nodes.len() as u64;
+    use PlacementScheme::*;
+    let (count, shards) = (nodes.len() as u64, u64::from(shard_count));
     if count == 0 {
         return Vec::new();
     }
-    let of = |index: u64| nodes[index as usize];
-    let keys = (0..shard_count).map(|shard| splitmix(u64::from(shard)));
+    let node_at = |index: u64| nodes[index as usize];
+    let keys = (0..shards).map(splitmix);
     match scheme {
-        PlacementScheme::Range => (0..u64::from(shard_count))
-            .map(|index| of(index * count / u64::from(shard_count.max(1))))
-            .collect(),
-        PlacementScheme::Modulo => keys.map(|key| of(key % count)).collect(),
-        PlacementScheme::Ring => {
+        Range => (0..shards).map(|shard| node_at(shard * count / shards)).collect(),
+        Modulo => keys.map(|key| node_at(key % count)).collect(),
+        Ring => {
             let ring = HashRing::new(nodes.iter().copied(), tuning.points);
             keys.map(|key| ring.owner(key).unwrap_or_default()).collect()
         }
-        PlacementScheme::Rendezvous => {
-            let pick = |key| rendezvous::rendezvous_owner(key, nodes.iter().copied()).unwrap_or_default();
-            keys.map(pick).collect()
+        Rendezvous => {
+            keys.filter_map(|key| rendezvous::rendezvous_owner(key, nodes.iter().copied())).collect()
         }
-        PlacementScheme::Jump => {
-            keys.map(|key| of(u64::from(jump::jump_consistent_hash(key, count as u32)))).collect()
-        }
-        PlacementScheme::Maglev => {
+        Jump => keys.map(|key| node_at(jump::jump_consistent_hash(key, count as u32).into())).collect(),
+        Maglev => {
             let table = maglev::build_lookup_table(nodes, tuning.slots);
             keys.map(|key| table[(key % u64::from(tuning.slots)) as usize]).collect()
         }
-        PlacementScheme::BoundedLoads => {
+        BoundedLoads => {
             let ring = HashRing::new(nodes.iter().copied(), tuning.points);
             let positions: Vec<u64> = keys.collect();
             let capacity = bounded::bin_capacity(shard_count, count as u32, tuning.percent);

@@ -9,9 +9,8 @@ use super::hash::{hash_pair, splitmix};
 
 /// Returns the node that owns `key`, or `None` if there are no nodes. The smaller node number wins a tie.
 pub fn rendezvous_owner(key: u64, nodes: impl IntoIterator<Item = u32>) -> Option<u32> {
-    let weighed =
-        nodes.into_iter().map(|node| (hash_pair(key, splitmix(u64::from(node))), std::cmp::Reverse(node)));
-    weighed.max().map(|(_, node)| node.0)
+    let weight = |node: u32| hash_pair(key, splitmix(u64::from(node)));
+    nodes.into_iter().max_by_key(|&node| (weight(node), std::cmp::Reverse(node)))
 }
 
 crate::deprecated::aliases!(placement::rendezvous);

@@ -15,12 +15,11 @@ pub struct HashRing {
 impl HashRing {
     /// Builds a ring with `virtual_nodes_per_node` virtual nodes for each node.
     pub fn new(nodes: impl IntoIterator<Item = u32>, virtual_nodes_per_node: u32) -> Self {
-        let of = |node: u32| {
-            (0..virtual_nodes_per_node.max(1)).map(move |point| (virtual_node_position(node, point), node))
-        };
-        let mut virtual_nodes_per_node: Vec<(u64, u32)> = nodes.into_iter().flat_map(of).collect();
-        virtual_nodes_per_node.sort_unstable();
-        Self { virtual_nodes: virtual_nodes_per_node }
+        let indices = 0..virtual_nodes_per_node.max(1);
+        let points_of = |node| indices.clone().map(move |index| (virtual_node_position(node, index), node));
+        let mut virtual_nodes: Vec<(u64, u32)> = nodes.into_iter().flat_map(points_of).collect();
+        virtual_nodes.sort_unstable();
+        Self { virtual_nodes }
     }
 
     /// The points in ascending order, as (position, node).

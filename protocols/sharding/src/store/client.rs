@@ -5,7 +5,7 @@
 
 use super::message::{KeyOperation, ServerResponse};
 use super::settings::KeyDistribution;
-use super::{Context, Fact, Message, Settings, ShardMap, ShardingLab, Timer};
+use super::{Context, Fact, Message, Settings, Shard, ShardMap, ShardingLab, Timer};
 use sim::client::{UniqueValues, excerpt, split_target_node, unique_value};
 use sim::prelude::*;
 use sim::random::KeyedRng;
@@ -38,13 +38,9 @@ pub struct ClientState {
 impl ClientState {
     /// Starts with the initial shard map.
     pub fn new(settings: &Settings) -> Self {
+        let (value_generator, has_sent_request, got_wrong_server_response) = Default::default();
         let cached_shard_map = settings.initial_map().into();
-        Self {
-            cached_shard_map,
-            value_generator: UniqueValues::default(),
-            has_sent_request: false,
-            got_wrong_server_response: false,
-        }
+        Self { cached_shard_map, value_generator, has_sent_request, got_wrong_server_response }
     }
 
     pub fn cached_shard_map(&self) -> &ShardMap {
@@ -108,18 +104,13 @@ impl Requests for ClientState {
         let ClientRequest { ask, node } = pending.request.clone();
         let shard = self.cached_shard_map.shard_at_position(context.settings().key_position(ask.key))?;
         let (text, node) = (ask.to_string().into(), node.unwrap_or(shard.owner));
-        context.report_fact(if self.has_sent_request {
-            Fact::Retried { text, node }
-        } else {
-            Fact::Asked { text, node }
-        });
+        let fact =
+            if self.has_sent_request { Fact::Retried { text, node } } else { Fact::Asked { text, node } };
+        context.report_fact(fact);
         (pending.node, self.has_sent_request, self.got_wrong_server_response) = (node, true, false);
-        let (number, epoch) = (pending.number, shard.epoch);
+        let (number, &Shard { id, owner, epoch, .. }) = (pending.number, shard);
         context.rule("route", || {
-            format!(
-                "sends “{ask}” to {node}; its map says that {} owns shard {} in epoch {epoch}",
-                shard.owner, shard.id
-            )
+            format!("sends “{ask}” to {node}; its map says that {owner} owns shard {id} in epoch {epoch}")
         });
         context.send(node, Message::Request { number, shard: shard.id, epoch, ask });
         Some(context.settings().timeout)
@@ -135,8 +126,8 @@ impl Requests for ClientState {
             Message::Reply { number, answer: ServerResponse::WrongServer { .. } } => {
                 // This attempt had no effect, but an earlier one may have, so retry with a newer map instead of failing.
                 let Some(pending) = client.open_request_if_current(number, context) else { return };
-                context
-                    .report_fact(Fact::Astray { text: pending.request.ask.to_string().into(), node: from });
+                let text = pending.request.ask.to_string().into();
+                context.report_fact(Fact::Astray { text, node: from });
                 client.memory.got_wrong_server_response = true;
                 context.rule("refresh", || {
                     format!("fetches the shard map, because {from} said that it is the wrong server")
@@ -149,8 +140,7 @@ impl Requests for ClientState {
                 let Some(pending) = client.take_request_if_current(number, context) else { return };
                 let (text, answer_label) = (pending.request.ask.to_string().into(), answer.label());
                 context.report_fact(Fact::Answered { text, answer: answer_label.into(), node: from });
-                let output =
-                    if let ServerResponse::Found(value) = answer { Some(value.to_value()) } else { None };
+                let output = if let ServerResponse::Found(it) = answer { Some(it.to_value()) } else { None };
                 client.complete_request(pending.id, OperationOutcome::Ok, output, from, context);
             }
             _ => {}

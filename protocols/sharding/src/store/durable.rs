@@ -33,14 +33,8 @@ pub struct StoredShard {
 impl StoredShard {
     pub fn new(low_position: u16, high_position: u16, epoch: u64) -> Self {
         let status = ShardStatus::Serving;
-        Self {
-            low_position,
-            high_position,
-            epoch,
-            status,
-            values_by_key: SortedMap::new(),
-            last_request_by_client: SortedMap::new(),
-        }
+        let (values_by_key, last_request_by_client) = Default::default();
+        Self { low_position, high_position, epoch, status, values_by_key, last_request_by_client }
     }
 
     /// Returns true if this server is serving the shard and `position` is in its range.
@@ -76,31 +70,25 @@ pub enum DiskRecord {
 impl DurableShards {
     /// Applies one write to the state.
     pub fn apply(&mut self, write: &DiskRecord) {
-        match write {
-            DiskRecord::SetShardMap(map) => self.shard_map = Some(Arc::clone(map)),
-            DiskRecord::InstallShard { shard, contents: stored } => {
-                self.shards.insert(*shard, Arc::clone(stored));
-            }
-            DiskRecord::BeginHandoff { shard, new_owner, new_epoch } => {
-                self.update_shard(*shard, |stored| {
-                    (stored.status, stored.epoch) =
-                        (ShardStatus::HandingOff { new_owner: *new_owner }, *new_epoch)
-                });
-            }
-            DiskRecord::DeleteShard { shard, epoch: new_epoch } => self.update_shard(*shard, |stored| {
-                (stored.status, stored.epoch) = (ShardStatus::Deleted, *new_epoch);
+        use DiskRecord::*;
+        match *write {
+            SetShardMap(ref map) => self.shard_map = Some(Arc::clone(map)),
+            InstallShard { shard, ref contents } => _ = self.shards.insert(shard, Arc::clone(contents)),
+            BeginHandoff { shard, new_owner, new_epoch } => self.update_shard(shard, |stored| {
+                (stored.status, stored.epoch) = (ShardStatus::HandingOff { new_owner }, new_epoch)
+            }),
+            DeleteShard { shard, epoch } => self.update_shard(shard, |stored| {
+                (stored.status, stored.epoch) = (ShardStatus::Deleted, epoch);
                 stored.values_by_key.clear();
                 stored.last_request_by_client.clear();
             }),
-            DiskRecord::SplitShard { shard, split_position, upper_shard, new_epoch } => {
-                self.split_shard(*shard, *split_position, *upper_shard, *new_epoch)
+            SplitShard { shard, split_position, upper_shard, new_epoch } => {
+                self.split_shard(shard, split_position, upper_shard, new_epoch)
             }
-            DiskRecord::Put { shard, key, value, client, request_id } => {
-                self.update_shard(*shard, |stored| {
-                    stored.values_by_key.insert(*key, Arc::clone(value));
-                    stored.last_request_by_client.insert(*client, *request_id);
-                })
-            }
+            Put { shard, key, ref value, client, request_id } => self.update_shard(shard, |stored| {
+                stored.values_by_key.insert(key, Arc::clone(value));
+                stored.last_request_by_client.insert(client, request_id);
+            }),
         }
     }
 

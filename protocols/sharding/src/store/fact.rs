@@ -24,30 +24,24 @@ pub(super) const fn server_role(epoch: u64) -> Role {
     Role { rank: RoleCategory::Follower, label: "server", version: epoch }
 }
 
-/// Describes the moves that a membership change causes. `needless_move_count` of them do not involve the server that joined or
-/// left.
-fn describe_shard_moves(move_count: u64, needless_move_count: u64, is_join: bool) -> String {
-    let shards = pluralize(move_count, "shard");
-    match (move_count, needless_move_count) {
+/// Describes the moves that a membership change causes. `needless` of them do not involve the server that joined or left.
+fn describe_shard_moves(moves: u64, needless: u64, is_join: bool) -> String {
+    let shards = pluralize(moves, "shard");
+    match (moves, needless) {
         (0, _) => "no shards need to move".to_owned(),
         (_, 0) if is_join => format!("{shards} will move to the new server"),
         (_, 0) => format!("{shards} will move off the departing server"),
         _ if is_join => {
-            format!("{shards} will move, including {needless_move_count} from one existing server to another")
+            format!("{shards} will move, including {needless} from one existing server to another")
         }
-        _ => format!(
-            "{shards} will move, including {needless_move_count} from one remaining server to another"
-        ),
+        _ => format!("{shards} will move, including {needless} from one remaining server to another"),
     }
 }
 
 fn describe_served_request(me: ActorId, client: ActorId, text: &str, is_retry: bool) -> String {
     let request = expand_request_label(text);
-    if is_retry {
-        format!("server {me} recognises a retry of the request “{request}” from client {client}")
-    } else {
-        format!("server {me} serves the request “{request}” from client {client}")
-    }
+    let verb = if is_retry { "recognises a retry of" } else { "serves" };
+    format!("server {me} {verb} the request “{request}” from client {client}")
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
@@ -159,12 +153,12 @@ pub enum Fact {
     GaveUp { text: Arc<str> },
 }
 
-pub(super) fn describe_wrong_server(requested_epoch: u64, own_epoch: u64) -> String {
-    match own_epoch {
+pub(super) fn describe_wrong_server(requested: u64, own: u64) -> String {
+    match own {
         0 => "it does not have that shard".to_owned(),
-        _ if requested_epoch == own_epoch => format!("it does not serve that shard in epoch {own_epoch}"),
+        _ if requested == own => format!("it does not serve that shard in epoch {own}"),
         _ => format!(
-            "the shard is at epoch {own_epoch} on this server but at epoch {requested_epoch} in the client's shard map"
+            "the shard is at epoch {own} on this server but at epoch {requested} in the client's shard map"
         ),
     }
 }

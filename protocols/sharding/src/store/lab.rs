@@ -43,9 +43,9 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
 
 /// The metadata service and the servers, including the spare ones.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
-    let cast =
-        Roster::default().with_kind("metadata service", ActorIcon::Index, &[Settings::METADATA_SERVICE]);
-    cast.with_kind("server", ActorIcon::Database, &node_ids(2, settings.servers + settings.spares))
+    Roster::default()
+        .with_kind("metadata service", ActorIcon::Index, &[Settings::METADATA_SERVICE])
+        .with_kind("server", ActorIcon::Database, &node_ids(2, settings.servers + settings.spares))
 }
 
 /// The fault classes that the lab tolerates and that chaos mode injects.
@@ -60,21 +60,15 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 /// Shards are not replicated, so a shard is unavailable while its server is down, and clients move on to other keys. Every
 /// acknowledged write is on that server's disk.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
+    use Invariant::*;
     let faults = &fault_model(settings);
-    let mut guarantees = vec!["linearizable", "no-lost-write"];
-    guarantees.extend(
-        [Invariant::SingleOwnerPerKey, Invariant::ServesOnlyOwnedShards, Invariant::MapCoversAllKeys]
-            .map(Invariant::name),
-    );
-    guarantees.extend(
-        settings.placement.has_minimal_join_movement().then_some(Invariant::MinimalMovementOnJoin.name()),
-    );
-    guarantees.extend(
-        settings.placement.has_minimal_leave_movement().then_some(Invariant::MinimalMovementOnLeave.name()),
-    );
-    guarantees.extend(settings.can_guarantee_splits().then_some(Invariant::HotRangeEventuallySplit.name()));
-    let mut claims: Vec<GuaranteeClaim> =
-        guarantees.into_iter().map(|name| GuaranteeClaim::always(name, faults)).collect();
+    let mut invariants = vec![SingleOwnerPerKey, ServesOnlyOwnedShards, MapCoversAllKeys];
+    invariants.extend(settings.placement.has_minimal_join_movement().then_some(MinimalMovementOnJoin));
+    invariants.extend(settings.placement.has_minimal_leave_movement().then_some(MinimalMovementOnLeave));
+    invariants.extend(settings.can_guarantee_splits().then_some(HotRangeEventuallySplit));
+    let names =
+        ["linearizable", "no-lost-write"].into_iter().chain(invariants.into_iter().map(Invariant::name));
+    let mut claims: Vec<_> = names.map(|name| GuaranteeClaim::always(name, faults)).collect();
     if settings.can_guarantee_progress() {
         claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, faults));
     }

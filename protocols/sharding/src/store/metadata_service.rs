@@ -11,10 +11,8 @@ use super::client::parse_key;
 use super::fact::NamedShard;
 use super::message::ShardCommand;
 use super::settings::MAX_SHARDS;
-use super::{
-    Context, DiskRecord, DurableShards, Event, Fact, Message, Reconfiguration, Settings, Shard, ShardId,
-    ShardMap, Timer, plan,
-};
+use super::shard_map::{Reconfiguration, Shard, ShardId, ShardMap};
+use super::{Context, DiskRecord, DurableShards, Event, Fact, Message, Settings, Timer, plan};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -38,8 +36,7 @@ pub struct MetadataService {
 impl MetadataService {
     /// Starts with the shard map on disk, or with the initial map if there is none.
     pub fn start(durable: &DurableShards, context: &mut Context<'_>) -> Self {
-        let shard_map =
-            durable.shard_map.clone().unwrap_or_else(|| Arc::new(context.settings().initial_map()));
+        let shard_map = durable.shard_map.clone().unwrap_or_else(|| context.settings().initial_map().into());
         let (unsynced_writes, load_reports, load_by_position, request_count_by_server) = Default::default();
         let keeper =
             Self { shard_map, unsynced_writes, load_reports, load_by_position, request_count_by_server };
@@ -60,13 +57,12 @@ impl MetadataService {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Message::Fetch } => self.send_map(from, context),
-            Event::Message { from, message: Message::Done { shard, epoch } } => {
-                self.on_confirmation(from, shard, epoch, context);
-            }
-            Event::Message { from, message: Message::Report { counts } } => {
-                self.load_reports.insert(from, counts);
-            }
+            Event::Message { from, message } => match message {
+                Message::Fetch => self.send_map(from, context),
+                Message::Done { shard, epoch } => self.on_confirmation(from, shard, epoch, context),
+                Message::Report { counts } => _ = self.load_reports.insert(from, counts),
+                _ => {}
+            },
             Event::Timer(Timer::AdvanceReconfigurations) => {
                 self.advance_moves_and_splits(context);
                 self.broadcast_map(context);
@@ -83,30 +79,24 @@ impl MetadataService {
         }
     }
 
-    /// Handles a user's `join`, `leave` or `try_begin_split` command.
+    /// Handles a user's `join`, `leave` or `split` command.
     fn on_user_command(&mut self, verb: &str, arguments: &[Arc<str>], context: &mut Context<'_>) {
-        match (verb, arguments) {
-            ("join" | "leave", [node, ..]) => {
-                if let Ok(node) = node.parse() {
-                    self.on_membership_change(node, verb == "join", context);
-                }
-            }
-            ("split", [_, key]) => {
-                if let Ok(key) = parse_key(key) {
-                    self.on_split_command(key, context);
-                }
-            }
-            _ => {}
+        if let ("join" | "leave", [node, ..]) = (verb, arguments)
+            && let Ok(node) = node.parse()
+        {
+            self.on_membership_change(node, verb == "join", context);
+        } else if let ("split", [_, key]) = (verb, arguments)
+            && let Ok(key) = parse_key(key)
+        {
+            self.on_split_command(key, context);
         }
     }
 
     // --- shard map changes ---
 
     fn report_epoch(&self, context: &mut Context<'_>) {
-        context.report_fact(Fact::Epoch {
-            epoch: self.shard_map.epoch,
-            shards: self.shard_map.shards.len() as u64,
-        });
+        let (epoch, shards) = (self.shard_map.epoch, self.shard_map.shards.len() as u64);
+        context.report_fact(Fact::Epoch { epoch, shards });
     }
 
     /// Makes `map` the current shard map, and publishes it once it is durable.
@@ -135,38 +125,28 @@ impl MetadataService {
                 (epoch, ShardCommand::Split { split_position, upper_shard })
             }
         };
-        self.unsynced_writes.send_after_sync(
-            shard.owner,
-            Message::Order { shard: shard.id, epoch, order },
-            context,
-        );
+        let command = Message::Order { shard: shard.id, epoch, order };
+        self.unsynced_writes.send_after_sync(shard.owner, command, context);
     }
 
     /// Starts planned moves up to the concurrency limit, and resends all unconfirmed commands.
     fn advance_moves_and_splits(&mut self, context: &mut Context<'_>) {
         let mut map = ShardMap::clone(&self.shard_map);
         if map.begin_moves(usize::from(context.settings().moves)) > 0 {
-            for shard in &map.shards {
-                if let Reconfiguration::Moving { to, epoch } = shard.task
+            for shard @ Shard { id, owner, task, .. } in &map.shards {
+                if let Reconfiguration::Moving { to, epoch } = *task
                     && epoch == map.epoch
                 {
-                    context.report_fact(Fact::Moving {
-                        shard: context.settings().named_shard(shard),
-                        to,
-                        epoch,
-                    });
+                    let shard = context.settings().named_shard(shard);
+                    context.report_fact(Fact::Moving { shard, to, epoch });
                     context.rule("move", || {
-                        format!(
-                            "tells {} to hand off shard {} to {to} in epoch {epoch}",
-                            shard.owner, shard.id
-                        )
+                        format!("tells {owner} to hand off shard {id} to {to} in epoch {epoch}")
                     });
                 }
             }
             self.persist_and_publish_map(map, context);
         }
-        let map = Arc::clone(&self.shard_map);
-        map.shards.iter().for_each(|shard| self.send_shard_command(shard, context));
+        self.shard_map.shards.iter().for_each(|shard| self.send_shard_command(shard, context));
     }
 
     fn on_confirmation(&mut self, from: ActorId, id: ShardId, epoch: u64, context: &mut Context<'_>) {
@@ -212,23 +192,19 @@ impl MetadataService {
             _ => "",
         };
         if !problem.is_empty() {
-            return self.reject_command(format!("{node} {problem}"), context);
+            return context.report_fact(Fact::Declined { reason: format!("{node} {problem}").into() });
         }
         map.before = map.members.clone();
         match index {
             None => map.members.push(node),
-            Some(index) => {
-                map.members.swap_remove(index);
-            }
+            Some(index) => _ = map.members.swap_remove(index),
         }
         let before: Vec<ActorId> = map.shards.iter().map(|shard| shard.wanted).collect();
         plan::replan_owners(&mut map, node, is_join, context.settings());
         let moved = before.iter().zip(&map.shards).filter(|(before, shard)| **before != shard.wanted);
-        let (mut moves, mut needless) = (0, 0);
-        for (before, shard) in moved {
-            moves += 1;
-            needless += u64::from(if is_join { shard.wanted != node } else { *before != node });
-        }
+        let is_needless =
+            |(old, shard): &(&ActorId, &Shard)| node != if is_join { shard.wanted } else { **old };
+        let (moves, needless) = (moved.clone().count() as u64, moved.filter(is_needless).count() as u64);
         context.report_fact(match is_join {
             true => Fact::Joined { node, moves, needless },
             false => Fact::Left { node, moves, needless },
@@ -236,23 +212,13 @@ impl MetadataService {
         let scheme = context.settings().effective_scheme();
         context.rule("rebalance", || {
             let (shards, placement) = (pluralize(moves, "shard"), scheme.name());
-            let others = if needless > 0 {
-                format!(", including {needless} between other servers")
-            } else {
-                String::new()
-            };
-            format!(
-                "uses {placement} placement to reassign {shards}{others}, because {node} {}",
-                if is_join { "joined" } else { "left" }
-            )
+            let others = (needless > 0).then(|| format!(", including {needless} between other servers"));
+            let (others, change) = (others.unwrap_or_default(), if is_join { "joined" } else { "left" });
+            format!("uses {placement} placement to reassign {shards}{others}, because {node} {change}")
         });
         map.epoch += 1;
         self.persist_and_publish_map(map, context);
         self.advance_moves_and_splits(context);
-    }
-
-    fn reject_command(&self, reason: String, context: &mut Context<'_>) {
-        context.report_fact(Fact::Declined { reason: reason.into() });
     }
 
     // --- load ---
@@ -270,7 +236,12 @@ impl MetadataService {
 
     /// The number of requests for a shard in the last interval.
     pub fn shard_load(&self, shard: &Shard) -> u32 {
-        self.load_by_position.range(shard.low..shard.high).map(|(_, count)| count).sum()
+        self.range_load(shard.low, shard.high)
+    }
+
+    /// The number of requests for the positions `low..high` in the last interval.
+    fn range_load(&self, low: u16, high: u16) -> u32 {
+        self.load_by_position.range(low..high).map(|(_, count)| count).sum()
     }
 
     /// Splits the hottest range with more than one key, if its share of the load exceeds the threshold.
@@ -280,9 +251,7 @@ impl MetadataService {
             return;
         }
         let wide = self.shard_map.shards.iter().filter(|shard| shard.high - shard.low > 1);
-        let Some(hottest) = wide.max_by_key(|shard| (self.shard_load(shard), shard.low)).copied() else {
-            return;
-        };
+        let Some(&hottest) = wide.max_by_key(|it| (self.shard_load(it), it.low)) else { return };
         let share = self.shard_load(&hottest) * 100 / total;
         let threshold = context.settings().hot;
         if share <= threshold {
@@ -303,12 +272,9 @@ impl MetadataService {
     /// The split position that minimises the load of the hotter half.
     fn best_split_point(&self, shard: &Shard) -> u16 {
         let all = self.shard_load(shard);
-        let hotter = |split_position: &u16| {
-            let below: u32 =
-                self.load_by_position.range(shard.low..*split_position).map(|(_, count)| count).sum();
-            below.max(all - below)
-        };
-        (shard.low + 1..shard.high).min_by_key(hotter).unwrap_or(shard.low)
+        let loads =
+            (shard.low + 1..shard.high).map(|position| (position, self.range_load(shard.low, position)));
+        loads.min_by_key(|&(_, below)| below.max(all - below)).map_or(shard.low, |(position, _)| position)
     }
 
     fn try_begin_split(&mut self, id: ShardId, split_position: u16, context: &mut Context<'_>) -> bool {
@@ -322,29 +288,26 @@ impl MetadataService {
         true
     }
 
-    /// Splits a range at key `split_position` on a user's command.
-    fn on_split_command(&mut self, split_position: u16, context: &mut Context<'_>) {
-        let shard = self.shard_map.shard_at_position(split_position).map(|shard| shard.id);
+    /// Splits a range at `key` on a user's command.
+    fn on_split_command(&mut self, key: u16, context: &mut Context<'_>) {
+        let shard = self.shard_map.shard_at_position(key).map(|shard| shard.id);
         let can_split = context.settings().is_range_partitioned() && self.shard_map.shards.len() < MAX_SHARDS;
-        let was_started =
-            can_split && shard.is_some_and(|shard| self.try_begin_split(shard, split_position, context));
-        if !was_started {
-            self.reject_command(format!("no range can be split before k{split_position} now"), context);
+        if !(can_split && shard.is_some_and(|shard| self.try_begin_split(shard, key, context))) {
+            let reason = format!("no range can be split before k{key} now").into();
+            context.report_fact(Fact::Declined { reason });
         }
     }
 
     /// The least loaded server, not counting the load of the half being split off. A tie goes to the server with fewer shards,
     /// and then to the current owner.
     fn least_loaded_server(&self, map: &ShardMap, shard: &Shard, split_position: u16) -> ActorId {
-        let upper: u32 =
-            self.load_by_position.range(split_position..shard.high).map(|(_, count)| count).sum();
-        let load = |node: &ActorId| {
-            let load = self.request_count_by_server.get(node).copied().unwrap_or(0);
-            if *node == shard.owner { load.saturating_sub(upper) } else { load }
+        let upper = self.range_load(split_position, shard.high);
+        let load = |node: ActorId| {
+            let load = self.request_count_by_server.get(&node).copied().unwrap_or(0);
+            if node == shard.owner { load.saturating_sub(upper) } else { load }
         };
-        let key =
-            |node: &&ActorId| (load(node), map.planned_shard_count(**node), **node != shard.owner, **node);
-        map.members.iter().min_by_key(key).copied().unwrap_or(shard.owner)
+        let key = |&node: &ActorId| (load(node), map.planned_shard_count(node), node != shard.owner, node);
+        map.members.iter().copied().min_by_key(key).unwrap_or(shard.owner)
     }
 }
 

@@ -54,7 +54,7 @@ use message::Message;
 use metadata_service::MetadataService;
 use server::Server;
 use settings::Settings;
-use shard_map::{Reconfiguration, Shard, ShardId, ShardMap};
+use shard_map::{Shard, ShardId, ShardMap};
 use sim::prelude::*;
 use std::cmp::Reverse;
 
@@ -99,8 +99,7 @@ impl Protocol for ShardingLab {
     fn start(durable: &DurableShards, _: RecoveryInfo, context: &mut Context<'_>) -> Actor {
         let me = context.me();
         if me.is_client() {
-            let memory = ClientState::new(context.settings());
-            Actor::Client(Box::new(Client::start(memory, context)))
+            Actor::Client(Box::new(Client::start(ClientState::new(context.settings()), context)))
         } else if me == Settings::METADATA_SERVICE {
             Actor::Keeper(Box::new(MetadataService::start(durable, context)))
         } else {
@@ -113,9 +112,8 @@ impl Protocol for ShardingLab {
         if role == "map" {
             return Some(Settings::METADATA_SERVICE);
         }
-        let rates =
-            cluster.running(Actor::server).map(|(id, server)| (server.requests_per_second(), Reverse(id)));
-        rates.max().map(|(_, id)| id.0)
+        let servers = cluster.running(Actor::server);
+        servers.max_by_key(|(id, server)| (server.requests_per_second(), Reverse(*id))).map(|(id, _)| id)
     }
 
     /// Routes join, leave and split commands to the metadata service, whichever node they name.
@@ -130,11 +128,8 @@ impl Protocol for ShardingLab {
     /// Three columns: clients, the metadata service and the servers.
     fn arrangement(settings: &Settings) -> ClusterLayout {
         let clients = (1..=settings.clients).map(ActorId::client).collect();
-        ClusterLayout::Columns(vec![
-            clients,
-            vec![Settings::METADATA_SERVICE],
-            settings.server_ids().collect(),
-        ])
+        let servers = settings.server_ids().collect();
+        ClusterLayout::Columns(vec![clients, vec![Settings::METADATA_SERVICE], servers])
     }
 }
 

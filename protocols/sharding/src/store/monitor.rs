@@ -3,9 +3,9 @@
 //! [`Monitor`] tracks the ranges that each server owns (read from its state whenever a fact signals a change), the planned
 //! placement, and how long a range has been hot. A crashed server's ranges are unknown until it restarts.
 
-use super::{
-    Actor, DurableShards, Fact, Invariant, Reconfiguration, Settings, Shard, ShardId, ShardMap, ShardingLab,
-};
+use super::fact::{Fact, NamedShard};
+use super::shard_map::{Reconfiguration, Shard, ShardId, ShardMap};
+use super::{Actor, Invariant, Server, Settings, ShardingLab};
 use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
 use smallvec::SmallVec;
@@ -46,14 +46,13 @@ pub struct Monitor {
 
 impl sim::Monitor<ShardingLab> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
+        let split_limits = || (settings.max_split_delay(), settings.window * 2);
         Self {
             key_position_count: settings.key_position_count(),
             is_range_partitioned: settings.is_range_partitioned(),
             expects_minimal_join: settings.placement.has_minimal_join_movement(),
             expects_minimal_leave: settings.placement.has_minimal_leave_movement(),
-            hot_range_time_limits: settings
-                .can_guarantee_splits()
-                .then(|| (settings.max_split_delay(), settings.window * 2)),
+            hot_range_time_limits: settings.can_guarantee_splits().then(split_limits),
             ..Self::default()
         }
     }
@@ -66,13 +65,14 @@ impl sim::Monitor<ShardingLab> for Monitor {
         state: Option<&Actor>,
         report: &mut MonitorReport,
     ) {
+        use Fact::{Cut, Dropped, HandsOver, Took};
         Invariant::report_coverage(fact, report);
         match state {
             Some(Actor::Keeper(keeper)) => self.on_metadata_fact(at, fact, keeper.shard_map(), report),
             Some(Actor::Server(server)) => {
                 self.on_server_fact(actor, fact, report);
-                if changes_ownership(fact) {
-                    self.update_ownership(actor, owned_ranges(server.working_state()), report);
+                if matches!(fact, Took { .. } | HandsOver { .. } | Dropped { .. } | Cut { .. }) {
+                    self.update_ownership(actor, server, report);
                 }
             }
             _ if matches!(fact, Fact::GaveUp { .. }) => report.goal_reached(Invariant::ClientGiveUpObserved),
@@ -82,17 +82,13 @@ impl sim::Monitor<ShardingLab> for Monitor {
 
     fn on_start(&mut self, _: Time, actor: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         match state {
-            Some(Actor::Server(server)) => {
-                self.update_ownership(actor, owned_ranges(server.working_state()), report)
-            }
+            Some(Actor::Server(server)) => self.update_ownership(actor, server, report),
             Some(Actor::Keeper(keeper)) => {
                 self.planned_owners = Arc::new(planned_owners(keeper.shard_map()));
                 self.hot_range = None;
                 let moving = |shard: &Shard| matches!(shard.task, Reconfiguration::Moving { .. });
-                report.goal_reached_if(
-                    keeper.shard_map().shards.iter().any(moving),
-                    Invariant::ShardMoveCrashRecoveryObserved,
-                );
+                let has_moves = keeper.shard_map().shards.iter().any(moving);
+                report.goal_reached_if(has_moves, Invariant::ShardMoveCrashRecoveryObserved);
             }
             _ => {}
         }
@@ -111,14 +107,6 @@ impl sim::Monitor<ShardingLab> for Monitor {
     }
 }
 
-fn changes_ownership(fact: &Fact) -> bool {
-    matches!(fact, Fact::Took { .. } | Fact::HandsOver { .. } | Fact::Dropped { .. } | Fact::Cut { .. })
-}
-
-fn owned_ranges(written: &DurableShards) -> OwnedRanges {
-    written.serving_shards().map(|held| (held.low_position, held.high_position)).collect()
-}
-
 fn planned_owners(map: &ShardMap) -> SortedMap<ShardId, ActorId> {
     map.shards.iter().map(|shard| (shard.id, shard.wanted)).collect()
 }
@@ -130,15 +118,16 @@ impl Monitor {
     }
 
     /// Records the ranges that a server now owns, and checks that no other server owns any part of them.
-    fn update_ownership(&mut self, actor: ActorId, owned: OwnedRanges, report: &mut MonitorReport) {
+    fn update_ownership(&mut self, actor: ActorId, server: &Server, report: &mut MonitorReport) {
+        let shards = server.working_state().serving_shards();
+        let owned: OwnedRanges = shards.map(|held| (held.low_position, held.high_position)).collect();
         for (other, theirs) in self.owned_ranges_by_server.iter().filter(|(other, _)| **other != actor) {
             let both = owned.iter().find_map(|mine| {
                 let theirs = theirs.iter().find(|theirs| mine.0 < theirs.1 && theirs.0 < mine.1)?;
                 Some(mine.0.max(theirs.0))
             });
-            if let Some(position) = both {
-                let sentence =
-                    format!("servers {actor} and {other} both own {}", self.describe_position(position));
+            if let Some(position) = both.map(|position| self.describe_position(position)) {
+                let sentence = format!("servers {actor} and {other} both own {position}");
                 report.violation(Invariant::SingleOwnerPerKey, sentence);
             }
         }
@@ -149,9 +138,8 @@ impl Monitor {
         match fact {
             Fact::Serving { client, text, position, again } => {
                 report.goal_reached_if(*again, Invariant::WriteDeduplicationObserved);
-                let mine = self.owned_ranges_by_server.get(&actor);
-                let owns =
-                    mine.is_some_and(|owned| owned.iter().any(|(low, high)| (low..high).contains(&position)));
+                let mut owned = self.owned_ranges_by_server.get(&actor).into_iter().flatten();
+                let owns = owned.any(|(low, high)| (low..high).contains(&position));
                 report.violation_if(!owns, Invariant::ServesOnlyOwnedShards, || {
                     format!(
                         "server {actor} served the request “{text}” from client {client}, although it \
@@ -167,37 +155,33 @@ impl Monitor {
     }
 
     fn on_metadata_fact(&mut self, at: Time, fact: &Fact, map: &ShardMap, report: &mut MonitorReport) {
+        use Invariant::{MinimalMovementOnJoin, MinimalMovementOnLeave};
         match fact {
             Fact::Joined { node, .. } => {
                 report.goal_reached(Invariant::ServerJoinObserved);
                 let needless = self.count_planned_moves(map, |_, new| new != *node);
-                report.violation_if(self.expects_minimal_join && needless > 0, Invariant::MinimalMovementOnJoin, || {
-                    format!(
-                        "when server {node} joined, rebalancing needlessly moved {} between existing servers",
-                        pluralize(needless as u64, "shard")
-                    )
+                report.violation_if(self.expects_minimal_join && needless > 0, MinimalMovementOnJoin, || {
+                    let shards = pluralize(needless as u64, "shard");
+                    format!("when server {node} joined, rebalancing needlessly moved {shards} between existing servers")
                 });
             }
             Fact::Left { node, .. } => {
                 report.goal_reached(Invariant::ServerLeaveObserved);
                 let needless = self.count_planned_moves(map, |old, _| old != *node);
-                report.violation_if(self.expects_minimal_leave && needless > 0, Invariant::MinimalMovementOnLeave, || {
-format!(
-                        "when server {node} left, rebalancing needlessly moved {} between the remaining servers",
-                        pluralize(needless as u64, "shard")
-                    )
+                report.violation_if(self.expects_minimal_leave && needless > 0, MinimalMovementOnLeave, || {
+                    let shards = pluralize(needless as u64, "shard");
+                    format!("when server {node} left, rebalancing needlessly moved {shards} between the remaining servers")
                 });
             }
             Fact::Hot { shard, share, room: true } => {
-                self.on_hot_range(at, shard.id, *share, &shard.range, map, report)
+                let epoch = map.shard(shard.id).map_or(0, |shard| shard.epoch);
+                self.on_hot_range(at, shard, epoch, *share, report)
             }
             Fact::Epoch { .. } => {
                 if let Some(position) = map.first_gap_or_overlap(self.key_position_count) {
-                    let sentence = format!(
-                        "the shard map for epoch {} does not cover {} exactly once",
-                        map.epoch,
-                        self.describe_position(position)
-                    );
+                    let (epoch, position) = (map.epoch, self.describe_position(position));
+                    let sentence =
+                        format!("the shard map for epoch {epoch} does not cover {position} exactly once");
                     report.violation(Invariant::MapCoversAllKeys, sentence);
                 }
                 self.planned_owners = Arc::new(planned_owners(map));
@@ -208,34 +192,27 @@ format!(
 
     /// Counts the shards whose planned owner has changed and for which `matches(old, new)` is true.
     fn count_planned_moves(&self, map: &ShardMap, matches: impl Fn(ActorId, ActorId) -> bool) -> usize {
-        let now =
-            map.shards.iter().filter_map(|shard| Some((*self.planned_owners.get(&shard.id)?, shard.wanted)));
-        now.filter(|(old, new)| old != new && matches(*old, *new)).count()
+        let owners = map.shards.iter().filter_map(|it| Some((*self.planned_owners.get(&it.id)?, it.wanted)));
+        owners.filter(|(old, new)| old != new && matches(*old, *new)).count()
     }
 
     /// Records that a range was hot at the end of an interval, and reports a violation if it has stayed hot for too long.
     fn on_hot_range(
         &mut self,
         at: Time,
-        id: ShardId,
-        load_percent: u64,
-        range: &str,
-        map: &ShardMap,
+        hot: &NamedShard,
+        epoch: u64,
+        share: u64,
         report: &mut MonitorReport,
     ) {
-        let Some((within, gap)) = self.hot_range_time_limits.filter(|_| !self.cluster_health.is_faulty())
-        else {
-            return;
-        };
-        let epoch = map.shard(id).map_or(0, |shard| shard.epoch);
-        let same = self
-            .hot_range
-            .filter(|hot| hot.shard == id && hot.epoch == epoch && at.since(hot.last_reported_at) <= gap);
-        let hot_since = same.map_or(at, |hot| hot.hot_since);
-        self.hot_range = Some(HotRange { shard: id, epoch, hot_since, last_reported_at: at });
+        let limits = self.hot_range_time_limits.filter(|_| !self.cluster_health.is_faulty());
+        let Some((within, gap)) = limits else { return };
+        let same = self.hot_range.filter(|it| it.shard == hot.id && it.epoch == epoch);
+        let hot_since = same.filter(|it| at.since(it.last_reported_at) <= gap).map_or(at, |it| it.hot_since);
+        self.hot_range = Some(HotRange { shard: hot.id, epoch, hot_since, last_reported_at: at });
         report.violation_if(at.since(hot_since) > within, Invariant::HotRangeEventuallySplit, || {
             format!(
-                "shard {range} receives {load_percent} % of all requests and has been hot since {hot_since} \
+                "shard {hot} receives {share} % of all requests and has been hot since {hot_since} \
                  without being split"
             )
         });

@@ -7,46 +7,35 @@ use sim::Parameters;
 /// Returns one sentence per conflict, which says what the run does instead.
 pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let (asked, settings) = (Settings::read(parameters), Settings::of(parameters));
-    let Settings { potholes, shards, keys, .. } = settings;
+    let Settings { potholes, shards, keys, bound, points, .. } = settings;
     let mut notes = Vec::new();
+    let mut note = |text: &str| notes.push(text.to_owned());
     if potholes.modulo_placement {
         if asked.placement != PlacementScheme::Modulo {
-            notes.push(
+            note(
                 "modulo_placement=on overrides the placement setting, so shards are placed by their \
-                 hash modulo the number of servers."
-                    .to_owned(),
+                 hash modulo the number of servers.",
             );
         }
         if potholes.no_split {
-            notes.push(
-                "no_split=on has no effect, because modulo_placement=on leaves no ranges to split."
-                    .to_owned(),
-            );
+            note("no_split=on has no effect, because modulo_placement=on leaves no ranges to split.");
         }
     } else if asked.placement != settings.placement {
-        notes
-            .push("no_split=on overrides the placement setting, so the run uses placement=range.".to_owned());
+        note("no_split=on overrides the placement setting, so the run uses placement=range.");
     }
     if asked.load != settings.load {
-        notes.push("no_split=on overrides load=uniform with load=zipf, so that a range gets hot.".to_owned());
+        note("no_split=on overrides load=uniform with load=zipf, so that a range gets hot.");
     }
     if settings.is_range_partitioned() && shards > keys {
-        notes.push(format!(
-            "shards={shards} exceeds keys={keys}, so the run starts with {}.",
-            sim::kit::pluralize(keys.into(), "shard")
-        ));
+        let actual = sim::kit::pluralize(keys.into(), "shard");
+        note(&format!("shards={shards} exceeds keys={keys}, so the run starts with {actual}."));
     }
     let defaults = Settings::read(&Parameters::defaults(Settings::PARAMETERS));
-    if settings.bound != defaults.bound && settings.effective_scheme() != PlacementScheme::BoundedLoads {
-        notes.push(format!("load_bound={} has no effect without placement=bounded.", settings.bound));
+    if bound != defaults.bound && settings.effective_scheme() != PlacementScheme::BoundedLoads {
+        note(&format!("load_bound={bound} has no effect without placement=bounded."));
     }
-    if settings.points != defaults.points
-        && !matches!(settings.effective_scheme(), PlacementScheme::Ring | PlacementScheme::BoundedLoads)
-    {
-        notes.push(format!(
-            "virtual_nodes={} has no effect without placement=ring or placement=bounded.",
-            settings.points
-        ));
+    if points != defaults.points && !settings.uses_hash_ring() {
+        note(&format!("virtual_nodes={points} has no effect without placement=ring or placement=bounded."));
     }
     notes
 }

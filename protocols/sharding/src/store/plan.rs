@@ -21,26 +21,18 @@ pub(super) fn replan_owners(map: &mut ShardMap, node: ActorId, is_join: bool, se
 
 /// Reassigns to `node` the last shard of the server that has the most.
 fn steal_shard_for(map: &mut ShardMap, node: ActorId) {
-    let others = map.members.iter().filter(|member| **member != node);
-    let Some(fullest) =
-        others.max_by_key(|member| (map.planned_shard_count(**member), std::cmp::Reverse(**member))).copied()
-    else {
-        return;
-    };
-    if let Some(shard) = map.shards.iter_mut().rev().find(|shard| shard.wanted == fullest) {
+    let others = map.members.iter().copied().filter(|member| *member != node);
+    let fullest = others.max_by_key(|&member| (map.planned_shard_count(member), std::cmp::Reverse(member)));
+    if let Some(shard) = map.shards.iter_mut().rev().find(|shard| Some(shard.wanted) == fullest) {
         shard.wanted = node;
     }
 }
 
 fn reassign_shards_of(map: &mut ShardMap, node: ActorId) {
     for index in 0..map.shards.len() {
-        if map.shards[index].wanted != node {
-            continue;
-        }
-        let emptiest =
-            map.members.iter().min_by_key(|member| (map.planned_shard_count(**member), **member)).copied();
-        if let Some(emptiest) = emptiest {
-            map.shards[index].wanted = emptiest;
+        if map.shards[index].wanted == node {
+            let emptiest = map.members.iter().min_by_key(|&&it| (map.planned_shard_count(it), it));
+            map.shards[index].wanted = emptiest.copied().unwrap_or(node);
         }
     }
 }

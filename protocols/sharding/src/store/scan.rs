@@ -13,10 +13,9 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ShardingLab>) -> Vec<(Invari
         });
         let servers: Vec<ActorId> = owners.map(|(id, _)| id).collect();
         if servers.len() > 1 {
-            let sentence = format!(
-                "servers {} own the same keys (position {position} of the key space)",
-                sim::kit::join_and(&servers)
-            );
+            let servers = join_and(&servers);
+            let sentence =
+                format!("servers {servers} own the same keys (position {position} of the key space)");
             violations.push((Invariant::SingleOwnerPerKey, sentence));
         }
     }

@@ -10,12 +10,10 @@
 //! metadata service once that is durable. In between nobody serves the shard, which is the price of never having two owners. The
 //! old owner deletes its copy when the shard map shows the new owner.
 
+use super::durable::{DiskRecord, DurableShards, ShardStatus, StoredShard};
 use super::fact::{NamedShard, describe_wrong_server};
 use super::message::{ServerResponse, ShardCommand};
-use super::{
-    Context, DiskRecord, DurableShards, Event, Fact, Message, Settings, ShardId, ShardMap, ShardStatus,
-    StoredShard, Timer,
-};
+use super::{Context, Event, Fact, Message, Settings, Shard, ShardId, ShardMap, Timer};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -38,20 +36,13 @@ impl Server {
         let me = context.me();
         for shard in context.settings().initial_map().shards.iter().filter(|shard| shard.owner == me) {
             if server.working_state.stored_shard(shard.id).is_none() {
-                let stored = StoredShard::new(shard.low, shard.high, shard.epoch).into();
-                server.apply_and_persist(
-                    DiskRecord::InstallShard { shard: shard.id, contents: stored },
-                    context,
-                );
+                let contents = StoredShard::new(shard.low, shard.high, shard.epoch).into();
+                server.apply_and_persist(DiskRecord::InstallShard { shard: shard.id, contents }, context);
             }
         }
-        let (shards, epoch) =
-            (server.working_state.serving_shards().count() as u64, server.working_state.max_served_epoch());
-        context.report_fact(Fact::Serves {
-            shards,
-            epoch,
-            handing: server.working_state.pending_handoff_count() > 0,
-        });
+        let state = &server.working_state;
+        let (shards, epoch) = (state.serving_shards().count() as u64, state.max_served_epoch());
+        context.report_fact(Fact::Serves { shards, epoch, handing: state.pending_handoff_count() > 0 });
         context.set_timer(Timer::LoadWindowEnd, context.settings().window);
         server
     }
@@ -79,12 +70,12 @@ impl Server {
         match message {
             Message::Request { .. } => self.on_request(from, message, context),
             Message::Order { shard, epoch, order: ShardCommand::HandOver { new_owner } } => {
-                self.on_handoff_command(shard, epoch, new_owner, context);
+                self.hand_off(shard, epoch, new_owner, context);
             }
             Message::Order { shard, epoch, order: ShardCommand::Split { split_position, upper_shard } } => {
-                self.on_split_command(shard, epoch, split_position, upper_shard, context);
+                self.split(shard, epoch, split_position, upper_shard, context);
             }
-            Message::Install { shard, held: stored } => self.on_shard_transfer(from, shard, stored, context),
+            Message::Install { shard, held } => self.install(from, shard, held, context),
             Message::Map(map) => self.on_shard_map(&map, context),
             _ => {}
         }
@@ -110,41 +101,40 @@ impl Server {
     }
 
     fn named_shard(&self, shard: ShardId, context: &Context<'_>) -> NamedShard {
-        let range = self
-            .working_state
-            .stored_shard(shard)
-            .map(|stored| context.settings().range_name(stored.low_position, stored.high_position));
+        let stored = self.working_state.stored_shard(shard);
+        let range = stored.map(|it| context.settings().range_name(it.low_position, it.high_position));
         NamedShard { id: shard, range: range.unwrap_or_default() }
+    }
+
+    /// Tells the metadata service that a move or split is complete, once that is durable.
+    fn confirm(&self, shard: ShardId, epoch: u64, context: &mut Context<'_>) {
+        let done = Message::Done { shard, epoch };
+        self.unsynced_writes.send_after_sync(Settings::METADATA_SERVICE, done, context);
     }
 
     fn on_request(&mut self, client: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Request { number: request_id, shard, epoch, ask } = message else { return };
         context.simulate_processing_time(context.settings().serve);
-        let (key, position, text) =
-            (ask.key, context.settings().key_position(ask.key), ask.to_string().into());
+        let (key, text) = (ask.key, ask.to_string().into());
+        let position = context.settings().key_position(key);
         *self.load_by_position.entry(position).or_default() += 1;
         let stored = self.working_state.stored_shard(shard);
         let mine = stored.map_or(0, |stored| stored.epoch);
         let unchecked = context.settings().potholes.epoch_unchecked;
-        let answers = |stored: &&StoredShard| {
-            unchecked || stored.serves_key_position(position) && stored.epoch == epoch
-        };
+        let answers = |it: &&StoredShard| unchecked || it.serves_key_position(position) && it.epoch == epoch;
         let Some(stored) = stored.filter(answers) else {
             context.report_fact(Fact::NotHere { client, text, asked: epoch, mine });
             context.rule("serve", || {
                 format!("rejects {client}'s request, because {}", describe_wrong_server(epoch, mine))
             });
-            return context.send(
-                client,
-                Message::Reply { number: request_id, answer: ServerResponse::WrongServer { epoch: mine } },
-            );
+            let answer = ServerResponse::WrongServer { epoch: mine };
+            return context.send(client, Message::Reply { number: request_id, answer });
         };
         let (answer, last) = match &ask.value_to_put {
             None => (ServerResponse::Found(stored.values_by_key.get(&key).cloned()), 0),
-            Some(_) => (
-                ServerResponse::WriteStored,
-                stored.last_request_by_client.get(&client).copied().unwrap_or(0),
-            ),
+            Some(_) => {
+                (ServerResponse::WriteStored, *stored.last_request_by_client.get(&client).unwrap_or(&0))
+            }
         };
         if last > request_id {
             return context.rule("serve", || {
@@ -167,13 +157,8 @@ impl Server {
 
     // --- handoffs and splits ---
 
-    fn on_handoff_command(
-        &mut self,
-        shard: ShardId,
-        new_epoch: u64,
-        new_owner: ActorId,
-        context: &mut Context<'_>,
-    ) {
+    /// Carries out a handoff command, or repeats its transfer.
+    fn hand_off(&mut self, shard: ShardId, new_epoch: u64, new_owner: ActorId, context: &mut Context<'_>) {
         let Some(stored) = self.working_state.stored_shard(shard) else {
             return context.rule("handoff", || {
                 format!("ignores the handoff command because it does not have shard {shard}")
@@ -193,11 +178,8 @@ impl Server {
         let mut copy = stored.clone();
         (copy.status, copy.epoch) = (ShardStatus::Serving, new_epoch);
         if gives_up && !context.settings().potholes.serve_while_moving {
-            context.report_fact(Fact::HandsOver {
-                shard: self.named_shard(shard, context),
-                to: new_owner,
-                epoch: new_epoch,
-            });
+            let named = self.named_shard(shard, context);
+            context.report_fact(Fact::HandsOver { shard: named, to: new_owner, epoch: new_epoch });
             self.apply_and_persist(DiskRecord::BeginHandoff { shard, new_owner, new_epoch }, context);
         }
         let potholes = context.settings().potholes;
@@ -211,7 +193,8 @@ impl Server {
         context.send_when_synced(pending_sync, new_owner, Message::Install { shard, held: copy.into() });
     }
 
-    fn on_shard_transfer(
+    /// Takes over a shard that its old owner sent, unless the transfer is late.
+    fn install(
         &mut self,
         from: ActorId,
         shard: ShardId,
@@ -219,8 +202,7 @@ impl Server {
         context: &mut Context<'_>,
     ) {
         let epoch = stored.epoch;
-        let mine = self.working_state.stored_shard(shard).map(|mine| (mine.epoch, mine.status));
-        match mine {
+        match self.working_state.stored_shard(shard).map(|mine| (mine.epoch, mine.status)) {
             Some((known, standing)) if known >= epoch => {
                 context.report_fact(Fact::Late { shard, epoch, mine: known });
                 context.rule("install", || format!("discards a transfer of shard {shard} for epoch {epoch}, because it already has epoch {known}"));
@@ -232,80 +214,49 @@ impl Server {
                 let values = stored.values_by_key.len() as u64;
                 let range = context.settings().range_name(stored.low_position, stored.high_position);
                 self.apply_and_persist(DiskRecord::InstallShard { shard, contents: stored }, context);
-                context.report_fact(Fact::Took {
-                    shard: NamedShard { id: shard, range },
-                    from,
-                    epoch,
-                    values,
-                });
+                let named = NamedShard { id: shard, range };
+                context.report_fact(Fact::Took { shard: named, from, epoch, values });
                 context.rule("install", || format!("starts serving shard {shard} from {from}, because epoch {epoch} is newer than any that it has seen for that shard"));
             }
         }
-        self.unsynced_writes.send_after_sync(
-            Settings::METADATA_SERVICE,
-            Message::Done { shard, epoch },
-            context,
-        );
+        self.confirm(shard, epoch, context);
     }
 
-    fn on_split_command(
-        &mut self,
-        shard: ShardId,
-        new_epoch: u64,
-        split_position: u16,
-        upper_shard: ShardId,
-        context: &mut Context<'_>,
-    ) {
-        let Some(stored) =
-            self.working_state.stored_shard(shard).filter(|stored| stored.status == ShardStatus::Serving)
-        else {
+    /// Carries out a command to split a shard at `key`, or confirms it again.
+    fn split(&mut self, shard: ShardId, epoch: u64, key: u16, upper: ShardId, context: &mut Context<'_>) {
+        let stored = self.working_state.stored_shard(shard);
+        let Some(stored) = stored.filter(|stored| stored.status == ShardStatus::Serving) else {
             return context.rule("split", || {
                 format!("ignores the split command because it does not own shard {shard}")
             });
         };
-        if stored.epoch > new_epoch {
+        if stored.epoch > epoch {
             return context.rule("split", || {
-                format!("ignores a stale split command for shard {shard} in epoch {new_epoch}")
+                format!("ignores a stale split command for shard {shard} in epoch {epoch}")
             });
         }
-        if stored.epoch < new_epoch {
-            self.apply_and_persist(
-                DiskRecord::SplitShard { shard, split_position, upper_shard, new_epoch },
-                context,
-            );
-            let (lower, upper_shard) =
-                (self.named_shard(shard, context), self.named_shard(upper_shard, context));
-            context.report_fact(Fact::Cut { lower, upper: upper_shard });
-            context.rule("split", || {
-                format!("splits shard {shard} at key k{split_position} in epoch {new_epoch}")
-            });
+        if stored.epoch < epoch {
+            let record =
+                DiskRecord::SplitShard { shard, split_position: key, upper_shard: upper, new_epoch: epoch };
+            self.apply_and_persist(record, context);
+            let (lower, upper) = (self.named_shard(shard, context), self.named_shard(upper, context));
+            context.report_fact(Fact::Cut { lower, upper });
+            context.rule("split", || format!("splits shard {shard} at key k{key} in epoch {epoch}"));
         }
-        self.unsynced_writes.send_after_sync(
-            Settings::METADATA_SERVICE,
-            Message::Done { shard, epoch: new_epoch },
-            context,
-        );
+        self.confirm(shard, epoch, context);
     }
 
     /// Deletes the local copies of shards that the map assigns to other servers.
     fn on_shard_map(&mut self, map: &ShardMap, context: &mut Context<'_>) {
         let me = context.me();
-        for shard in map.shards.iter().filter(|shard| shard.owner != me) {
-            let drops =
-                |stored: &StoredShard| stored.status != ShardStatus::Deleted && stored.epoch <= shard.epoch;
-            if self.working_state.stored_shard(shard.id).is_some_and(drops) {
-                let named = self.named_shard(shard.id, context);
-                context.report_fact(Fact::Dropped { shard: named });
+        for &Shard { id, owner, epoch, .. } in map.shards.iter().filter(|shard| shard.owner != me) {
+            let stored = self.working_state.stored_shard(id);
+            if stored.is_some_and(|stored| stored.status != ShardStatus::Deleted && stored.epoch <= epoch) {
+                context.report_fact(Fact::Dropped { shard: self.named_shard(id, context) });
                 context.rule("drop", || {
-                    format!(
-                        "deletes its copy of shard {}, because the map says that {} owns it as of epoch {}",
-                        shard.id, shard.owner, shard.epoch
-                    )
+                    format!("deletes its copy of shard {id}, because the map says that {owner} owns it as of epoch {epoch}")
                 });
-                self.apply_and_persist(
-                    DiskRecord::DeleteShard { shard: shard.id, epoch: shard.epoch },
-                    context,
-                );
+                self.apply_and_persist(DiskRecord::DeleteShard { shard: id, epoch }, context);
             }
         }
     }

@@ -135,17 +135,16 @@ impl Settings {
     /// Reads the settings, and adjusts them so that an enabled pothole has a guarantee to break. `no_split` needs range placement
     /// and a skewed load, and `modulo_placement` needs a scheme that guarantees minimal movement.
     pub fn of(parameters: &Parameters) -> Self {
+        use PlacementScheme::{Modulo, Range, Ring};
         let mut settings = Self::read(parameters);
         if settings.potholes.no_split {
-            settings.placement = PlacementScheme::Range;
+            settings.placement = Range;
             if settings.load == KeyDistribution::Uniform {
                 settings.load = KeyDistribution::Zipf;
             }
         }
-        if settings.potholes.modulo_placement
-            && matches!(settings.placement, PlacementScheme::Range | PlacementScheme::Modulo)
-        {
-            settings.placement = PlacementScheme::Ring;
+        if settings.potholes.modulo_placement && matches!(settings.placement, Range | Modulo) {
+            settings.placement = Ring;
         }
         settings
     }
@@ -153,6 +152,11 @@ impl Settings {
     /// The placement scheme in effect. The `modulo_placement` pothole overrides `placement`, whose guarantees are still checked.
     pub fn effective_scheme(&self) -> PlacementScheme {
         if self.potholes.modulo_placement { PlacementScheme::Modulo } else { self.placement }
+    }
+
+    /// Returns true if the scheme in effect places shards on a hash ring.
+    pub(super) fn uses_hash_ring(&self) -> bool {
+        matches!(self.effective_scheme(), PlacementScheme::Ring | PlacementScheme::BoundedLoads)
     }
 
     pub fn placement_parameters(&self) -> PlacementTuning {
@@ -194,23 +198,16 @@ impl Settings {
         let owners = self.owners_by_scheme(shards, &members);
         let space = u32::from(self.key_position_count());
         let bound = |index: u16| (u32::from(index) * space / u32::from(shards.max(1))) as u16;
-        let shard = |(index, owner): (u16, &ActorId)| {
-            Shard::new(ShardId(index + 1), bound(index), bound(index + 1), 1, *owner)
-        };
-        let shards_at_start = (0..).zip(&owners).map(shard).collect();
-        let before = members.clone();
-        ShardMap { epoch: 1, next: ShardId(shards + 1), members, before, shards: shards_at_start }
+        let shard = |(i, owner): (u16, _)| Shard::new(ShardId(i + 1), bound(i), bound(i + 1), 1, owner);
+        let (next, before) = (ShardId(shards + 1), members.clone());
+        ShardMap { epoch: 1, next, members, before, shards: (0..).zip(owners).map(shard).collect() }
     }
 
     /// The owner of each of `shards` shards according to the placement scheme alone.
     pub fn owners_by_scheme(&self, shard_count: u16, members: &[ActorId]) -> Vec<ActorId> {
         let numbers: Vec<u32> = members.iter().map(|node| u32::from(node.number())).collect();
-        let owners = assign_shards(
-            self.effective_scheme(),
-            u32::from(shard_count),
-            &numbers,
-            self.placement_parameters(),
-        );
+        let tuning = self.placement_parameters();
+        let owners = assign_shards(self.effective_scheme(), shard_count.into(), &numbers, tuning);
         owners.into_iter().map(|node| ActorId::node(node as u16)).collect()
     }
 

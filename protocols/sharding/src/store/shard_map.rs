@@ -47,6 +47,10 @@ impl Shard {
         (self.low..self.high).contains(&position)
     }
 
+    pub(super) fn is_moving_to(&self, server: ActorId) -> bool {
+        matches!(self.task, Reconfiguration::Moving { to, .. } if to == server)
+    }
+
     /// Returns true if the shard is on its planned owner and no move or split is in progress.
     pub fn is_at_planned_placement(&self) -> bool {
         self.owner == self.wanted && self.task == Reconfiguration::Idle
@@ -109,10 +113,8 @@ impl ShardMap {
     pub fn begin_moves(&mut self, max_tasks: usize) -> usize {
         let free_slots = max_tasks.saturating_sub(self.reconfiguring_count());
         let epoch = self.epoch + 1;
-        let due = self
-            .shards
-            .iter_mut()
-            .filter(|shard| shard.task == Reconfiguration::Idle && shard.owner != shard.wanted);
+        let due =
+            self.shards.iter_mut().filter(|it| it.task == Reconfiguration::Idle && it.owner != it.wanted);
         let mut begun = 0;
         for shard in due.take(free_slots) {
             shard.task = Reconfiguration::Moving { to: shard.wanted, epoch };
@@ -138,11 +140,10 @@ impl ShardMap {
     /// Starts splitting a shard at position `split_position`. Returns false if the shard is busy or `split_position` is not strictly inside it.
     pub fn begin_split(&mut self, id: ShardId, split_position: u16) -> bool {
         let (upper, epoch) = (self.next, self.epoch + 1);
-        let Some(shard) = self.shard_mut(id) else { return false };
-        if shard.task != Reconfiguration::Idle || split_position <= shard.low || split_position >= shard.high
-        {
+        let shard = self.shard_mut(id).filter(|shard| shard.task == Reconfiguration::Idle);
+        let Some(shard) = shard.filter(|it| it.low < split_position && split_position < it.high) else {
             return false;
-        }
+        };
         shard.task = Reconfiguration::Splitting { at: split_position, upper, epoch };
         (self.epoch, self.next) = (epoch, ShardId(upper.0 + 1));
         true
@@ -157,8 +158,7 @@ impl ShardMap {
         if epoch != split_epoch {
             return false;
         }
-        let mut above = Shard::new(upper, at, shard.high, epoch, shard.owner);
-        above.wanted = upper_owner;
+        let above = Shard { wanted: upper_owner, ..Shard::new(upper, at, shard.high, epoch, shard.owner) };
         (shard.high, shard.epoch, shard.task) = (at, epoch, Reconfiguration::Idle);
         self.shards.insert(index + 1, above);
         self.epoch += 1;

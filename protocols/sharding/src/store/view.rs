@@ -1,12 +1,11 @@
 //! The lab-specific fields and strips that the inspector shows.
 //!
 //! Conditions refer to fields by ID. The metadata service has `epoch`, `members`, `shards`, `moving` and `hottest`. A server has
-//! `keeps`, `pending_handoff_count`, `requests_per_second` and `values`. A client has `shard_map` (its map's epoch), `asks`, `waits` and `queue`.
+//! `keeps`, `handing`, `rate` and `values`. A client has `map` (its map's epoch), `asks`, `waits` and `queue`.
 
-use super::{
-    Actor, ClientState, DurableShards, MetadataService, Reconfiguration, Server, Settings, Shard, ShardMap,
-    ShardStatus, ShardingLab, StoredShard, fact,
-};
+use super::durable::{DurableShards, ShardStatus, StoredShard};
+use super::shard_map::{Reconfiguration, Shard, ShardMap};
+use super::{Actor, ClientState, MetadataService, Server, Settings, ShardingLab, fact};
 use crate::placement::hash::splitmix;
 use crate::placement::ring::HashRing;
 use crate::placement::{PlacementScheme, assign_shards};
@@ -14,19 +13,14 @@ use sim::kit::inspector::*;
 use sim::view::{Bar, BarChart, HashRingKey, HashRingToken, HashRingView};
 use std::sync::Arc;
 
-pub(super) fn describe_actor(
-    _: ActorId,
-    state: Option<&Actor>,
-    durable: &DurableShards,
-    view: &mut ActorView,
-) {
+pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, disk: &DurableShards, view: &mut ActorView) {
     match state {
         Some(Actor::Keeper(keeper)) => fill_metadata_service_view(keeper, view),
         Some(Actor::Server(server)) => fill_server_view(server, view),
         Some(Actor::Client(client)) => fill_client_view(client, view),
-        None => match &durable.shard_map {
+        None => match &disk.shard_map {
             Some(map) => view.add_field("epoch", "epoch on disk", map.epoch, ""),
-            None => view.add_field("keeps", "shards on disk", durable.serving_shards().count(), ""),
+            None => view.add_field("keeps", "shards on disk", disk.serving_shards().count(), ""),
         },
     }
 }
@@ -46,11 +40,13 @@ fn fill_metadata_service_view(keeper: &MetadataService, view: &mut ActorView) {
     view.add_field("shards", "shards", map.shards.len(), "epoch");
     view.add_field("moving", "shards to move or split", unsettled, "moving");
     let total: u32 = keeper.load_by_position().values().sum();
-    if let Some(hottest) =
-        map.shards.iter().max_by_key(|shard| keeper.shard_load(shard)).filter(|_| total > 0)
-    {
-        let share = keeper.shard_load(hottest) * 100 / total;
-        view.add_field("hottest", "hottest shard", format!("{} % of all requests", share), "hot");
+    if let Some(load) = map.shards.iter().map(|shard| keeper.shard_load(shard)).max().filter(|_| total > 0) {
+        view.add_field(
+            "hottest",
+            "hottest shard",
+            format!("{} % of all requests", load * 100 / total),
+            "hot",
+        );
     }
 }
 
@@ -91,19 +87,13 @@ pub(super) fn authoritative_map(cluster: &Cluster<'_, ShardingLab>) -> ShardMap 
 
 pub(super) fn state_strips(cluster: &Cluster<'_, ShardingLab>) -> Vec<StatePanel> {
     let map = authoritative_map(cluster);
-    let mut strips = vec![
-        shards_strip(cluster, &map),
-        load_strip(cluster, &map),
-        placement_comparison_strip(cluster.settings, &map),
-    ];
-    if matches!(cluster.settings.effective_scheme(), PlacementScheme::Ring | PlacementScheme::BoundedLoads) {
+    let placements = placement_comparison_strip(cluster.settings, &map);
+    let mut strips = vec![shards_strip(cluster, &map), load_strip(cluster, &map), placements];
+    if cluster.settings.uses_hash_ring() {
         let legend = "Each virtual node owns the arc that ends at it. A shard drawn apart has not reached its \
                   new owner yet.";
-        strips.push(StatePanel {
-            title: "Ring",
-            legend,
-            body: StatePanelBody::Ring(hash_ring_view(cluster, &map)),
-        });
+        let body = StatePanelBody::Ring(hash_ring_view(cluster, &map));
+        strips.push(StatePanel { title: "Ring", legend, body });
     }
     strips
 }
@@ -111,22 +101,15 @@ pub(super) fn state_strips(cluster: &Cluster<'_, ShardingLab>) -> Vec<StatePanel
 fn shards_strip(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePanel {
     let columns = map.shards.iter().map(|shard| cluster.settings.range_name(shard.low, shard.high));
     let rows = cluster.actors.iter().filter_map(|(id, state, durable)| {
-        let entries: Vec<TableEntry> = match state {
-            Some(Actor::Keeper(_)) => map.shards.iter().map(shard_map_cell).collect(),
-            Some(Actor::Client(client)) => {
-                map.shards.iter().map(|shard| client_routing_cell(client, shard)).collect()
-            }
-            Some(Actor::Server(server)) => server_row(*id, server.working_state(), map),
-            None if *id == Settings::METADATA_SERVICE => {
-                map.shards.iter().map(|s| shard_map_cell(s).emphasised(Emphasis::Faint)).collect()
-            }
-            None if durable.shards.is_empty() => return None,
-            None => server_row(*id, durable, map)
-                .into_iter()
-                .map(|entry| entry.emphasised(Emphasis::Faint))
-                .collect(),
+        let cell = |shard| match state {
+            Some(Actor::Keeper(_)) => shard_map_cell(shard),
+            Some(Actor::Client(client)) => client_routing_cell(client, shard),
+            Some(Actor::Server(server)) => server_cell(*id, server.working_state(), shard),
+            None if *id == Settings::METADATA_SERVICE => shard_map_cell(shard).emphasised(Emphasis::Faint),
+            None => server_cell(*id, durable, shard).emphasised(Emphasis::Faint),
         };
-        Some(TableRow::for_actor(*id, entries))
+        let is_shown = state.is_some() || *id == Settings::METADATA_SERVICE || !durable.shards.is_empty();
+        is_shown.then(|| TableRow::for_actor(*id, map.shards.iter().map(cell)))
     });
     let legend = "Each column is a shard. The rows show the shard map (n1), what each server stores (@ gives the \
                   epoch) and where each client routes. Outlined cells disagree with the map; coloured shards are \
@@ -149,18 +132,14 @@ fn shard_map_cell(shard: &Shard) -> TableEntry {
 /// A table cell for where a client would route requests for a shard. It is pale if the client's entry is current.
 fn client_routing_cell(client: &Client<ClientState>, shard: &Shard) -> TableEntry {
     let map = client.memory.cached_shard_map();
-    let Some(mine) = map.shard_at_position(shard.low) else { return TableEntry::default() };
-    let stale = (mine.owner, mine.epoch) != (shard.owner, shard.epoch);
-    let detail = format!(
-        "shard {} at epoch {}, according to the client's map from epoch {}",
-        mine.id, mine.epoch, map.epoch
-    );
-    let tone = if stale { Emphasis::Divergent } else { Emphasis::Faint };
-    TableEntry::new(mine.owner.to_string()).emphasised(tone).with_version(mine.epoch).with_tooltip(detail)
-}
-
-fn server_row(id: ActorId, durable: &DurableShards, map: &ShardMap) -> Vec<TableEntry> {
-    map.shards.iter().map(|shard| server_cell(id, durable, shard)).collect()
+    let Some(&Shard { id, owner, epoch, .. }) = map.shard_at_position(shard.low) else {
+        return TableEntry::default();
+    };
+    let detail =
+        format!("shard {id} at epoch {epoch}, according to the client's map from epoch {}", map.epoch);
+    let tone =
+        if (owner, epoch) == (shard.owner, shard.epoch) { Emphasis::Faint } else { Emphasis::Divergent };
+    TableEntry::new(owner.to_string()).emphasised(tone).with_version(epoch).with_tooltip(detail)
 }
 
 fn server_cell(id: ActorId, durable: &DurableShards, shard: &Shard) -> TableEntry {
@@ -170,18 +149,15 @@ fn server_cell(id: ActorId, durable: &DurableShards, shard: &Shard) -> TableEntr
     };
     let Some(held) = durable.shards.values().filter(here).max_by_key(|held| held.epoch) else {
         let Some(gone) = durable.stored_shard(shard.id) else { return TableEntry::default() };
-        return TableEntry::new("gone")
-            .emphasised(Emphasis::Faint)
-            .with_tooltip(format!("handed off in epoch {}", gone.epoch));
+        let detail = format!("handed off in epoch {}", gone.epoch);
+        return TableEntry::new("gone").emphasised(Emphasis::Faint).with_tooltip(detail);
     };
     let values = held.values_by_key.range(low..high).map(|(key, value)| format!("k{key}={value}"));
     let detail = format!("epoch {}: {}", held.epoch, join_or(values, " ", "empty"));
     let (text, tone) = match (held.status, format!("@{}", held.epoch)) {
         (ShardStatus::HandingOff { new_owner }, _) => (format!("→ {new_owner}"), Emphasis::InTransition),
         (_, epoch) if shard.owner == id => (epoch, Emphasis::Leader),
-        (_, epoch) if matches!(shard.task, Reconfiguration::Moving { to: new_owner, .. } if new_owner == id) => {
-            (epoch, Emphasis::InTransition)
-        }
+        (_, epoch) if shard.is_moving_to(id) => (epoch, Emphasis::InTransition),
         (_, epoch) => (epoch, Emphasis::Divergent),
     };
     TableEntry::new(text).emphasised(tone).with_version(held.epoch).with_tooltip(detail)
@@ -193,20 +169,15 @@ fn load_strip(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePanel 
     let bar = |(id, server): (ActorId, &Server)| {
         let rate = server.requests_per_second() as f64;
         let mine = map.shards.iter().filter(|shard| shard.owner == id);
-        let hottest =
-            mine.filter_map(|shard| Some((keeper?.shard_load(shard), shard))).max_by_key(|(count, _)| *count);
+        let hottest = mine.filter_map(|it| Some((keeper?.shard_load(it), it))).max_by_key(|(load, _)| *load);
         let hot = hottest.map_or(0.0, |(count, _)| f64::from(count) / window).min(rate);
         let mut detail = format!("{} per second", pluralize(server.requests_per_second(), "request"));
         if let Some((1.., shard)) = hottest {
             let name = cluster.settings.range_name(shard.low, shard.high);
             detail += &format!(", including about {hot:.0} for shard {name}");
         }
-        Bar::stacked(
-            Some(id),
-            &id.to_string(),
-            [(hot, Emphasis::Leader), (rate - hot, Emphasis::Plain)],
-            &detail,
-        )
+        let parts = [(hot, Emphasis::Leader), (rate - hot, Emphasis::Plain)];
+        Bar::stacked(Some(id), &id.to_string(), parts, &detail)
     };
     let bars: Vec<Bar> = cluster.running(Actor::server).map(bar).collect();
     let members = map.members.len().max(1) as f64;
@@ -233,20 +204,16 @@ fn placement_comparison_strip(settings: &Settings, map: &ShardMap) -> StatePanel
             () => "",
         };
         let entry = |(old, new): &(u32, u32)| {
-            let stays = after.contains(old) && before.contains(new);
-            let tone = match () {
-                () if old == new => Emphasis::Plain,
-                () if stays => Emphasis::Divergent,
-                () => Emphasis::InTransition,
-            };
-            let detail = if old == new { String::new() } else { format!("moved from n{old}") };
-            TableEntry::new(format!("n{new}")).emphasised(tone).with_tooltip(detail)
+            let cell = TableEntry::new(format!("n{new}"));
+            if old == new {
+                return cell.emphasised(Emphasis::Plain).with_tooltip(String::new());
+            }
+            let is_needless = after.contains(old) && before.contains(new);
+            let tone = if is_needless { Emphasis::Divergent } else { Emphasis::InTransition };
+            cell.emphasised(tone).with_tooltip(format!("moved from n{old}"))
         };
-        TableRow::with_label(
-            None,
-            format!("{}{chosen}: {moved} moved", scheme.name()),
-            pairs.iter().map(entry),
-        )
+        let label = format!("{}{chosen}: {moved} moved", scheme.name());
+        TableRow::with_label(None, label, pairs.iter().map(entry))
     });
     let legend = "Seven placement schemes for the same shards and servers. Coloured shards moved at the last join \
                   or leave; outlined shards moved unnecessarily.";
@@ -255,12 +222,11 @@ fn placement_comparison_strip(settings: &Settings, map: &ShardMap) -> StatePanel
 
 pub(super) fn hash_ring_view(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> HashRingView {
     let members = map.members.iter().map(|node| u32::from(node.number()));
-    let circle = HashRing::new(members, cluster.settings.points);
-    let up = |node: ActorId| cluster.actor_state(node).is_some();
+    let ring = HashRing::new(members, cluster.settings.points);
     let shown = |place: u64| (place >> 32) as u32;
     let point = |(at, node): &(u64, u32)| {
         let actor = ActorId::node(*node as u16);
-        HashRingToken { at: shown(*at), actor, up: up(actor) }
+        HashRingToken { at: shown(*at), actor, up: cluster.actor_state(actor).is_some() }
     };
     let key = |shard: &Shard| HashRingKey {
         at: shown(splitmix(u64::from(shard.low))),
@@ -270,5 +236,5 @@ pub(super) fn hash_ring_view(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap)
     };
     let mut keys: Vec<HashRingKey> = map.shards.iter().map(key).collect();
     keys.sort_by_key(|key| key.at);
-    HashRingView { points: circle.virtual_nodes().iter().map(point).collect(), keys }
+    HashRingView { points: ring.virtual_nodes().iter().map(point).collect(), keys }
 }

@@ -1,10 +1,7 @@
 //! The lab's picture: which server holds which shard, beside the hash ring or the history of one shard's ownership.
 
-use super::{
-    Actor, DurableShards, Fact, Invariant, Reconfiguration, Settings, Shard, ShardMap, ShardStatus,
-    ShardingLab, client, view,
-};
-use crate::placement::PlacementScheme;
+use super::{Actor, DurableShards, Fact, Invariant, Settings, Shard, ShardMap, ShardStatus, ShardingLab};
+use super::{client, view};
 use sim::prelude::drawing::*;
 
 /// How much of the run the history of a shard covers.
@@ -16,21 +13,18 @@ const MAX_COLUMNS_BESIDE_TIMELINE: usize = 13;
 /// The inputs that every part of the whiteboard shares.
 struct WhiteboardScene<'a> {
     cluster: &'a Cluster<'a, ShardingLab>,
-    trace_so_far: &'a TraceSoFar<'a>,
+    past: &'a TraceSoFar<'a>,
     map: ShardMap,
     /// The ID of the violated guarantee that the picture is about, or an empty string.
     violated_guarantee: &'static str,
 }
 
-pub(super) fn draw(cluster: &Cluster<'_, ShardingLab>, trace_so_far: &TraceSoFar<'_>) -> Whiteboard {
-    let violated_guarantee = trace_so_far.shown_violation().map_or("", |it| it.id);
-    let scene =
-        WhiteboardScene { cluster, trace_so_far, map: view::authoritative_map(cluster), violated_guarantee };
+pub(super) fn draw(cluster: &Cluster<'_, ShardingLab>, past: &TraceSoFar<'_>) -> Whiteboard {
+    let violated_guarantee = past.shown_violation().map_or("", |it| it.id);
+    let scene = WhiteboardScene { cluster, past, map: view::authoritative_map(cluster), violated_guarantee };
     let focus = scene.focused_shard_index().unwrap_or(0);
     let mut panels = vec![scene.draw_shards_panel(focus)];
-    if matches!(cluster.settings.effective_scheme(), PlacementScheme::Ring | PlacementScheme::BoundedLoads)
-        && violated_guarantee.is_empty()
-    {
+    if cluster.settings.uses_hash_ring() && violated_guarantee.is_empty() {
         panels.push(Panel::new("Hash ring", Diagram::Ring(view::hash_ring_view(cluster, &scene.map))));
     } else {
         panels.extend(scene.map.shards.get(focus).map(|shard| scene.draw_ownership_timeline(shard)));
@@ -68,36 +62,28 @@ impl WhiteboardScene<'_> {
 
     /// The index of the shard that the violation concerns, or else of the one that moved or split last.
     fn focused_shard_index(&self) -> Option<usize> {
-        let (shards, time) = (&self.map.shards, self.trace_so_far.focus_time());
+        use Invariant::{ServesOnlyOwnedShards, SingleOwnerPerKey};
+        let (shards, is_safe) = (&self.map.shards, self.violated_guarantee.is_empty());
         let containing = |position| shards.iter().position(|shard| shard.contains_key_position(position));
-        if let Some(operation) = self
-            .trace_so_far
-            .counterexample_operations()
-            .last()
-            .filter(|_| !self.violated_guarantee.is_empty())
-        {
+        if let Some(operation) = self.past.counterexample_operations().last().filter(|_| !is_safe) {
             return containing(self.cluster.settings.key_position(client::parse_key(&operation.key).ok()?));
         }
-        let mut facts = self.trace_so_far.facts::<Fact>((Time::ZERO, time)).rev();
-        let culprit = facts.clone().next().map(|(_, actor, _)| actor);
-        facts
-            .find_map(|(_, actor, fact)| {
-                let named = match fact {
-                    Fact::Serving { position, .. } if self.is_violated(Invariant::ServesOnlyOwnedShards) => {
-                        return containing(*position);
-                    }
-                    Fact::Took { shard, .. } | Fact::HandsOver { shard, .. }
-                        if self.is_violated(Invariant::SingleOwnerPerKey) && Some(actor) == culprit =>
-                    {
-                        shard
-                    }
-                    Fact::Hot { shard, .. } if !self.is_violated(Invariant::SingleOwnerPerKey) => shard,
-                    Fact::Moving { shard, .. } if self.violated_guarantee.is_empty() => shard,
-                    _ => return None,
-                };
-                shards.iter().position(|shard| shard.id == named.id)
-            })
-            .or_else(|| self.owners_before_rebalance().iter().position(|(_, needless)| *needless))
+        let mut facts = self.past.facts::<Fact>((Time::ZERO, self.past.focus_time())).rev();
+        let culprit =
+            facts.clone().next().map(|(_, actor, _)| actor).filter(|_| self.is_violated(SingleOwnerPerKey));
+        let index_of = |id| shards.iter().position(|shard| shard.id == id);
+        let latest = facts.find_map(|(_, actor, fact)| match fact {
+            Fact::Serving { position, .. } if self.is_violated(ServesOnlyOwnedShards) => {
+                containing(*position)
+            }
+            Fact::Took { shard, .. } | Fact::HandsOver { shard, .. } if Some(actor) == culprit => {
+                index_of(shard.id)
+            }
+            Fact::Hot { shard, .. } if !self.is_violated(SingleOwnerPerKey) => index_of(shard.id),
+            Fact::Moving { shard, .. } if is_safe => index_of(shard.id),
+            _ => None,
+        });
+        latest.or_else(|| self.owners_before_rebalance().iter().position(|(_, needless)| *needless))
     }
 
     /// Returns each shard's owner before the last join or leave, and whether the shard moves needlessly between two servers that
@@ -107,13 +93,9 @@ impl WhiteboardScene<'_> {
         if settings.is_range_partitioned() || map.before == map.members {
             return Vec::new();
         }
-        let before =
-            settings.owners_by_scheme(map.shards.len() as u16, &map.before).into_iter().zip(&map.shards);
-        before
-            .map(|(old, new)| {
-                (old, old != new.wanted && map.members.contains(&old) && map.before.contains(&new.wanted))
-            })
-            .collect()
+        let before = settings.owners_by_scheme(map.shards.len() as u16, &map.before);
+        let is_needless = |old, new| old != new && map.members.contains(&old) && map.before.contains(&new);
+        before.into_iter().zip(&map.shards).map(|(old, new)| (old, is_needless(old, new.wanted))).collect()
     }
 
     /// Draws a grid with one column per shard, which shows its owner in the shard map, its load and each server's copy.
@@ -128,10 +110,9 @@ impl WhiteboardScene<'_> {
                 let mut style = if share > settings.hot { ItemStyle::Leader } else { ItemStyle::Faint };
                 if index == focused_index && self.is_violated(Invariant::HotRangeEventuallySplit) {
                     style = ItemStyle::Violation;
+                    let (name, hot) = (self.shard_name(shard), settings.hot);
                     let text = format!(
-                        "Hot shard: {} receives {share} % of all requests, but it is never split (the threshold is {} %).",
-                        self.shard_name(shard),
-                        settings.hot
+                        "Hot shard: {name} receives {share} % of all requests, but it is never split (the threshold is {hot} %)."
                     );
                     notes.push(DiagramItem::new(&text, style));
                 }
@@ -149,19 +130,16 @@ impl WhiteboardScene<'_> {
             }
             rows.push(row);
         }
-        rows.push(labelled_row(
-            "stale clients",
-            map.shards.iter().map(|shard| self.stale_clients_cell(shard)),
-        ));
+        let stale_clients = map.shards.iter().map(|shard| self.stale_clients_cell(shard));
+        rows.push(labelled_row("stale clients", stale_clients));
         let column_headings =
-            map.shards.iter().map(|shard| settings.range_name(shard.low, shard.low).to_string()).collect();
-        let corner_label =
-            if settings.is_range_partitioned() { "shard's first key" } else { "hash bucket" }.to_owned();
+            map.shards.iter().map(|it| settings.range_name(it.low, it.low).to_string()).collect();
+        let corner = if settings.is_range_partitioned() { "shard's first key" } else { "hash bucket" };
         let fit =
             if self.violated_guarantee.is_empty() { MAX_SHARD_COLUMNS } else { MAX_COLUMNS_BESIDE_TIMELINE };
-        let focused_index = Some(focused_index).filter(|_| map.shards.len() > fit);
+        let focused_column = (map.shards.len() > fit).then_some(focused_index);
         let grid =
-            Grid { corner_label, column_headings, rows, focused_column: focused_index, ..Grid::default() };
+            Grid { corner_label: corner.into(), column_headings, rows, focused_column, ..Grid::default() };
         let mut panel = Panel::new("Shards and their servers", Diagram::Grid(grid));
         let legend = "“e1” means that the server has owned the shard since epoch 1. An arrow is a handoff.";
         panel.notes = if notes.is_empty() { vec![DiagramItem::new(legend, ItemStyle::Faint)] } else { notes };
@@ -177,10 +155,8 @@ impl WhiteboardScene<'_> {
         let joined = map.members.iter().find(|it| !map.before.contains(it)).map(|it| format!("{it} joined"));
         let left = || map.before.iter().find(|it| !map.members.contains(it)).map(|it| format!("{it} left"));
         if let Some(change) = joined.or_else(left).filter(|_| !moves.is_empty()) {
-            let old = |(owner, _): &(ActorId, bool)| {
-                Some(DiagramItem::new(&owner.to_string(), server_colour(*owner)))
-            };
-            rows.push(labelled_row(&format!("before {change}"), moves.iter().map(old)));
+            let old = moves.iter().map(|(it, _)| Some(DiagramItem::new(&it.to_string(), server_colour(*it))));
+            rows.push(labelled_row(&format!("before {change}"), old));
             let moved = moves.iter().zip(&map.shards).filter(|((old, _), new)| *old != new.wanted).count();
             let needless = moves.iter().filter(|(_, needless)| *needless).count();
             let text = format!(
@@ -202,62 +178,54 @@ impl WhiteboardScene<'_> {
                 format!("The map assigns {name} to {wanted}. Its owner as of epoch {epoch} is {owner}.");
             Some(DiagramItem::new(&shard.wanted.to_string(), style).tooltip(&detail))
         };
-        let mut plan =
-            labelled_row(&format!("shard map, epoch {}", map.epoch), map.shards.iter().enumerate().map(cell));
+        let cells = map.shards.iter().enumerate().map(cell);
+        let mut plan = labelled_row(&format!("shard map, epoch {}", map.epoch), cells);
         plan.heading = plan.heading.selecting(Settings::METADATA_SERVICE);
         rows.push(plan);
     }
 
     /// Returns the grid cell that shows a server's copy of a shard, or `None` if it has none and is not receiving one.
     fn stored_shard_cell(&self, server: ActorId, shard: &Shard) -> Option<DiagramItem> {
-        let mut copies = self.stored_state_of(server)?.shards.values();
-        let Some(held) = copies.find(|it| {
-            it.status != ShardStatus::Deleted && (it.low_position..it.high_position).contains(&shard.low)
-        }) else {
-            return matches!(shard.task, Reconfiguration::Moving { to: new_owner, .. } if new_owner == server).then(
-                || DiagramItem::new("", ItemStyle::Pending).tooltip("The shard is moving to this server."),
-            );
+        let copies = self.stored_state_of(server)?.shards.values();
+        let mut copies = copies.filter(|it| it.status != ShardStatus::Deleted);
+        let Some(held) = copies.find(|it| (it.low_position..it.high_position).contains(&shard.low)) else {
+            let detail = "The shard is moving to this server.";
+            return shard
+                .is_moving_to(server)
+                .then(|| DiagramItem::new("", ItemStyle::Pending).tooltip(detail));
         };
         let is_up = |server| self.cluster.actor_state(server).is_some();
-        let has_rival = || {
-            self.cluster
-                .settings
-                .server_ids()
-                .any(|it| it != server && is_up(it) && self.is_serving(it, shard))
-        };
+        let is_rival = |other| other != server && is_up(other) && self.is_serving(other, shard);
+        let (epoch, mut servers) = (held.epoch, self.cluster.settings.server_ids());
         let (text, style) = match held.status {
             ShardStatus::HandingOff { new_owner } => (format!("→{new_owner}"), ItemStyle::Pending),
-            _ if !is_up(server) => (format!("e{}", held.epoch), ItemStyle::Down),
-            _ => (
-                format!("e{}", held.epoch),
-                if has_rival() { ItemStyle::Violation } else { server_colour(server) },
-            ),
+            _ if !is_up(server) => (format!("e{epoch}"), ItemStyle::Down),
+            _ if servers.any(is_rival) => (format!("e{epoch}"), ItemStyle::Violation),
+            _ => (format!("e{epoch}"), server_colour(server)),
         };
         let values = pluralize(held.values_by_key.len() as u64, "value");
-        let detail =
-            format!("{server} holds {} in epoch {}, with {values}.", self.shard_name(shard), held.epoch);
+        let detail = format!("{server} holds {} in epoch {epoch}, with {values}.", self.shard_name(shard));
         Some(DiagramItem::new(&text, style).tooltip(&detail))
     }
 
     /// Returns the grid cell that counts the clients whose cached entry for a shard is stale, or `None` if there are none.
     fn stale_clients_cell(&self, shard: &Shard) -> Option<DiagramItem> {
-        let is_stale = |state: Option<&Actor>| matches!(state, Some(Actor::Client(client)) if client.memory.cached_shard_map().shard_at_position(shard.low).is_some_and(|it| it.epoch != shard.epoch));
-        let stale: Vec<ActorId> =
-            self.cluster.actors.iter().filter(|(_, state, _)| is_stale(*state)).map(|(id, ..)| *id).collect();
-        (!stale.is_empty()).then(|| {
-            DiagramItem::new(&stale.len().to_string(), ItemStyle::Pending)
-                .tooltip(&format!("This entry is stale at {}.", join_and(&stale)))
-        })
+        let stale = self.cluster.actors.iter().filter_map(|(id, state, _)| {
+            let Some(Actor::Client(client)) = state else { return None };
+            (client.memory.cached_shard_map().shard_at_position(shard.low)?.epoch != shard.epoch)
+                .then_some(*id)
+        });
+        let stale = Some(Vec::from_iter(stale)).filter(|stale| !stale.is_empty())?;
+        let detail = format!("This entry is stale at {}.", join_and(&stale));
+        Some(DiagramItem::new(&stale.len().to_string(), ItemStyle::Pending).tooltip(&detail))
     }
 
     /// The periods since `from` in which a server was serving a shard.
     fn ownership_periods(&self, server: ActorId, shard: &Shard, from: Time) -> Vec<(Time, Time)> {
-        let now = self.trace_so_far.now();
+        let now = self.past.now();
         let keeps_serving = self.cluster.settings.potholes.serve_while_moving;
         let (mut tenures, mut since, mut is_first, mut is_handing) = (Vec::new(), None, true, false);
-        for (at, _, fact) in
-            self.trace_so_far.facts::<Fact>((from, now)).filter(|(_, actor, _)| *actor == server)
-        {
+        for (at, _, fact) in self.past.facts::<Fact>((from, now)).filter(|(_, actor, _)| *actor == server) {
             match fact {
                 Fact::Took { shard: it, .. } | Fact::Cut { upper: it, .. } if it.id == shard.id => {
                     since = Some(at)
@@ -281,9 +249,9 @@ impl WhiteboardScene<'_> {
 
     /// A timeline of the servers that owned a shard and of the requests that they served for it.
     fn draw_ownership_timeline(&self, shard: &Shard) -> Panel {
-        let (past, name) = (self.trace_so_far, self.shard_name(shard));
-        let length =
-            if self.is_violated(Invariant::SingleOwnerPerKey) { Span::secs(2) } else { TIMELINE_SPAN };
+        let (past, name) = (self.past, self.shard_name(shard));
+        let has_two_owners = self.is_violated(Invariant::SingleOwnerPerKey);
+        let length = if has_two_owners { Span::secs(2) } else { TIMELINE_SPAN };
         let (period, focus) = (past.time_window(length), past.focus_time());
         let (mut lanes, mut owners, mut note) = (Swimlanes::new(period), Vec::new(), None);
         let (mut servers, proof) = (Vec::new(), past.counterexample_operations());
@@ -291,21 +259,16 @@ impl WhiteboardScene<'_> {
             let mut lane = past.lane_with_downtime(&format!("server {server}"), server, period);
             let tenures = self.ownership_periods(server, shard, period.0);
             for (from, to) in &tenures {
-                let is_contested =
-                    self.is_violated(Invariant::SingleOwnerPerKey) && (*from..=*to).contains(&focus);
+                let is_contested = has_two_owners && (*from..=*to).contains(&focus);
                 owners.extend(is_contested.then_some(server));
                 let style = if is_contested { ItemStyle::Violation } else { server_colour(server) };
                 lane.add_bar(*from, *to, DiagramItem::new("owner", style));
             }
-            note = self.add_request_marks(&mut lane, server, shard, period).or(note);
-            for operation in proof
-                .iter()
-                .filter(|it| it.answered_by == Some(server) && !self.violated_guarantee.is_empty())
-            {
-                lane.points.push((
-                    operation.invoked,
-                    DiagramItem::new(&operation.result_label(), ItemStyle::Violation),
-                ));
+            note = self.mark_requests(&mut lane, server, shard, period).or(note);
+            let answered = proof.iter().filter(|it| it.answered_by == Some(server));
+            for operation in answered.filter(|_| !self.violated_guarantee.is_empty()) {
+                let mark = DiagramItem::new(&operation.result_label(), ItemStyle::Violation);
+                lane.points.push((operation.invoked, mark));
                 note = Some(format!("No single copy of {} could have given these responses.", operation.key));
             }
             if !tenures.is_empty() || !lane.points.is_empty() || server == shard.wanted {
@@ -328,7 +291,7 @@ impl WhiteboardScene<'_> {
     }
 
     /// Adds a sample of the requests for a shard that a server served. Describes one that it should have rejected.
-    fn add_request_marks(
+    fn mark_requests(
         &self,
         lane: &mut Lane,
         server: ActorId,
@@ -336,21 +299,19 @@ impl WhiteboardScene<'_> {
         period: (Time, Time),
     ) -> Option<String> {
         let mut note = None;
-        for (at, actor, fact) in self.trace_so_far.facts::<Fact>(period) {
+        for (at, actor, fact) in self.past.facts::<Fact>(period) {
             let Fact::Serving { client, text, position, .. } = fact else { continue };
             if actor != server || !shard.contains_key_position(*position) {
                 continue;
             }
-            if at == self.trace_so_far.focus_time() && self.is_violated(Invariant::ServesOnlyOwnedShards) {
+            if at == self.past.focus_time() && self.is_violated(Invariant::ServesOnlyOwnedShards) {
                 note = Some(format!(
                     "{server} served “{text}” for client {client}, although it no longer owned that shard."
                 ));
                 lane.points.push((at, DiagramItem::new(&format!("serves “{text}”"), ItemStyle::Violation)));
             } else if lane.points.last().is_none_or(|(last, _)| at.since(*last) > Span::millis(80)) {
-                lane.points.push((
-                    at,
-                    DiagramItem::new("", ItemStyle::Faint).tooltip(&format!("{server} serves “{text}”")),
-                ));
+                let detail = format!("{server} serves “{text}”");
+                lane.points.push((at, DiagramItem::new("", ItemStyle::Faint).tooltip(&detail)));
             }
         }
         note
@@ -367,6 +328,6 @@ impl WhiteboardScene<'_> {
             }),
             _ => None,
         };
-        self.trace_so_far.facts(period).filter_map(transfer).collect()
+        self.past.facts(period).filter_map(transfer).collect()
     }
 }
