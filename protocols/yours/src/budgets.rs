@@ -22,6 +22,9 @@ const MAX_BYTES_IN_FLIGHT: u64 = 192 * MB;
 /// The bytes that a logged line occupies in the trace, in addition to its text.
 const LOG_LINE_OVERHEAD_BYTES: u64 = 100;
 
+const OUT_OF_STEPS_ERROR: &str = "too much computation: the nodes use more steps than this run allows. Does a timer \
+    fire too often, or does every event loop over the whole state?";
+
 /// The token buckets that limit the steps, messages and bytes of a whole run.
 pub(crate) struct RunBudgets {
     node_count: u64,
@@ -38,9 +41,8 @@ impl RunBudgets {
         let node_count = u64::from(settings.nodes);
         // The requests per second that clients make if each takes one round trip. Requests by hand count as ten.
         let cycle = (settings.think + settings.latency_min + settings.latency_max).0.max(1);
-        let requests = (u64::from(settings.total_clients()) * u64::from(settings.load) * Span::secs(1).0
-            / cycle)
-            .max(10);
+        let busy_clients = u64::from(settings.total_clients()) * u64::from(settings.load);
+        let requests = (busy_clients * Span::secs(1).0 / cycle).max(10);
         // Very fast clients must not buy a program the right to compute without end.
         let request_steps = 2_000 * requests + 8_000 * requests.min(300);
         let flat = |resource_name, burst_capacity, refill_per_second| ResourceBudget {
@@ -53,13 +55,10 @@ impl RunBudgets {
             growth_period: Some(LIMIT_GROWTH_PERIOD),
             ..flat(resource_name, burst_capacity, refill_per_second)
         };
+        let steps_per_second = node_count * (300_000 + 150_000 * node_count + request_steps);
         Self {
             node_count,
-            step_budget: growing(
-                "steps",
-                INITIAL_STEP_BUDGET,
-                node_count * (300_000 + 150_000 * node_count + request_steps),
-            ),
+            step_budget: growing("steps", INITIAL_STEP_BUDGET, steps_per_second),
             message_budget: flat("messages", 50_000, node_count * (1_500 * node_count + 10 * requests)),
             bytes_sent: growing("sent", 64 * MB, node_count * (MB * node_count + 32 * KB * requests)),
             bytes_replied: flat("replied", 32 * MB, 64 * KB * requests),
@@ -74,7 +73,7 @@ impl RunBudgets {
     pub fn event_limits(&self, context: &mut Context<'_>) -> Result<EventLimits, String> {
         let balance = context.spend_budget(&self.step_budget, 0);
         if balance.available == 0 {
-            return Err(self.out_of_steps_message());
+            return Err(OUT_OF_STEPS_ERROR.to_owned());
         }
         // Whole multiples keep the numbers in error messages round.
         let factor =
@@ -87,18 +86,9 @@ impl RunBudgets {
         })
     }
 
-    fn out_of_steps_message(&self) -> String {
-        "too much computation: the nodes use more steps than this run allows. Does a timer fire too often, or does every \
-         event loop over the whole state?"
-            .to_owned()
-    }
-
     pub fn charge_steps(&self, steps: u64, context: &mut Context<'_>) -> Result<(), String> {
-        if context.spend_budget(&self.step_budget, steps).available == 0 {
-            Err(self.out_of_steps_message())
-        } else {
-            Ok(())
-        }
+        let is_spent = context.spend_budget(&self.step_budget, steps).available == 0;
+        if is_spent { Err(OUT_OF_STEPS_ERROR.to_owned()) } else { Ok(()) }
     }
 
     pub fn charge_message(&self, bytes: u64, context: &mut Context<'_>) -> Result<(), String> {
@@ -138,9 +128,8 @@ impl RunBudgets {
     }
 
     pub fn charge_log_line(&self, text: &str, context: &mut Context<'_>) -> Result<(), String> {
-        if context.spend_budget(&self.bytes_logged, LOG_LINE_OVERHEAD_BYTES + text.len() as u64).available
-            == 0
-        {
+        let bytes = LOG_LINE_OVERHEAD_BYTES + text.len() as u64;
+        if context.spend_budget(&self.bytes_logged, bytes).available == 0 {
             let limit = format_bytes(self.bytes_logged.refill_per_second);
             return Err(format!("too much output: log and print keep exceeding {limit} per second"));
         }

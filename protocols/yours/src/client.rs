@@ -3,6 +3,7 @@
 use super::fact::{Fact, SharedRequest};
 use super::message::Message;
 use super::settings::Settings;
+use super::value_conversion::hash_stable_summary;
 use super::{Context, LearnerProtocol, Timer};
 use serde_json::Value as Json;
 use sim::client::{ClientTimers, RequestPacing, excerpt};
@@ -94,16 +95,9 @@ pub(crate) struct ReceivedReply {
 impl WorkloadClient {
     pub fn start(context: &Context<'_>) -> Self {
         let settings = context.settings();
-        let client_index = context.me().number() - 1;
-        Self {
-            generator: workload::WorkloadClient::new(
-                settings.workload.workload(),
-                client_index,
-                settings.clients,
-            ),
-            pending_request: None,
-            last_reply: None,
-        }
+        let (workload, index) = (settings.workload.workload(), context.me().number() - 1);
+        let generator = workload::WorkloadClient::new(workload, index, settings.clients);
+        Self { generator, pending_request: None, last_reply: None }
     }
 
     fn pending_request_label(&self) -> Arc<str> {
@@ -116,26 +110,21 @@ pub(super) fn request_label(request: &WorkloadRequest) -> String {
     let key = Some(request.key.clone()).filter(|key| !key.is_empty());
     let input = match (request.function, request.input.as_slice()) {
         // The history records these requests as steps. Skip each step's first element, which names the operation.
-        ("send" | "poll", [Json::Array(steps)]) => steps
-            .iter()
-            .filter_map(Json::as_array)
-            .flatten()
-            .skip(1)
-            .map(super::value_conversion::hash_stable_summary)
-            .collect(),
+        ("send" | "poll", [Json::Array(steps)]) => {
+            steps.iter().filter_map(Json::as_array).flatten().skip(1).map(hash_stable_summary).collect()
+        }
         ("assign" | "commit_offsets", _) => Vec::new(),
         // A read has no value yet, so only its key is shown.
-        ("txn", steps) => vec![steps.iter().map(format_txn_step).collect::<Vec<_>>().join(", ")],
-        (_, input) => input.iter().map(super::value_conversion::hash_stable_summary).collect::<Vec<_>>(),
+        ("txn", steps) => vec![join_with(steps.iter().map(format_txn_step), ", ")],
+        (_, input) => input.iter().map(hash_stable_summary).collect(),
     };
-    let words: Vec<String> = std::iter::once(request.function.to_owned()).chain(key).chain(input).collect();
-    words.join(" ")
+    join_with(std::iter::once(request.function.to_owned()).chain(key).chain(input), " ")
 }
 
 /// Formats one step of a transaction, such as `append 1 7`, `r 1` or `r 1 [7]`.
 fn format_txn_step(step: &Json) -> String {
     let parts = step.as_array().into_iter().flatten().filter(|part| !part.is_null());
-    parts.map(super::value_conversion::hash_stable_summary).collect::<Vec<_>>().join(" ")
+    join_with(parts.map(hash_stable_summary), " ")
 }
 
 /// A short label for a response, such as `ok`, `7` or `at 3`.
@@ -144,28 +133,24 @@ fn response_label(request: &WorkloadRequest, output: &[Json]) -> String {
         ("assign", _) | (_, None) => "ok".to_owned(),
         ("send", Some(step)) => format!("at {}", step[0][2][0]),
         ("poll", Some(step)) => {
-            let logs = step[0][1].as_object();
-            let count: usize =
-                logs.into_iter().flatten().filter_map(|(_, log)| log.as_array()).map(Vec::len).sum();
-            sim::kit::pluralize(count as u64, "message")
+            let logs = step[0][1].as_object().into_iter().flatten();
+            let count: usize = logs.filter_map(|(_, log)| log.as_array()).map(Vec::len).sum();
+            pluralize(count as u64, "message")
         }
-        ("txn", _) => output.iter().map(format_txn_step).collect::<Vec<_>>().join(", "),
-        (_, Some(value)) => super::value_conversion::hash_stable_summary(value),
+        ("txn", _) => join_with(output.iter().map(format_txn_step), ", "),
+        (_, Some(value)) => hash_stable_summary(value),
     }
 }
 
 fn json_to_value(json: &Json) -> Value {
+    let pair = |(key, item): (&String, _)| Value::List([key.as_str().into(), json_to_value(item)].into());
     match json {
         Json::Null => Value::Nil,
         Json::Bool(flag) => Value::Int((*flag).into()),
         Json::Number(number) => Value::Int(number.as_i64().unwrap_or_default()),
         Json::String(text) => Value::Text(text.as_str().into()),
         Json::Array(list) => Value::List(list.iter().map(json_to_value).collect()),
-        Json::Object(map) => Value::List(
-            map.iter()
-                .map(|(key, item)| Value::List([Value::from(key.as_str()), json_to_value(item)].into()))
-                .collect(),
-        ),
+        Json::Object(map) => Value::List(map.iter().map(pair).collect()),
     }
 }
 
@@ -204,23 +189,17 @@ impl Requests for WorkloadClient {
     }
 
     fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<PlannedRequest> {
-        let settings = context.settings();
+        let (settings, generator) = (context.settings(), &mut client.memory.generator);
         if context.me().number() > settings.clients {
-            return client
-                .memory
-                .generator
-                .next_read_only_request()
-                .map(|read| PlannedRequest::Own(Arc::new(read)));
+            return generator.next_read_only_request().map(|read| PlannedRequest::Own(Arc::new(read)));
         }
         // Switch to reads after enough writes, so that lists stay readable and cheap to copy at every event.
         let is_enough =
             client.last_request_number() * u64::from(settings.clients) >= 2 * TARGET_WRITTEN_VALUE_COUNT;
         // A course's command reaches that number within seconds, and only a set's replies keep growing.
         let is_limited = settings.program.external.is_none() || settings.workload.is_set_workload();
-        let look = Some(settings.workload.read_only_request())
-            .filter(|look| is_enough && is_limited && !look.is_empty());
-        let own = match look {
-            Some([verb, words @ ..]) => {
+        let own = match settings.workload.read_only_request() {
+            [verb, words @ ..] if is_enough && is_limited => {
                 WorkloadRequest::parse(settings.workload.workload(), verb, words).ok()?
             }
             _ => client.memory.generator.next_request(&mut context.new_rng()),
@@ -273,11 +252,8 @@ impl Requests for WorkloadClient {
     }
 
     fn on_message(client: &mut Client<Self>, node: ActorId, message: Message, context: &mut Context<'_>) {
-        let Some(open) =
-            message.in_reply_to().and_then(|number| client.take_request_if_current(number, context))
-        else {
-            return;
-        };
+        let Some(number) = message.in_reply_to() else { return };
+        let Some(open) = client.take_request_if_current(number, context) else { return };
         let text = client.memory.pending_request_label();
         let Some(question) = client.memory.pending_request.take() else { return };
         let body = Json::Object((*message.body).clone());
@@ -318,8 +294,7 @@ fn error_text(code: u32, message: &str) -> Arc<str> {
 /// The command that sends the same request manually, if there is one.
 pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
     let verb = USER_COMMANDS.iter().find(|verb| verb.name == operation.function)?.name;
-    let mut words: Vec<String> =
-        Some(operation.key.to_string()).filter(|key| !key.is_empty()).into_iter().collect();
+    let mut words = Vec::from_iter(Some(operation.key.to_string()).filter(|key| !key.is_empty()));
     operation.input.iter().for_each(|value| push_command_words(value, &mut words));
     match verb {
         // A poll of many logs has more arguments than a command allows.

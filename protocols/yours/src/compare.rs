@@ -4,6 +4,7 @@ use super::Actor;
 use super::lang::{Map, Value};
 use sim::ActorId;
 use sim::compare::FieldComparison;
+use sim::digest::hash_of;
 use sim::random::mix_word;
 
 /// The maximum number of fields compared per map.
@@ -14,18 +15,17 @@ const MAX_COMPARED_VALUES: u32 = 400;
 /// Compares each field of `this` that both nodes have. Returns a hash of the field's name and which node is ahead in it.
 pub(super) fn compare_node_states(first: &Actor, second: &Actor) -> Vec<(u64, FieldComparison)> {
     let (Actor::Node(first), Actor::Node(second)) = (first, second) else { return Vec::new() };
-    let (Some(first), Some(second)) = (first.state.0.as_map(), second.state.0.as_map()) else {
+    let Some((first, second)) = first.state.0.as_map().zip(second.state.0.as_map()) else {
         return Vec::new();
     };
     let mut relations = Vec::new();
     for (name, ours) in first.iter().take(MAX_COMPARED_FIELDS) {
         let Some(theirs) = second.get(name) else { continue };
-        let field = sim::digest::hash_of(name.as_str());
+        let field = hash_of(name.as_str());
         match (ours, theirs) {
             (Value::Str(ours), Value::Str(theirs)) if ours.parse::<ActorId>().is_err() => {
                 // A word such as "leader" is a state, so it matters which one the nodes have.
-                let words =
-                    sim::digest::hash_of(ours.as_str()).wrapping_add(sim::digest::hash_of(theirs.as_str()));
+                let words = hash_of(ours.as_str()).wrapping_add(hash_of(theirs.as_str()));
                 relations.push((mix_word(field, words), ours.cmp(theirs).into()));
             }
             _ => relations.push((field, compare_values(ours, theirs, &mut { MAX_COMPARED_VALUES }))),
@@ -33,7 +33,7 @@ pub(super) fn compare_node_states(first: &Actor, second: &Actor) -> Vec<(u64, Fi
         if let (Some(ours), Some(theirs)) = (last_map_in_array(ours), last_map_in_array(theirs)) {
             let number = |(name, value): (&rhai::ImmutableString, &Value)| {
                 let relation = value.as_int()?.cmp(&theirs.get(name)?.as_int()?).into();
-                Some((mix_word(field, sim::digest::hash_of(name.as_str())), relation))
+                Some((mix_word(field, hash_of(name.as_str())), relation))
             };
             relations.extend(ours.iter().take(MAX_COMPARED_FIELDS).filter_map(number).take(2));
         }

@@ -1,7 +1,10 @@
 //! The facts that nodes and clients report. They feed the monitor, the timeline, measures and lesson conditions.
 
 use super::names::display_wording;
-use super::{errors, value_conversion};
+use super::{
+    errors,
+    value_conversion::{display_summary, fits_in_label},
+};
 use serde_json::Value as Json;
 use sim::kit::ordinal;
 use sim::prelude::*;
@@ -89,10 +92,8 @@ fn describe_result(summary: &str, request: &WorkloadRequest, output: &[Json]) ->
         ("send", Some(step)) => format!("offset {}", step[0][2][0]),
         ("poll", Some(_)) => summary.to_owned(),
         ("txn", _) | (_, None | Some(Json::String(_))) => format!("“{summary}”"),
-        (_, Some(Json::Array(items))) if !value_conversion::fits_in_label(items) => {
-            pluralize(items.len() as u64, "item")
-        }
+        (_, Some(Json::Array(items))) if !fits_in_label(items) => pluralize(items.len() as u64, "item"),
         (_, Some(Json::Object(map))) => pluralize(map.len() as u64, "entry"),
-        (_, Some(value)) => value_conversion::display_summary(value),
+        (_, Some(value)) => display_summary(value),
     }
 }

@@ -3,11 +3,14 @@
 use super::host_api::{HandlerContext, SideEffect};
 use super::lang::{EvalResult, Host, Map, ResourceMeter, Value, format_bytes, limit_exceeded, throw_text};
 use super::storage::{WriteKind, WriteRecord};
-use super::value_conversion;
+use super::value_conversion::{ProgramValue, describe_value, to_json, truncate_chars};
 use rhai::Position;
 use serde_json::Value as Json;
 use sim::prelude::*;
 use std::sync::Arc;
+
+/// A message's fields, as JSON.
+type Body = serde_json::Map<String, Json>;
 
 /// The maximum number of effects per event.
 const MAX_EFFECTS_PER_EVENT: usize = 1_000;
@@ -41,8 +44,8 @@ pub(crate) const HOST_FUNCTION_ARITIES: [(&str, usize); 17] = [
 
 /// A side effect of a program. Effects are recorded, and applied in order when the handler returns.
 pub(crate) enum HostEffect {
-    Send { to: ActorId, body: serde_json::Map<String, Json>, size_bytes: u64, cached_value: Option<Value> },
-    CallService { name: &'static str, body: serde_json::Map<String, Json>, size_bytes: u64 },
+    Send { to: ActorId, body: Body, size_bytes: u64, cached_value: Option<Value> },
+    CallService { name: &'static str, body: Body, size_bytes: u64 },
     SetTimer { name: Arc<str>, delay: Span },
     CancelTimer { name: Arc<str> },
     Write(WriteRecord),
@@ -59,7 +62,7 @@ impl HostEffect {
             HostEffect::SetTimer { name, delay } => SideEffect::Set { name, after: delay },
             HostEffect::CancelTimer { name } => SideEffect::Cancel { name },
             HostEffect::Write(WriteRecord { key, value, kind: WriteKind::Replace }) => {
-                SideEffect::Write { key, value: value_conversion::to_json(&value.0).unwrap_or_default() }
+                SideEffect::Write { key, value: to_json(&value.0).unwrap_or_default() }
             }
             HostEffect::Sync => SideEffect::Sync,
             HostEffect::Log(text) => SideEffect::Say { text },
@@ -81,23 +84,19 @@ impl Host for NodeHost<'_> {
     fn call(
         &mut self,
         name: &str,
-        arguments: &[Value],
-        position: Position,
+        args: &[Value],
+        at: Position,
         meter: &mut ResourceMeter,
     ) -> Option<EvalResult> {
         use Value::{Int, Str};
-        let effect = match (name, arguments) {
-            ("me", []) => {
-                return Some(self.require_context(meter, 8).map(|turn| actor_id_value(turn.me)));
-            }
+        let effect = match (name, args) {
+            ("me", []) => return Some(self.require_context(meter, 8).map(|turn| actor_id_value(turn.me))),
             ("now", []) => return Some(self.require_context(meter, 1).map(|turn| Int(turn.now))),
             ("nodes" | "others", []) => return Some(self.node_names(name == "nodes", meter)),
             ("random", [Int(upper_bound)]) => return Some(self.random_below(*upper_bound, meter)),
-            ("send", [Str(to), Value::Map(_)]) => self.send_effect(to, &arguments[1], meter),
+            ("send", [Str(to), message @ Value::Map(_)]) => self.send_effect(to, message, meter),
             ("reply", [Value::Map(request)]) => self.reply_effect(request, &Map::default().into(), meter),
-            ("reply", [Value::Map(request), response @ Value::Map(_)]) => {
-                self.reply_effect(request, response, meter)
-            }
+            ("reply", [Value::Map(request), body @ Value::Map(_)]) => self.reply_effect(request, body, meter),
             ("fail", [Value::Map(request), code @ Int(_), text @ Str(_)]) => {
                 let fields = [("code", code.clone()), ("text", text.clone()), ("type", "error".into())];
                 self.reply_effect(request, &Map::from_fields(fields).into(), meter)
@@ -116,19 +115,17 @@ impl Host for NodeHost<'_> {
                 write_effect(key, &Value::Unit, WriteKind::Truncate(length.unsigned_abs()), meter)
             }
             ("flush", []) => Ok(HostEffect::Sync),
-            ("log", [value]) => {
-                meter.charge_steps(50).map(|()| HostEffect::Log(value_conversion::describe_value(value)))
-            }
+            ("log", [value]) => meter.charge_steps(50).map(|()| HostEffect::Log(describe_value(value))),
             ("print", [_]) if self.event_context.is_none() => return Some(Ok(Value::Unit)),
-            ("print", [Str(text)]) => meter
-                .charge_steps(200)
-                .map(|()| HostEffect::Print(value_conversion::truncate_chars(text, MAX_PRINTED_CHARS))),
+            ("print", [Str(text)]) => {
+                meter.charge_steps(200).map(|()| HostEffect::Print(truncate_chars(text, MAX_PRINTED_CHARS)))
+            }
             ("sleep", [Int(_)]) => throw_text(
                 "a node does not sleep: call set_timer(\"again\", 100), and continue in fn timer(name)",
             ),
             _ => return None,
         };
-        Some(effect.and_then(|effect| self.record_effect(effect, position, meter)))
+        Some(effect.and_then(|effect| self.record_effect(effect, at, meter)))
     }
 }
 
@@ -182,20 +179,14 @@ impl<'a> NodeHost<'a> {
         self.bytes_sent += bytes;
         let limit = meter.limits().max_value_bytes;
         if self.bytes_sent > limit {
-            return limit_exceeded(format!(
-                "too many bytes sent: one event may send at most {}",
-                format_bytes(limit)
-            ));
+            let limit = format_bytes(limit);
+            return limit_exceeded(format!("too many bytes sent: one event may send at most {limit}"));
         }
         meter.charge_steps(bytes / SENT_BYTES_PER_STEP)?;
-        value_conversion::to_json(value).or_else(|reason| throw_text(&reason))
+        to_json(value).or_else(|reason| throw_text(&reason))
     }
 
-    fn serialize_body(
-        &mut self,
-        message: &Value,
-        meter: &mut ResourceMeter,
-    ) -> EvalResult<serde_json::Map<String, Json>> {
+    fn serialize_body(&mut self, message: &Value, meter: &mut ResourceMeter) -> EvalResult<Body> {
         match self.serialize_and_charge(message, meter)? {
             Json::Object(body) => Ok(body),
             _ => throw_text("a message is a map: #{ type: \"hello\" }"),
@@ -211,33 +202,20 @@ impl<'a> NodeHost<'a> {
         let count = self.require_context(meter, 1)?.nodes;
         let size_bytes = message.size().bytes;
         if let Some(name) = workload::MaelstromService::NAMES.into_iter().find(|name| *name == to) {
-            return Ok(HostEffect::CallService {
-                name,
-                body: self.serialize_typed_body(message, meter)?,
-                size_bytes,
-            });
+            let body = self.serialize_typed_body(message, meter)?;
+            return Ok(HostEffect::CallService { name, body, size_bytes });
         }
         let exists = |id: &ActorId| id.is_client() || id.number() <= count;
         let Some(to) = to.parse::<ActorId>().ok().filter(exists) else {
-            return throw_text(&format!(
-                "there is no “{}”: nodes are n1 to n{count}",
-                value_conversion::truncate_chars(to, 40)
-            ));
+            let to = truncate_chars(to, 40);
+            return throw_text(&format!("there is no “{to}”: nodes are n1 to n{count}"));
         };
         let cached_value = to.is_node().then(|| message.clone());
-        Ok(HostEffect::Send {
-            to,
-            body: self.serialize_typed_body(message, meter)?,
-            size_bytes,
-            cached_value,
-        })
+        let body = self.serialize_typed_body(message, meter)?;
+        Ok(HostEffect::Send { to, body, size_bytes, cached_value })
     }
 
-    fn serialize_typed_body(
-        &mut self,
-        message: &Value,
-        meter: &mut ResourceMeter,
-    ) -> EvalResult<serde_json::Map<String, Json>> {
+    fn serialize_typed_body(&mut self, message: &Value, meter: &mut ResourceMeter) -> EvalResult<Body> {
         let body = self.serialize_body(message, meter)?;
         if !body.get("type").is_some_and(Json::is_string) {
             return throw_text("a message says what it is: #{ type: \"hello\" }");
@@ -253,9 +231,8 @@ impl<'a> NodeHost<'a> {
         meter: &mut ResourceMeter,
     ) -> EvalResult<HostEffect> {
         let text = |name: &str| request.get(name).and_then(Value::as_str);
-        let (Some(to), Some(id)) =
-            (text("src").and_then(|src| src.parse::<ActorId>().ok()), request.get("msg_id"))
-        else {
+        let sender = text("src").and_then(|src| src.parse::<ActorId>().ok());
+        let (Some(to), Some(id)) = (sender, request.get("msg_id")) else {
             return throw_text("this is no request: reply(r, …) takes what request(r) was given");
         };
         let before = self.bytes_sent;
@@ -297,9 +274,6 @@ fn write_effect(
     meter.charge_copy(value)?;
     meter.charge_steps(value.size().bytes / 256)?;
     let key = copy_name_and_charge(key, meter)?;
-    Ok(HostEffect::Write(WriteRecord {
-        key,
-        value: value_conversion::ProgramValue(value.with_chars_as_strings(meter)?),
-        kind,
-    }))
+    let value = ProgramValue(value.with_chars_as_strings(meter)?);
+    Ok(HostEffect::Write(WriteRecord { key, value, kind }))
 }

@@ -1,6 +1,6 @@
 //! The interface between a program and its node: the functions it can call and the context of the current event.
 
-use super::host::{self, NodeHost};
+use super::host::{self, HostEffect, NodeHost};
 use super::lang::{self, Host, ResourceMeter};
 use super::limits::INITIAL_LIMITS;
 use rhai::{Dynamic, Engine, EvalAltResult, NativeCallContext};
@@ -181,11 +181,9 @@ fn call_host_function(
     }
 }
 
-pub(crate) fn to_located_effects(effects: Vec<(u32, host::HostEffect)>) -> Vec<LocatedEffect> {
-    effects
-        .into_iter()
-        .filter_map(|(line, effect)| Some(LocatedEffect { line, deed: effect.into_side_effect()? }))
-        .collect()
+pub(crate) fn to_located_effects(effects: Vec<(u32, HostEffect)>) -> Vec<LocatedEffect> {
+    let effects = effects.into_iter();
+    effects.filter_map(|(line, it)| Some(LocatedEffect { line, deed: it.into_side_effect()? })).collect()
 }
 
 crate::deprecated::aliases!(host_api);

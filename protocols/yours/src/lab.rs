@@ -21,13 +21,11 @@ pub(super) const ABOUT: LabDescription = LabDescription {
 
 /// The faults of the selected fault model.
 pub(super) fn fault_model(settings: &Settings) -> Vec<FaultClass> {
+    use FaultClass::{Crash, Duplication, FailingDisk, FullDisk, SlowDisk};
+    let model = settings.fault_model;
     let is_included = |fault: &&FaultClass| match fault {
-        FaultClass::Duplication => {
-            matches!(settings.fault_model, FaultModel::AllFaults | FaultModel::FrequentDuplicates)
-        }
-        FaultClass::Crash | FaultClass::SlowDisk | FaultClass::FailingDisk | FaultClass::FullDisk => {
-            settings.fault_model != FaultModel::NoCrashesOrDuplicates
-        }
+        Duplication => matches!(model, FaultModel::AllFaults | FaultModel::FrequentDuplicates),
+        Crash | SlowDisk | FailingDisk | FullDisk => model != FaultModel::NoCrashesOrDuplicates,
         _ => true,
     };
     ToleratedFaults::standard().iter().filter(is_included).cloned().collect()
@@ -35,17 +33,14 @@ pub(super) fn fault_model(settings: &Settings) -> Vec<FaultClass> {
 
 /// Names the read-only clients and the services.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
-    let readers: Vec<ActorId> =
-        (settings.clients + 1..=settings.total_clients()).map(ActorId::client).collect();
+    let readers = Vec::from_iter((settings.clients + 1..=settings.total_clients()).map(ActorId::client));
     let mut cast = Roster::default().with_kind("reader", ActorIcon::Observer, &readers);
     if !settings.services.is_empty() {
         // Unlike a client, a service is connected to every node.
-        let nodes = sim::roster::node_ids(1, settings.nodes);
+        let nodes = node_ids(1, settings.nodes);
         let services: Vec<ActorId> = settings.service_actors().map(|(actor, _)| actor).collect();
         cast = cast.with_connections(&nodes, &nodes).with_connections(&nodes, &services);
-        for (client, node) in
-            sim::roster::client_ids(settings.total_clients()).into_iter().zip(nodes.iter().cycle())
-        {
+        for (client, node) in client_ids(settings.total_clients()).into_iter().zip(nodes.iter().cycle()) {
             cast = cast.with_connections(&[client], &[*node]);
         }
     }
@@ -68,45 +63,29 @@ pub(super) fn setting_notes(settings: &Settings) -> Vec<String> {
 
 /// The guarantees that the selected workload should provide.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
+    use {Invariant::*, WorkloadKind::*};
     let faults = fault_model(settings);
-    let own = match settings.workload {
-        WorkloadKind::Broadcast | WorkloadKind::GSet => {
-            &[Invariant::NoFabricatedValues, Invariant::NoLostWrites][..]
-        }
+    let own: &[Invariant] = match settings.workload {
+        Broadcast | GSet => &[NoFabricatedValues, NoLostWrites],
         WorkloadKind::UniqueIds => &[Invariant::UniqueIds],
-        WorkloadKind::PnCounter | WorkloadKind::GCounter => &[Invariant::CounterMatchesAdditions],
-        WorkloadKind::Kafka => &[
-            Invariant::OneMessagePerOffset,
-            Invariant::NoSkippedMessages,
-            Invariant::NoLostWrites,
-            Invariant::NoFabricatedValues,
-        ],
-        WorkloadKind::Echo
-        | WorkloadKind::LinKv
-        | WorkloadKind::TxnListAppend
-        | WorkloadKind::TxnRwRegister => &[],
-        WorkloadKind::Lock => &[Invariant::MutualExclusion],
-        WorkloadKind::Election => &[Invariant::OneLeaderPerTerm],
+        PnCounter | GCounter => &[CounterMatchesAdditions],
+        Kafka => &[OneMessagePerOffset, NoSkippedMessages, NoLostWrites, NoFabricatedValues],
+        Echo | LinKv | TxnListAppend | TxnRwRegister => &[],
+        Lock => &[MutualExclusion],
+        Election => &[OneLeaderPerTerm],
     };
-    let mut claims = Vec::new();
-    match settings.workload {
-        WorkloadKind::LinKv => claims.push(GuaranteeClaim::always("linearizable", &faults)),
-        WorkloadKind::TxnListAppend | WorkloadKind::TxnRwRegister => {
-            claims.push(GuaranteeClaim::always(
-                ConsistencyModel::WORDS[settings.consistency as usize],
-                &faults,
-            ));
-        }
-        _ => {}
-    }
+    let consistency = match settings.workload {
+        LinKv => Some("linearizable"),
+        TxnListAppend | TxnRwRegister => Some(ConsistencyModel::WORDS[settings.consistency as usize]),
+        _ => None,
+    };
+    let mut claims = Vec::from_iter(consistency.map(|name| GuaranteeClaim::always(name, &faults)));
     // Claim eventual guarantees only if the settings give the nodes time to converge.
     let is_due = |invariant: &&Invariant| {
         settings.has_time_to_converge() || !Invariant::ONCE_MENDED.contains(&invariant.name())
     };
-    let served =
-        if settings.is_timeout_sufficient() { &[Invariant::RequestsServedAfterHealing][..] } else { &[] };
-    let usual = [Invariant::ValidResponses, Invariant::NoProgramError];
-    let own = own.iter().chain(served).filter(is_due).chain(&usual);
+    let served = settings.is_timeout_sufficient().then_some(&RequestsServedAfterHealing);
+    let own = own.iter().chain(served).filter(is_due).chain(&[ValidResponses, NoProgramError]);
     claims.extend(own.map(|invariant| GuaranteeClaim::always(invariant.name(), &faults)));
     if settings.is_timeout_sufficient() {
         claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &faults));

@@ -63,16 +63,12 @@ pub use fact::Fact;
 use message::Message;
 use node::Node;
 use program::Program;
-use serde::Serialize;
 pub use service::ServiceActor;
 use settings::Settings;
-use sim::client::Client;
 use sim::code::{ProgramError, ProgramTimers};
 use sim::network::Network;
-use sim::ordered::SortedMap;
-use sim::protocol::{ActorCounts, Cluster, Protocol, RecoveryInfo};
-use sim::timeline_data::RoleCategory;
-use sim::{ActorId, Parameters};
+use sim::prelude::*;
+use sim::protocol::ActorCounts;
 use std::sync::Arc;
 pub use storage::{Storage, WriteRecord};
 
@@ -173,8 +169,7 @@ impl Protocol for LearnerProtocol {
         if let Some(service) = ServiceActor::start(context) {
             Actor::Service(service)
         } else if context.me().is_client() {
-            let workload_client = WorkloadClient::start(context);
-            Actor::Client(Box::new(Client::start(workload_client, context)))
+            Actor::Client(Box::new(Client::start(WorkloadClient::start(context), context)))
         } else {
             Actor::Node(Box::new(Node::start(disk, recovery.starts + 1, context)))
         }
@@ -182,9 +177,8 @@ impl Protocol for LearnerProtocol {
 
     /// Resolves `@leader` to the node with the highest term among those that claim to be the leader.
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
-        let leaders = cluster
-            .running(Actor::node)
-            .filter(|(_, node)| role == "leader" && node.role().rank == RoleCategory::Leader);
+        let is_leader = |node: &Node| role == "leader" && node.role().rank == RoleCategory::Leader;
+        let leaders = cluster.running(Actor::node).filter(|(_, node)| is_leader(node));
         leaders.max_by_key(|(id, node)| (node.role().version, *id)).map(|(id, _)| id)
     }
 

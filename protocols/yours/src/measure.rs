@@ -27,8 +27,7 @@ sim::measures! {
 /// Counts the messages between nodes, and between nodes and services.
 fn internal_message_count(trace: &Trace) -> usize {
     // Services are numbered like clients, but send messages without ever invoking an operation.
-    let clients: BTreeSet<ActorId> =
-        trace.story.operations.iter().map(|operation| operation.client).collect();
+    let clients = BTreeSet::from_iter(trace.story.operations.iter().map(|operation| operation.client));
     let senders: BTreeSet<ActorId> = trace.story.arrows.iter().map(|arrow| arrow.from).collect();
     let is_server = |actor: ActorId| actor.is_node() || senders.contains(&actor) && !clients.contains(&actor);
     trace.story.arrows.iter().filter(|arrow| is_server(arrow.from) && is_server(arrow.to)).count()

@@ -2,9 +2,10 @@
 
 use super::lang::{self, Value};
 use super::program::Program;
-use super::value_conversion;
+use super::value_conversion::{display_summary, truncate_chars};
 use serde::Serialize;
 use serde_json::{Map, Value as Json};
+use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::Arc;
 
 /// The body's protocol fields, as opposed to its payload.
@@ -13,6 +14,16 @@ const ENVELOPE_FIELDS: [&str; 3] = ["type", "msg_id", "in_reply_to"];
 /// The largest body, in bytes, for which a message also caches the sender's unserialised value.
 const MAX_CACHED_VALUE_BYTES: u64 = 4_096;
 
+/// The value that a message's body was made from.
+///
+/// Rhai's types allow interior mutability, which would cost [`Message`] its unwind safety. Asserting it is sound because the
+/// cached value is never mutated: receivers get a copy-on-write clone. `AssertUnwindSafe` does not fit, as it is not `Clone`.
+#[derive(Clone, Debug)]
+struct CachedValue(Option<Value>);
+
+impl UnwindSafe for CachedValue {}
+impl RefUnwindSafe for CachedValue {}
+
 #[derive(Clone, Debug, Serialize)]
 pub struct Message {
     /// The body's `type` if the program's source contains it. Otherwise a generic kind, or a client request's function.
@@ -20,7 +31,7 @@ pub struct Message {
     pub body: Arc<Map<String, Json>>,
     /// The body as the sender's program had it, if it is small. The receiver then need not convert it back from JSON.
     #[serde(skip)]
-    cached_value: Option<Value>,
+    cached_value: CachedValue,
     /// The sender that an external program named in `src`, if that is not the node itself.
     #[serde(skip)]
     pub(crate) forwarded_from: Option<sim::ActorId>,
@@ -42,7 +53,7 @@ impl Message {
         Self {
             message_kind: kind.unwrap_or(usual),
             body: Arc::new(body),
-            cached_value: None,
+            cached_value: CachedValue(None),
             forwarded_from: None,
             is_external: false,
         }
@@ -57,16 +68,13 @@ impl Message {
         let cached_value = value.filter(|value| {
             value.size().bytes <= MAX_CACHED_VALUE_BYTES && value.size().char_item_count == 0
         });
-        Self { cached_value, ..self }
+        Self { cached_value: CachedValue(cached_value), ..self }
     }
 
     /// The body as a map for the receiver's program.
     pub(crate) fn to_map(&self) -> lang::Map {
-        self.cached_value
-            .as_ref()
-            .and_then(Value::as_map)
-            .cloned()
-            .unwrap_or_else(|| lang::Map::from_json(&self.body))
+        let cached = self.cached_value.0.as_ref().and_then(Value::as_map);
+        cached.cloned().unwrap_or_else(|| lang::Map::from_json(&self.body))
     }
 
     /// Creates a client request whose `msg_id` is `msg_id`.
@@ -98,19 +106,16 @@ impl sim::Message for Message {
     /// The message's type and its first payload value: `broadcast 7`, `ok`.
     fn label(&self) -> String {
         let kind = self.body_type();
-        let kind = value_conversion::truncate_chars(if kind.ends_with("_ok") { "ok" } else { kind }, 40);
-        let first = self.body.iter().find(|(key, _)| !ENVELOPE_FIELDS.contains(&key.as_str()));
-        match first {
-            Some((_, value)) if kind != "error" => {
-                format!("{kind} {}", value_conversion::display_summary(value))
-            }
+        let kind = truncate_chars(if kind.ends_with("_ok") { "ok" } else { kind }, 40);
+        match self.body.iter().find(|(key, _)| !ENVELOPE_FIELDS.contains(&key.as_str())) {
+            Some((_, value)) if kind != "error" => format!("{kind} {}", display_summary(value)),
             _ => kind,
         }
     }
 
     fn detail(&self) -> String {
         let max_chars = if self.is_external { 1_500 } else { 300 };
-        value_conversion::truncate_chars(&serde_json::to_string(&*self.body).unwrap_or_default(), max_chars)
+        truncate_chars(&serde_json::to_string(&*self.body).unwrap_or_default(), max_chars)
     }
 
     fn bytes(&self) -> u32 {
@@ -118,7 +123,7 @@ impl sim::Message for Message {
     }
 
     fn heap_bytes(&self) -> u32 {
-        let original = self.cached_value.as_ref().map_or(0, |value| value.size().bytes);
+        let original = self.cached_value.0.as_ref().map_or(0, |value| value.size().bytes);
         u32::try_from(map_heap_bytes(&self.body) + original).unwrap_or(u32::MAX)
     }
 
@@ -158,3 +163,14 @@ fn heap_bytes(value: &Json) -> u64 {
 }
 
 crate::deprecated::aliases!(message);
+
+#[cfg(test)]
+mod tests {
+    use std::panic::{RefUnwindSafe, UnwindSafe};
+
+    #[test]
+    fn messages_are_unwind_safe() {
+        fn assert_unwind_safe<T: UnwindSafe + RefUnwindSafe>() {}
+        assert_unwind_safe::<super::Message>();
+    }
+}

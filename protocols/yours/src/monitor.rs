@@ -44,6 +44,15 @@ impl std::fmt::Display for SetElement {
     }
 }
 
+/// A request that succeeded, with the node that served it.
+#[derive(Clone, Copy)]
+struct Exchange {
+    client: ActorId,
+    node: ActorId,
+    sent_at: Time,
+    answered_at: Time,
+}
+
 /// The number of consecutive failed or timed-out requests of one type that violates [`Invariant::RequestsServedAfterHealing`].
 const MAX_CONSECUTIVE_FAILURES: u32 = 5;
 
@@ -106,39 +115,33 @@ impl sim::Monitor<LearnerProtocol> for Monitor {
         match fact {
             Fact::Starts { time } if *time > 1 => report.goal_reached(Invariant::NodeRestarts),
             Fact::Fails { line, text } => {
-                let sentence = format!(
-                    "{actor} stopped{}: {}",
-                    errors::location_phrase(*line),
-                    errors::error_display_text(text)
-                );
-                report.violation(Invariant::NoProgramError, sentence);
+                let (location, error) = (errors::location_phrase(*line), errors::error_display_text(text));
+                report.violation(Invariant::NoProgramError, format!("{actor} stopped{location}: {error}"));
             }
             Fact::Asked { question, .. } => self.on_request(at, actor, question),
             Fact::Answered { question, output, node, .. } => {
-                if let Some((_, requested_at)) = self.pending_requests.remove(&actor) {
-                    self.consecutive_failures.remove(&question.function);
-                    self.on_success(at, requested_at, (actor, *node), question, output, report);
-                    if let Some(reply) = reply.filter(|_| self.workload == WorkloadKind::Kafka) {
-                        let response = SuccessfulResponse {
-                            client: &actor.to_string(),
-                            node: &node.to_string(),
-                            request: question,
-                            output,
-                            body: &reply.body,
-                            invoked_at: requested_at.0,
-                            completed_at: at.0,
-                        };
-                        self.check_kafka_response(&response, report);
-                    }
+                let Some((_, sent_at)) = self.pending_requests.remove(&actor) else { return };
+                self.consecutive_failures.remove(&question.function);
+                let exchange = Exchange { client: actor, node: *node, sent_at, answered_at: at };
+                self.on_success(exchange, question, output, report);
+                if let Some(reply) = reply.filter(|_| self.workload == WorkloadKind::Kafka) {
+                    let response = SuccessfulResponse {
+                        client: &actor.to_string(),
+                        node: &node.to_string(),
+                        request: question,
+                        output,
+                        body: &reply.body,
+                        invoked_at: sent_at.0,
+                        completed_at: at.0,
+                    };
+                    self.check_kafka_response(&response, report);
                 }
             }
             Fact::Refused { .. } => {
-                if let Some((question, requested_at)) = self.pending_requests.remove(&actor) {
-                    if !reply.is_some_and(|reply| reply.is_indefinite) {
-                        self.on_definite_failure(actor, &question);
-                    }
-                    self.on_unserved_request(requested_at, actor, &question, report);
+                if !reply.is_some_and(|reply| reply.is_indefinite) {
+                    self.on_definite_failure(actor);
                 }
+                self.on_unserved_request(actor, report);
             }
             Fact::Nonsense { text, why, node } => {
                 self.pending_requests.remove(&actor);
@@ -148,9 +151,7 @@ impl sim::Monitor<LearnerProtocol> for Monitor {
                 report.violation(Invariant::ValidResponses, sentence);
             }
             Fact::GaveUp { .. } => {
-                if let Some((question, requested_at)) = self.pending_requests.remove(&actor) {
-                    self.on_unserved_request(requested_at, actor, &question, report);
-                }
+                self.on_unserved_request(actor, report);
                 report.goal_reached(Invariant::ClientTimesOut);
             }
             _ => {}
@@ -158,14 +159,9 @@ impl sim::Monitor<LearnerProtocol> for Monitor {
     }
 }
 
-/// Whether the nodes have had `convergence_time` to converge since both the acknowledgement and the time at which all faults `healed_at`.
-fn must_be_visible(
-    healed_at: Option<Time>,
-    convergence_time: Span,
-    acknowledged_at: Time,
-    requested_at: Time,
-) -> bool {
-    healed_at.is_some_and(|healed_at| healed_at.max(acknowledged_at) + convergence_time <= requested_at)
+/// Whether, by `sent_at`, the nodes have had the time `settle` to converge since both the acknowledgement and `healed_at`.
+fn must_be_visible(healed_at: Option<Time>, settle: Span, acknowledged_at: Time, sent_at: Time) -> bool {
+    healed_at.is_some_and(|healed_at| healed_at.max(acknowledged_at) + settle <= sent_at)
 }
 
 /// A value's JSON text, which is used as its key.
@@ -194,7 +190,8 @@ impl Monitor {
         }
     }
 
-    fn on_definite_failure(&mut self, client: ActorId, request: &SharedRequest) {
+    fn on_definite_failure(&mut self, client: ActorId) {
+        let Some((request, _)) = &self.pending_requests.get(&client).cloned() else { return };
         if request.function == "add" {
             self.record_add_outcome(client, request, AddOutcome::Failed);
         } else if self.workload == WorkloadKind::Kafka {
@@ -202,13 +199,9 @@ impl Monitor {
         }
     }
 
-    fn on_unserved_request(
-        &mut self,
-        requested_at: Time,
-        client: ActorId,
-        request: &SharedRequest,
-        report: &mut MonitorReport,
-    ) {
+    /// Closes a client's pending request, which failed or timed out.
+    fn on_unserved_request(&mut self, client: ActorId, report: &mut MonitorReport) {
+        let Some((request, requested_at)) = self.pending_requests.remove(&client) else { return };
         // A failed `acquire` or `cas` can be a valid result: the lock is taken, or the value has changed.
         if matches!(request.function, "acquire" | "cas") || !self.must_be_visible(Time::ZERO, requested_at) {
             return;
@@ -245,34 +238,27 @@ impl Monitor {
 
     fn on_success(
         &mut self,
-        at: Time,
-        requested_at: Time,
-        (client, node): (ActorId, ActorId),
+        exchange: Exchange,
         request: &SharedRequest,
         output: &[Json],
         report: &mut MonitorReport,
     ) {
+        let client = exchange.client;
         match (self.workload, request.function, output.first()) {
             (task, "add", _) if task.is_set_workload() || task.is_counter_workload() => {
-                self.record_add_outcome(client, request, AddOutcome::Acknowledged(at));
+                self.record_add_outcome(client, request, AddOutcome::Acknowledged(exchange.answered_at));
             }
             (task, "read", Some(Json::Array(seen))) if task.is_set_workload() => {
-                self.check_set_read(requested_at, (client, node), seen, report);
+                self.check_set_read(exchange, seen, report);
             }
             (task, "read", Some(sum)) if task.is_counter_workload() => {
-                self.check_counter_read(
-                    requested_at,
-                    (client, node),
-                    sum.as_i64().unwrap_or_default(),
-                    report,
-                );
+                self.check_counter_read(exchange, sum.as_i64().unwrap_or_default(), report);
             }
             (WorkloadKind::UniqueIds, "generate", Some(id)) => {
                 if let Some(other) = self.client_by_issued_id.insert(to_json_text(id), client) {
-                    let sentence = format!(
-                        "{client} received the ID {}, which had already been given to {other}",
-                        truncate_for_quote(&to_json_text(id))
-                    );
+                    let id = truncate_for_quote(&to_json_text(id));
+                    let sentence =
+                        format!("{client} received the ID {id}, which had already been given to {other}");
                     report.violation(Invariant::UniqueIds, sentence);
                 }
             }
@@ -297,13 +283,8 @@ impl Monitor {
         }
     }
 
-    fn check_set_read(
-        &self,
-        requested_at: Time,
-        (client, node): (ActorId, ActorId),
-        seen: &[Json],
-        report: &mut MonitorReport,
-    ) {
+    fn check_set_read(&self, exchange: Exchange, seen: &[Json], report: &mut MonitorReport) {
+        let Exchange { client, node, sent_at, .. } = exchange;
         let mut seen: Vec<SetElement> = seen.iter().map(SetElement::from_json).collect();
         seen.sort_unstable();
         seen.dedup();
@@ -316,7 +297,7 @@ impl Monitor {
             report.violation(Invariant::NoFabricatedValues, sentence);
         }
         let lost = self.set_adds.iter().find(|(value, added)| {
-            matches!(added, AddOutcome::Acknowledged(at) if self.must_be_visible(*at, requested_at))
+            matches!(added, AddOutcome::Acknowledged(at) if self.must_be_visible(*at, sent_at))
                 && seen.binary_search(value).is_err()
         });
         if let Some((value, _)) = lost {
@@ -328,48 +309,32 @@ impl Monitor {
     }
 
     fn check_kafka_response(&mut self, response: &SuccessfulResponse<'_>, report: &mut MonitorReport) {
-        let (healed_at, convergence_time) = (self.health.healthy_since(), self.convergence_time);
-        let is_due = |acknowledged| {
-            must_be_visible(healed_at, convergence_time, Time(acknowledged), Time(response.invoked_at))
-        };
+        use LogAnomaly::*;
+        let (healed_at, settle) = (self.health.healthy_since(), self.convergence_time);
+        let is_due = |at| must_be_visible(healed_at, settle, Time(at), Time(response.invoked_at));
         for (rule, sentence) in self.log_checker.check_response(response, &is_due) {
             let invariant = match rule {
                 // After a fault, the network may have delivered the request twice, and at-least-once logs are allowed.
-                LogAnomaly::DuplicateMessage | LogAnomaly::AbortedRead if healed_at != Some(Time::ZERO) => {
-                    continue;
-                }
-                LogAnomaly::FabricatedMessage | LogAnomaly::FabricatedCommit | LogAnomaly::AbortedRead => {
-                    Invariant::NoFabricatedValues
-                }
-                LogAnomaly::InconsistentOffset | LogAnomaly::DuplicateMessage => {
-                    Invariant::OneMessagePerOffset
-                }
-                LogAnomaly::OutOfOrder | LogAnomaly::SkippedMessage => Invariant::NoSkippedMessages,
-                LogAnomaly::LostMessage => Invariant::NoLostWrites,
+                DuplicateMessage | AbortedRead if healed_at != Some(Time::ZERO) => continue,
+                FabricatedMessage | FabricatedCommit | AbortedRead => Invariant::NoFabricatedValues,
+                InconsistentOffset | DuplicateMessage => Invariant::OneMessagePerOffset,
+                OutOfOrder | SkippedMessage => Invariant::NoSkippedMessages,
+                LostMessage => Invariant::NoLostWrites,
                 _ => Invariant::ValidResponses,
             };
             report.violation(invariant, sentence);
         }
     }
 
-    fn check_counter_read(
-        &self,
-        requested_at: Time,
-        (client, node): (ActorId, ActorId),
-        value_read: i64,
-        report: &mut MonitorReport,
-    ) {
-        if self
-            .health
-            .healthy_since()
-            .is_none_or(|healed_at| healed_at + self.convergence_time > requested_at)
-        {
+    fn check_counter_read(&self, exchange: Exchange, sum: i64, report: &mut MonitorReport) {
+        let Exchange { client, node, sent_at, .. } = exchange;
+        if !self.must_be_visible(Time::ZERO, sent_at) {
             return;
         }
         let (mut min_sum, mut max_sum) = (0, 0);
         for (value, _, added) in &self.counter_adds {
             match added {
-                AddOutcome::Acknowledged(at) if self.must_be_visible(*at, requested_at) => {
+                AddOutcome::Acknowledged(at) if self.must_be_visible(*at, sent_at) => {
                     min_sum += value;
                     max_sum += value;
                 }
@@ -380,14 +345,13 @@ impl Monitor {
                 AddOutcome::Failed => {}
             }
         }
-        if !(min_sum..=max_sum).contains(&value_read) {
+        if !(min_sum..=max_sum).contains(&sum) {
             let expected = if min_sum == max_sum {
                 min_sum.to_string()
             } else {
                 format!("between {min_sum} and {max_sum}")
             };
-            let sentence =
-                format!("{client} read {value_read} from {node}, but the counter should be {expected}");
+            let sentence = format!("{client} read {sum} from {node}, but the counter should be {expected}");
             report.violation(Invariant::CounterMatchesAdditions, sentence);
         }
     }

@@ -1,7 +1,7 @@
 //! A node that runs the learner's program: its state, timers and pending syncs.
 
 use super::budgets::RunBudgets;
-use super::external::ExternalNode;
+use super::external::node::ExternalNode;
 use super::fact::{self, Fact};
 use super::host::HostEffect;
 use super::host_api::HandlerContext;
@@ -60,9 +60,8 @@ struct EffectContext<'a> {
 
 impl Node {
     pub fn start(disk: &Storage, incarnation: u32, context: &mut Context<'_>) -> Self {
-        let state = ProgramValue(Map::default().into());
         let mut node = Self {
-            state,
+            state: ProgramValue(Map::default().into()),
             timer_names: Vec::new(),
             latest_pending_sync: None,
             role: fact::DEFAULT_NODE_ROLE,
@@ -95,9 +94,7 @@ impl Node {
                     Err(index) => body.insert_at(index, "src".into(), sender),
                 }
                 let handler = if from.is_client() && service.is_none() { "request" } else { "message" };
-                context.rule(handler, || {
-                    format!("calls {handler}() with “{}” from {from}", sim::Message::label(&message))
-                });
+                context.rule(handler, || format!("calls {handler}() with “{}” from {from}", message.label()));
                 self.run_handler(handler, body.into(), context);
             }
             Event::Timer(Timer::Own(place)) => {
@@ -107,10 +104,9 @@ impl Node {
             }
             Event::Synced(sync) => {
                 self.latest_pending_sync.take_if(|last| *last == sync);
-                while let Some((_, written)) =
-                    self.unsynced_writes.pending_syncs.pop_front_if(|(id, _)| id.0 <= sync.0)
-                {
-                    self.unsynced_writes.durable_bytes = written;
+                let writes = &mut self.unsynced_writes;
+                while let Some((_, written)) = writes.pending_syncs.pop_front_if(|(id, _)| id.0 <= sync.0) {
+                    writes.durable_bytes = written;
                 }
             }
             Event::DiskFailed { full } => sim::kit::abort_on_disk_failure(full, context),
@@ -123,7 +119,7 @@ impl Node {
         context.simulate_processing_time(context.settings().work);
         let ready = context.settings().program.clone();
         let outcome =
-            ready.get().and_then(|program| self.execute_program_handler(program, handler, argument, context));
+            ready.get().and_then(|program| self.execute_handler(program, handler, argument, context));
         self.report_role_change(context);
         if let Err(error) = outcome {
             context.rule("error", || format!("stops, because its program failed at line {}", error.line));
@@ -132,7 +128,8 @@ impl Node {
         }
     }
 
-    fn execute_program_handler(
+    /// Runs a handler under the run's budgets, and applies its effects.
+    fn execute_handler(
         &mut self,
         program: &Program,
         handler: &'static str,
@@ -151,7 +148,7 @@ impl Node {
             was_used: false,
         };
         let input_steps = argument.size().bytes / 256;
-        let mut lines = context.is_replaying_for_explanation().then(sim::ordered::SortedSet::new);
+        let mut lines = context.is_replaying_for_explanation().then(SortedSet::new);
         let handled = program.handle(handler, argument, &mut self.state.0, &mut turn, limits, lines.as_mut());
         if let Some(lines) = lines {
             context.record_executed_lines(lines.iter().copied().collect());
@@ -159,13 +156,10 @@ impl Node {
         let steps = OVERHEAD_STEPS_PER_EVENT + input_steps + handled.steps_used;
         context.report_cpu_cost(steps / STEPS_PER_SIM_EVENT);
         let within_budget = budgets.charge_steps(steps, context).map_err(in_handler);
-        let effect_context = EffectContext { program, budgets, limits };
+        let run = EffectContext { program, budgets, limits };
         for (line, effect) in handled.effects {
-            self.apply_effect(effect, line, &effect_context, context).map_err(|text| ProgramError {
-                line,
-                column: 0,
-                text,
-            })?;
+            let on_line = |text| ProgramError { line, column: 0, text };
+            self.apply_effect(effect, line, &run, context).map_err(on_line)?;
         }
         handled.outcome.and(within_budget)
     }
@@ -174,54 +168,44 @@ impl Node {
         &mut self,
         effect: HostEffect,
         line: u32,
-        effect_context: &EffectContext<'_>,
+        run: &EffectContext<'_>,
         context: &mut Context<'_>,
     ) -> Result<(), String> {
         match effect {
             HostEffect::Send { to, body, size_bytes, cached_value } => {
-                let message =
-                    Message::from_body(body, effect_context.program).with_cached_value(cached_value);
-                effect_context.budgets.charge_message(size_bytes, context)?;
-                if to.is_client() && context.settings().service_name_of(to).is_none() {
-                    effect_context
-                        .budgets
-                        .charge_reply(sim::Message::heap_bytes(&message).into(), context)?;
+                let message = Message::from_body(body, run.program).with_cached_value(cached_value);
+                run.budgets.charge_message(size_bytes, context)?;
+                if context.settings().is_workload_client(to) {
+                    run.budgets.charge_reply(message.heap_bytes().into(), context)?;
                 }
+                let sync = self.latest_pending_sync;
                 context.rule("send", || {
-                    let when =
-                        if self.latest_pending_sync.is_some() { " once its flush has finished" } else { "" };
-                    format!(
-                        "sends “{}” to {to}{when} (line {line} of the program)",
-                        sim::Message::label(&message)
-                    )
+                    let when = if sync.is_some() { " once its flush has finished" } else { "" };
+                    format!("sends “{}” to {to}{when} (line {line} of the program)", message.label())
                 });
-                self.send_after_pending_sync(to, message, context);
+                context.send_when_synced(sync, to, message);
             }
             HostEffect::CallService { name, body, size_bytes } => {
                 let to = context.settings().service_actor(name).ok_or_else(|| {
                     format!("{name} is not running. A service starts only if the program contains its name as a string: \"{name}\"")
                 })?;
-                self.apply_effect(
-                    HostEffect::Send { to, body, size_bytes, cached_value: None },
-                    line,
-                    effect_context,
-                    context,
-                )?;
+                let send = HostEffect::Send { to, body, size_bytes, cached_value: None };
+                self.apply_effect(send, line, run, context)?;
             }
             HostEffect::SetTimer { name, delay } => {
-                let too_many = || {
-                    format!(
+                let Some(timer) = self.intern_timer(&name) else {
+                    return Err(format!(
                         "a node has at most {MAX_TIMER_NAMES} timers: is there one with a new name each time?"
-                    )
+                    ));
                 };
-                context.set_timer(self.intern_timer(&name).ok_or_else(too_many)?, delay);
+                context.set_timer(timer, delay);
             }
             HostEffect::CancelTimer { name } => {
                 if let Some(timer) = self.intern_timer(&name) {
                     context.cancel_timer(timer);
                 }
             }
-            HostEffect::Write(record) => self.write_to_disk(record, effect_context, context)?,
+            HostEffect::Write(record) => self.write_to_disk(record, run, context)?,
             HostEffect::Sync => {
                 if self.unsynced_writes.pending_syncs.len() >= MAX_PENDING_SYNCS {
                     return Err(format!(
@@ -236,11 +220,11 @@ impl Node {
                 self.latest_pending_sync = Some(sync);
             }
             HostEffect::Log(text) => {
-                effect_context.budgets.charge_log_line(&text, context)?;
+                run.budgets.charge_log_line(&text, context)?;
                 context.report_fact(Fact::Says { text: text.into(), line });
             }
             HostEffect::Print(text) => {
-                effect_context.budgets.charge_log_line(&text, context)?;
+                run.budgets.charge_log_line(&text, context)?;
                 // Standard output is reserved for results, which may be JSON.
                 let _ = writeln!(std::io::stderr(), "{text}");
             }
@@ -251,7 +235,7 @@ impl Node {
     fn write_to_disk(
         &mut self,
         mut record: WriteRecord,
-        effect_context: &EffectContext<'_>,
+        run: &EffectContext<'_>,
         context: &mut Context<'_>,
     ) -> Result<(), String> {
         let disk = context.disk_contents();
@@ -260,29 +244,17 @@ impl Node {
         }
         disk.check_target_is_array(&record)?;
         self.unsynced_writes.written_bytes += disk.share_with_stored_value(&mut record);
-        let capacity = effect_context.limits.max_value_bytes;
-        if disk.used_bytes_after(&record) > capacity {
-            return Err(format!(
-                "the disk is full: it holds at most {} at this point in the run",
-                format_bytes(capacity)
-            ));
+        if disk.used_bytes_after(&record) > run.limits.max_value_bytes {
+            let capacity = format_bytes(run.limits.max_value_bytes);
+            return Err(format!("the disk is full: it holds at most {capacity} at this point in the run"));
         }
-        let limit = effect_context.budgets.max_unsynced_bytes(&effect_context.limits);
+        let limit = run.budgets.max_unsynced_bytes(&run.limits);
         if self.unsynced_writes.written_bytes - self.unsynced_writes.durable_bytes > limit {
-            return Err(format!(
-                "more than {} are written but not synced: call flush(), or write less",
-                format_bytes(limit)
-            ));
+            let limit = format_bytes(limit);
+            return Err(format!("more than {limit} are written but not synced: call flush(), or write less"));
         }
         context.write(record);
         Ok(())
-    }
-
-    fn send_after_pending_sync(&self, to: ActorId, message: Message, context: &mut Context<'_>) {
-        match self.latest_pending_sync {
-            Some(sync) => context.send_after_sync(sync, to, message),
-            None => context.send(to, message),
-        }
     }
 
     /// The timer with this name, which is added if it is new. Returns `None` if the node has too many timer names.

@@ -5,7 +5,7 @@
 
 use super::errors;
 use super::host::{HostEffect, NodeHost};
-use super::host_api::{self, HandlerContext, LocatedEffect};
+use super::host_api::{self, HandlerContext, LocatedEffect, unknown_function_message};
 use super::lang::{self, EvalInterrupt, Evaluator, EventLimits, Globals, ResourceMeter, Script, Value};
 use super::limits::INITIAL_LIMITS;
 use rhai::{Dynamic, EvalAltResult, ParseError, Position};
@@ -57,8 +57,7 @@ impl Program {
     /// # Errors
     /// Describes the first error and gives its line.
     pub fn parse(text: &str) -> Result<Self, ProgramError> {
-        let script = Script::parse(text).map_err(|error| syntax_error(&error))?;
-        Self::from_script(script, text)
+        Self::from_script(Script::parse(text).map_err(|error| syntax_error(&error))?, text)
     }
 
     /// Checks that a program can be read.
@@ -90,33 +89,28 @@ impl Program {
         executed_lines: Option<&mut SortedSet<u32>>,
     ) -> HandlerResult {
         let (mut host, mut meter) = (NodeHost::new(Some(turn)), ResourceMeter::new(limits));
-        let machine = Evaluator::new(&self.script, &self.globals, &mut host, &mut meter)
-            .with_line_tracing(executed_lines);
-        let outcome = match machine.run_handler(handler, argument, state) {
+        let evaluator = Evaluator::new(&self.script, &self.globals, &mut host, &mut meter);
+        let evaluator = evaluator.with_line_tracing(executed_lines);
+        let outcome = match evaluator.run_handler(handler, argument, state) {
             Err(interrupt) => Err(runtime_error(&interrupt)),
-            Ok(()) if state.size().unserializable_count > 0 => Err(error_at(
-                Position::NONE,
-                "“this” holds something that is no number, text, list or map".to_owned(),
-            )),
+            Ok(()) if state.size().unserializable_count > 0 => {
+                let text = "“this” holds something that is no number, text, list or map";
+                Err(error_at(Position::NONE, text.to_owned()))
+            }
             Ok(()) => Ok(()),
         };
         let placed = |error: ProgramError| match error.line {
             0 => ProgramError { line: self.line_of_handler(handler), ..error },
             _ => error,
         };
-        HandlerResult {
-            effects: host.effects,
-            steps_used: meter.steps_used(),
-            outcome: outcome.map_err(placed),
-        }
+        let outcome = outcome.map_err(placed);
+        HandlerResult { effects: host.effects, steps_used: meter.steps_used(), outcome }
     }
 
     /// The line on which a handler begins, for errors that have no line of their own.
     pub(crate) fn line_of_handler(&self, handler: &str) -> u32 {
-        HANDLER_ARITIES
-            .iter()
-            .position(|(name, ..)| *name == handler)
-            .map_or(1, |index| self.handler_lines[index])
+        let index = HANDLER_ARITIES.iter().position(|(name, ..)| *name == handler);
+        index.map_or(1, |index| self.handler_lines[index])
     }
 
     /// Runs a handler outside of a run, under the limits for a run's first event. Returns what it did up to any error, and
@@ -128,9 +122,8 @@ impl Program {
         state: &mut Dynamic,
         mut turn: HandlerContext,
     ) -> (Vec<LocatedEffect>, Result<(), ProgramError>) {
-        let mut value = lang::from_dynamic(state);
-        let handled =
-            self.handle(handler, lang::from_dynamic(&argument), &mut value, &mut turn, INITIAL_LIMITS, None);
+        let (mut value, argument) = (lang::from_dynamic(state), lang::from_dynamic(&argument));
+        let handled = self.handle(handler, argument, &mut value, &mut turn, INITIAL_LIMITS, None);
         *state = lang::to_dynamic(&value);
         self.last_run_steps.store(handled.steps_used, Ordering::Relaxed);
         turn.done.extend(host_api::to_located_effects(handled.effects));
@@ -162,21 +155,18 @@ pub(super) fn intern_static(word: &str) -> &'static str {
 /// Checks that a request or message handler exists, and that no handler has the wrong arity, which would never be called.
 fn check_handlers(script: &Script, text: &str) -> Result<(), ProgramError> {
     for (function, arity) in script.signatures() {
-        let error = HANDLER_ARITIES.iter().find(|(name, min_arity, max_arity)| {
-            *name == function && !(*min_arity..=*max_arity).contains(&arity)
-        });
-        if let Some((name, _, max_arity)) = error {
+        if let Some((name, min_arity, max_arity)) = HANDLER_ARITIES.iter().find(|it| it.0 == function)
+            && !(*min_arity..=*max_arity).contains(&arity)
+        {
             let usage = match *name {
                 "start" => "start(disk)",
                 "request" => "request(r)",
                 "message" => "message(m)",
                 _ => "timer(name)",
             };
-            return Err(ProgramError {
-                line: line_starting_with(text, &format!("fn {name}")),
-                column: 0,
-                text: format!("“{name}” is given {max_arity}: write fn {usage}"),
-            });
+            let line = line_starting_with(text, &format!("fn {name}"));
+            let text = format!("“{name}” is given {max_arity}: write fn {usage}");
+            return Err(ProgramError { line, column: 0, text });
         }
     }
     if script.signatures().any(|(name, _)| matches!(name, "request" | "message")) {
@@ -223,17 +213,14 @@ fn syntax_error(error: &ParseError) -> ProgramError {
 
 /// Describes an error at run time.
 fn runtime_error(error: &EvalInterrupt) -> ProgramError {
+    use {EvalAltResult::*, EvalInterrupt::Error};
     let text = match error {
-        EvalInterrupt::Error(EvalAltResult::ErrorVariableNotFound(name, _)) => format!(
+        Error(ErrorVariableNotFound(name, _)) => format!(
             "there is no “{name}” here: what a node remembers is “this.{name}”, and what never changes “const {name} = …”"
         ),
-        EvalInterrupt::Error(EvalAltResult::ErrorFunctionNotFound(signature, _))
-            if signature.contains('(') =>
-        {
-            host_api::unknown_function_message(signature)
-        }
-        EvalInterrupt::Error(EvalAltResult::ErrorFunctionNotFound(why, _)) => why.clone(),
-        EvalInterrupt::Error(EvalAltResult::ErrorUnboundThis(_)) => {
+        Error(ErrorFunctionNotFound(call, _)) if call.contains('(') => unknown_function_message(call),
+        Error(ErrorFunctionNotFound(why, _)) => why.clone(),
+        Error(ErrorUnboundThis(_)) => {
             "“this” is known only in a function that is called as “this.name()”".to_owned()
         }
         other => other.message(),

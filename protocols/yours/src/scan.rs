@@ -6,7 +6,7 @@ use sim::protocol::Cluster;
 
 /// Reports a violation if the program fails to parse, because no node can run it.
 pub(super) fn find_violations(cluster: &Cluster<'_, LearnerProtocol>) -> Option<(Invariant, String)> {
-    let error =
-        cluster.settings.program.get().err().filter(|_| cluster.settings.program.external.is_none())?;
+    let program = &cluster.settings.program;
+    let error = program.get().err().filter(|_| program.external.is_none())?;
     Some((Invariant::NoProgramError, super::errors::error_for_display(&error).to_string()))
 }

@@ -10,20 +10,20 @@ use super::{Context, Event};
 use serde_json::{Value as Json, json};
 use sim::prelude::*;
 use std::sync::Arc;
+use workload::MaelstromService;
 
 /// Copying this many bytes takes about as long as an event of a built-in lab.
 const BYTES_PER_SIM_EVENT: u64 = 800;
 
 /// A running service. Keyframes share its contents until they change.
 #[derive(Clone, Debug, Serialize)]
-pub struct ServiceActor(pub(crate) Arc<workload::MaelstromService>);
+pub struct ServiceActor(pub(crate) Arc<MaelstromService>);
 
 impl ServiceActor {
     /// The service that runs on this actor, if any.
     pub(crate) fn start(context: &Context<'_>) -> Option<Self> {
         let name = context.settings().service_name_of(context.me())?;
-        let service =
-            workload::MaelstromService::all_services().into_iter().find(|service| service.name() == name)?;
+        let service = MaelstromService::all_services().into_iter().find(|service| service.name() == name)?;
         Some(Self(Arc::new(service.with_capacity(SERVICE_CAPACITY_BYTES))))
     }
 
@@ -32,7 +32,9 @@ impl ServiceActor {
         let budgets = RunBudgets::new(context.settings());
         // A small read can return a large value, so the service must not copy anything once the budget is spent.
         let response = if budgets.can_send(context) {
-            self.respond(from, &message, context)
+            let (body, bytes) = (Json::Object((*message.body).clone()), message.heap_bytes().into());
+            let service = Arc::make_mut(&mut self.0);
+            service.handle_request_with_size(&from.to_string(), &body, bytes, &mut context.new_rng())
         } else {
             json!({"type": "error", "code": 11, "text": format!("{} is overloaded", self.0.name())})
         };
@@ -44,21 +46,11 @@ impl ServiceActor {
             Err(_) if ready.external.is_some() => Message::with_kind(None, body),
             Err(_) => return,
         };
-        let bytes = u64::from(sim::Message::heap_bytes(&response));
+        let bytes = u64::from(response.heap_bytes());
         context.report_cpu_cost(bytes / BYTES_PER_SIM_EVENT);
         // A service never stops. If it overdraws the budget, the next node that sends a message does.
         let _ = budgets.charge_message(bytes, context);
-        context.note_decision(|| format!("responds to {from} with “{}”", sim::Message::label(&response)));
+        context.note_decision(|| format!("responds to {from} with “{}”", response.label()));
         context.send(from, response);
-    }
-
-    fn respond(&mut self, from: ActorId, request: &Message, context: &mut Context<'_>) -> Json {
-        let (body, bytes) = (Json::Object((*request.body).clone()), sim::Message::heap_bytes(request));
-        Arc::make_mut(&mut self.0).handle_request_with_size(
-            &from.to_string(),
-            &body,
-            bytes.into(),
-            &mut context.new_rng(),
-        )
     }
 }

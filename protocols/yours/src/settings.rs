@@ -205,9 +205,7 @@ impl WorkloadKind {
             WorkloadKind::Election => include_str!("programs/election.rhai"),
             WorkloadKind::GSet => include_str!("programs/set.rhai"),
             WorkloadKind::Kafka => include_str!("programs/log.rhai"),
-            WorkloadKind::TxnListAppend | WorkloadKind::TxnRwRegister => {
-                include_str!("programs/store.rhai")
-            }
+            Self::TxnListAppend | Self::TxnRwRegister => include_str!("programs/store.rhai"),
         }
     }
 }
@@ -221,11 +219,8 @@ impl Settings {
             settings.services = workload::MaelstromService::NAMES.to_vec();
             return settings;
         }
-        let program = match parameters.code() {
-            Some(code) => code.parse_cached(Program::parse),
-            None => settings.built_in_program(),
-        };
-        settings.program.script = Some(program);
+        let parsed = parameters.code().map(|code| code.parse_cached(Program::parse));
+        settings.program.script = Some(parsed.unwrap_or_else(|| settings.built_in_program()));
         settings.services = parameters.code().map(|code| services_named_in(code.text())).unwrap_or_default();
         settings
     }
@@ -239,10 +234,13 @@ impl Settings {
 
     /// Each service's actor and name.
     pub(crate) fn service_actors(&self) -> impl Iterator<Item = (ActorId, &'static str)> {
-        self.services
-            .iter()
-            .zip(self.total_clients() + 1..)
-            .map(|(name, number)| (ActorId::client(number), *name))
+        let actors = (self.total_clients() + 1..).map(ActorId::client);
+        self.services.iter().zip(actors).map(|(name, actor)| (actor, *name))
+    }
+
+    /// Whether this actor is a real client. Services are numbered like clients, but are not.
+    pub(crate) fn is_workload_client(&self, actor: ActorId) -> bool {
+        actor.is_client() && self.service_name_of(actor).is_none()
     }
 
     pub(crate) fn service_name_of(&self, actor: ActorId) -> Option<&'static str> {
@@ -259,13 +257,10 @@ impl Settings {
         type Slot = OnceLock<Arc<Result<Program, ProgramError>>>;
         static PARSED_PROGRAMS: [Slot; WorkloadKind::WORDS.len() * POTHOLE_COMBINATIONS] =
             [const { OnceLock::new() }; WorkloadKind::WORDS.len() * POTHOLE_COMBINATIONS];
-        let bit = |(at, (is_enabled, ..)): (usize, &PotholeSourceEdit)| {
-            usize::from(is_enabled(&self.potholes)) << at
-        };
-        let pothole_bits: usize = POTHOLE_SOURCE_EDITS.iter().enumerate().map(bit).sum();
-        let read = || {
-            Arc::new(Program::parse(&with_potholes_applied(self.workload.built_in_source(), &self.potholes)))
-        };
+        let enabled = POTHOLE_SOURCE_EDITS.map(|(is_enabled, ..)| usize::from(is_enabled(&self.potholes)));
+        let pothole_bits: usize = enabled.iter().enumerate().map(|(index, bit)| bit << index).sum();
+        let source = self.workload.built_in_source();
+        let read = || Arc::new(Program::parse(&with_potholes_applied(source, &self.potholes)));
         match PARSED_PROGRAMS.get(self.workload as usize * POTHOLE_COMBINATIONS + pothole_bits) {
             Some(slot) => Arc::clone(slot.get_or_init(read)),
             None => read(),

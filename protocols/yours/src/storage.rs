@@ -1,7 +1,7 @@
 //! A node's disk. It holds the program's values themselves, so writing a long log shares it instead of copying it.
 
 use super::lang::{Map, Value};
-use super::value_conversion::ProgramValue;
+use super::value_conversion::{ProgramValue, to_json, truncate_chars};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -75,7 +75,7 @@ impl Storage {
             Some(stored) if record.kind != WriteKind::Replace && !matches!(stored, Value::Array(_)) => {
                 Err(format!(
                     "disk_append and disk_truncate need an array, but the key “{}” holds a value of type {}",
-                    super::value_conversion::truncate_chars(&record.key, 40),
+                    truncate_chars(&record.key, 40),
                     stored.type_name()
                 ))
             }
@@ -131,8 +131,7 @@ impl Storage {
 
     /// The contents as JSON.
     pub fn to_json(&self) -> super::JsonDisk {
-        let json =
-            |value: &ProgramValue| Arc::new(super::value_conversion::to_json(&value.0).unwrap_or_default());
+        let json = |value: &ProgramValue| Arc::new(to_json(&value.0).unwrap_or_default());
         self.entries.iter().map(|(key, value)| (Arc::clone(key), json(value))).collect()
     }
 }

@@ -20,8 +20,7 @@ impl Serialize for ProgramValue {
             Value::Bool(flag) => serializer.serialize_bool(*flag),
             Value::Str(text) => serializer.serialize_str(text),
             Value::Array(array) => serializer.collect_seq(array.iter().map(state)),
-            Value::Map(map) => serializer
-                .collect_map(map.keys().iter().map(|key| key.as_str()).zip(map.values().iter().map(state))),
+            Value::Map(map) => serializer.collect_map(map.iter().map(|(key, it)| (key.as_str(), state(it)))),
             _ => serializer.serialize_none(),
         }
     }

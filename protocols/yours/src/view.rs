@@ -1,9 +1,11 @@
 //! Shows each node's state in the inspector and the strip, using the program's own field names.
 
+use super::client::{PlannedRequest, request_label};
 use super::node::Node;
-use super::{Actor, LearnerProtocol, ServiceActor, Storage, client, value_conversion};
+use super::value_conversion::{describe_value, display_summary, truncate_chars};
+use super::{Actor, LearnerProtocol, ServiceActor, Storage, names::display_wording};
 use sim::prelude::*;
-use sim::view::{StatePanel, StatePanelBody, Table, TableEntry, TableRow};
+use sim::view::{StatePanel, TableEntry, TableRow};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -18,10 +20,8 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, disk: &Storage, 
     match state {
         Some(Actor::Node(node)) => describe_node(node, disk, view),
         Some(Actor::Client(workload_client)) => workload_client.fill_view(view, |planned| match planned {
-            client::PlannedRequest::Own(request) => {
-                super::names::display_wording(&client::request_label(request)).into_owned()
-            }
-            client::PlannedRequest::Words { verb, words } => {
+            PlannedRequest::Own(request) => display_wording(&request_label(request)).into_owned(),
+            PlannedRequest::Words { verb, words } => {
                 format!("{verb} {}", words.join(" ")).trim_end().to_owned()
             }
         }),
@@ -40,14 +40,14 @@ fn describe_service(ServiceActor(service): &ServiceActor, view: &mut ActorView) 
     }
     .to_owned();
     for (key, value) in service.entries(MAX_INSPECTOR_FIELDS) {
-        let name = super::program::intern_static(&value_conversion::truncate_chars(key, MAX_CELL_CHARS));
-        view.fields.push(sim::view::InspectorField {
-            id: name,
-            name,
-            value: value_conversion::display_summary(value),
-            since: "",
-        });
+        add_program_field(view, key, display_summary(value));
     }
+}
+
+/// Adds a field whose name the program chose.
+fn add_program_field(view: &mut ActorView, name: &str, value: String) {
+    let name = super::program::intern_static(&truncate_chars(name, MAX_CELL_CHARS));
+    view.fields.push(sim::view::InspectorField { id: name, name, value, since: "" });
 }
 
 fn describe_node(node: &Node, disk: &Storage, view: &mut ActorView) {
@@ -61,55 +61,29 @@ fn describe_node(node: &Node, disk: &Storage, view: &mut ActorView) {
         (label, 0) => format!("Reports its role as {label}"),
         (label, term) => format!("Reports its role as {label} in term {term}"),
     };
-    for (name, value) in
-        node.state.0.as_map().into_iter().flat_map(|state| state.iter().take(MAX_INSPECTOR_FIELDS))
-    {
-        let name = super::program::intern_static(&value_conversion::truncate_chars(name, MAX_CELL_CHARS));
-        view.fields.push(sim::view::InspectorField {
-            id: name,
-            name,
-            value: value_conversion::describe_value(value),
-            since: "",
-        });
+    for (name, value) in node.state.0.as_map().iter().flat_map(|it| it.iter()).take(MAX_INSPECTOR_FIELDS) {
+        add_program_field(view, name, describe_value(value));
     }
     view.add_field("disk", "stored on disk", pluralize(disk.key_count() as u64, "key"), "");
 }
 
 /// Returns a table with one row per node and one column per state field.
 pub(super) fn state_strips(cluster: &Cluster<'_, LearnerProtocol>) -> Vec<StatePanel> {
-    let nodes = || {
-        cluster.actors.iter().filter(|(id, ..)| id.is_node()).map(|(id, actor, _)| match actor {
-            Some(Actor::Node(node)) => (*id, Some(&**node)),
-            _ => (*id, None),
-        })
-    };
+    let nodes = cluster.actors.iter().filter(|(id, ..)| id.is_node());
+    let states = nodes.map(|(id, actor, _)| (*id, actor.and_then(|it| it.node()?.state.0.as_map())));
     let mut names: BTreeSet<Arc<str>> = BTreeSet::new();
-    for state in nodes().filter_map(|(_, node)| node?.state.0.as_map()) {
+    for state in states.clone().filter_map(|(_, state)| state) {
         names.extend(state.keys().iter().take(MAX_COLUMNS).map(|name| Arc::from(name.as_str())));
     }
     let columns: Vec<Arc<str>> = names.into_iter().take(MAX_COLUMNS).collect();
-    let rows = nodes().map(|(id, node)| {
-        let state = node.and_then(|node| node.state.0.as_map());
+    let rows = states.map(|(id, state)| {
         let entry = |name: &Arc<str>| {
-            let value = state.and_then(|state| state.get(name));
-            value.map_or_else(TableEntry::default, |value| {
-                let description = value_conversion::describe_value(value);
-                TableEntry::new(description.chars().take(MAX_CELL_CHARS).collect::<String>())
-                    .with_tooltip(description)
-            })
+            let text = describe_value(state?.get(name)?);
+            Some(TableEntry::new(text.chars().take(MAX_CELL_CHARS).collect::<String>()).with_tooltip(text))
         };
-        TableRow {
-            actor: Some(id),
-            name: id.to_string().into(),
-            entries: columns.iter().map(entry).collect(),
-        }
+        TableRow::for_actor(id, columns.iter().map(|name| entry(name).unwrap_or_default()))
     });
-    let headings =
-        columns.iter().map(|name| value_conversion::truncate_chars(name, MAX_CELL_CHARS).into()).collect();
-    let body = StatePanelBody::Table(Table { rows: rows.collect(), columns: headings });
-    vec![StatePanel {
-        title: "What nodes remember",
-        legend: "Each column shows one field of “this”, the node's in-memory state.",
-        body,
-    }]
+    let headings = columns.iter().map(|name| truncate_chars(name, MAX_CELL_CHARS));
+    let legend = "Each column shows one field of “this”, the node's in-memory state.";
+    vec![StatePanel::table("What nodes remember", legend, headings, rows)]
 }

@@ -5,7 +5,6 @@ use super::settings::WorkloadKind;
 use super::value_conversion::{describe_value, truncate_chars};
 use super::{Actor, LearnerProtocol};
 use sim::prelude::drawing::*;
-use sim::timeline_data::{self};
 
 /// The maximum number of state fields shown per node.
 const MAX_SHOWN_FIELDS: usize = 9;
@@ -67,9 +66,7 @@ fn displayed_fields(state: &Value) -> Vec<(String, &Value)> {
         match value.as_map().filter(|map| is_nested(map.values())) {
             Some(map) => {
                 spare -= map.values().len() - 1;
-                fields.extend(
-                    map.iter().map(|(key, value)| (format!("{name}.{}", one_line_label(key)), value)),
-                );
+                fields.extend(map.iter().map(|(key, it)| (format!("{name}.{}", one_line_label(key)), it)));
             }
             None => fields.push((name, value)),
         }
@@ -89,29 +86,23 @@ fn requests_panel(cluster: &Cluster<'_, LearnerProtocol>, past: &TraceSoFar<'_>)
     for client in (1..=settings.total_clients()).map(ActorId::client) {
         let node = ActorId::node((client.number() - 1) % settings.nodes + 1);
         let part = if client.number() > settings.clients { "reader" } else { "client" };
-        lanes.lanes.push(Lane::new(
-            DiagramItem::new(&format!("{part} {client}\ntalks to {node}"), ItemStyle::Plain)
-                .selecting(client),
-        ));
+        let heading = DiagramItem::new(&format!("{part} {client}\ntalks to {node}"), ItemStyle::Plain);
+        lanes.lanes.push(Lane::new(heading.selecting(client)));
     }
     let violation = past.violation();
     for request in past.operations(period).iter().rev().take(MAX_SHOWN_REQUESTS) {
         let is_violation = violation
             .is_some_and(|it| it.operations.contains(&request.id) || request.completed == Some(it.at));
         if let Some(lane) = lanes.lanes.get_mut(usize::from(request.client.number()) - 1) {
-            lane.add_bar(
-                request.invoked,
-                request.completed.unwrap_or(past.now()),
-                request_bar(request, is_violation),
-            );
+            let end = request.completed.unwrap_or(past.now());
+            lane.add_bar(request.invoked, end, request_bar(request, is_violation));
         }
     }
-    let mut panel =
-        Panel::new(&format!("Client requests ({})", workload_name(settings.workload)), Diagram::Lanes(lanes));
+    let title = format!("Client requests ({})", workload_name(settings.workload));
+    let mut panel = Panel::new(&title, Diagram::Lanes(lanes));
     if let Some(violation) = violation {
-        let invariant =
-            past.trace().violations.iter().find(|it| it.at == violation.at && it.event < past.event_count());
-        let text = match invariant {
+        let mut recorded = past.trace().violations.iter();
+        let text = match recorded.find(|it| it.at == violation.at && it.event < past.event_count()) {
             Some(invariant) => truncate_chars(&invariant.sentence, 300),
             None if violation.id == "progress" => "a client had waited too long for a response".to_owned(),
             None => "the results of the marked requests contradicted each other".to_owned(),
@@ -138,21 +129,18 @@ fn workload_name(task: WorkloadKind) -> &'static str {
 
 /// Builds the bar that shows a request and its result. Responses can be huge, so only short results are written out.
 fn request_bar(request: &OperationRecord, is_violation: bool) -> DiagramItem {
+    use sim::timeline_data::Value::{Int, List, Text};
     let (result, style) = match (request.outcome, request.output.first()) {
         (OperationOutcome::Pending, _) => (String::new(), ItemStyle::Pending),
         (OperationOutcome::Unknown, _) => (": unknown".to_owned(), ItemStyle::Down),
         (OperationOutcome::Failed, _) => (": failed".to_owned(), ItemStyle::Faint),
-        (_, Some(timeline_data::Value::Int(number))) => (format!(": {number}"), ItemStyle::Plain),
-        (_, Some(timeline_data::Value::Text(text))) => {
-            (format!(": {}", one_line_label(text)), ItemStyle::Plain)
-        }
-        (_, Some(timeline_data::Value::List(items))) if request.function == "read" => {
+        (_, Some(Int(number))) => (format!(": {number}"), ItemStyle::Plain),
+        (_, Some(Text(text))) => (format!(": {}", one_line_label(text)), ItemStyle::Plain),
+        (_, Some(List(items))) if request.function == "read" => {
             (format!(": {}", pluralize(items.len() as u64, "item")), ItemStyle::Plain)
         }
         _ => (String::new(), ItemStyle::Plain),
     };
-    DiagramItem::new(
-        &format!("{}{result}", one_line_label(&request.label)),
-        if is_violation { ItemStyle::Violation } else { style },
-    )
+    let style = if is_violation { ItemStyle::Violation } else { style };
+    DiagramItem::new(&format!("{}{result}", one_line_label(&request.label)), style)
 }

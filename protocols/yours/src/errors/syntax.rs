@@ -86,26 +86,22 @@ const LINE_BREAK: Token<'_> = ("NL", TokenKind::Comment);
 
 /// Returns an error that suggests the fix, if this syntax error comes from a known habit.
 pub(super) fn error_with_hint(source: &str, error: &ProgramError) -> Option<ProgramError> {
+    let with_hint = |at: &ProgramError, hint: &str| Some(ProgramError { text: hint.to_owned(), ..*at });
     let line = source.lines().nth((error.line as usize).checked_sub(1)?).unwrap_or_default();
     if error.text.contains("not terminated") && line.trim_start().starts_with("\"\"\"") {
-        return Some(ProgramError {
-            text: "Rhai has no docstrings. Start a comment with //".to_owned(),
-            ..*error
-        });
+        return with_hint(error, "Rhai has no docstrings. Start a comment with //");
     }
     // These errors point into a string.
     if ["escape sequence", "not terminated"].iter().any(|part| error.text.contains(part)) {
         return None;
     }
-    let (source_before_error, tail) = source.split_at_checked(error_byte_offset(source, error)?)?;
-    if let Some(error) = blame_unfinished_line(source_before_error, error)
-        .filter(|_| ends_in_floor_division(source_before_error))
-    {
+    let (prefix, tail) = source.split_at_checked(error_byte_offset(source, error)?)?;
+    if let Some(error) = blame_unfinished_line(prefix, error).filter(|_| ends_in_floor_division(prefix)) {
         let text =
             "“//” starts a comment, so the rest of this line is ignored. To divide integers, write a / b";
-        return Some(ProgramError { text: text.to_owned(), ..error });
+        return with_hint(&error, text);
     }
-    let mut all = split_into_tokens(source_before_error);
+    let mut all = split_into_tokens(prefix);
     let at = all.len();
     all.extend(split_into_tokens(tail));
     // The parser blames a literal operand for an operator that it does not know, as in `if "a" not in map`.
@@ -119,11 +115,11 @@ pub(super) fn error_with_hint(source: &str, error: &ProgramError) -> Option<Prog
             && starts_with_pattern(after, &right.split_whitespace().collect::<Vec<_>>())
     });
     if let Some((_, _, hint)) = rule {
-        return Some(ProgramError { text: (*hint).to_owned(), ..*error });
+        return with_hint(error, hint);
     }
-    let unfinished = blame_unfinished_line(source_before_error, error)
-        .filter(|_| error.text.starts_with("Expecting ';'"))?;
-    Some(ProgramError { text: "this statement needs a semicolon (;) at its end".to_owned(), ..unfinished })
+    let unfinished =
+        blame_unfinished_line(prefix, error).filter(|_| error.text.starts_with("Expecting ';'"))?;
+    with_hint(&unfinished, "this statement needs a semicolon (;) at its end")
 }
 
 /// The byte offset of an error. Its column counts characters.
@@ -141,28 +137,23 @@ fn code_len(text: &str) -> usize {
 }
 
 /// If the parser missed a token at the start of a line, moves the error back to the line that was left unfinished.
-fn blame_unfinished_line(source_before_error: &str, error: &ProgramError) -> Option<ProgramError> {
-    let line =
-        u32::try_from(source_before_error[..code_len(source_before_error)].split('\n').count()).ok()?;
-    (line < error.line && error.text.starts_with("Expecting")).then(|| ProgramError {
-        line,
-        column: 0,
-        text: String::new(),
-    })
+/// `prefix` is the source before the error.
+fn blame_unfinished_line(prefix: &str, error: &ProgramError) -> Option<ProgramError> {
+    let line = u32::try_from(prefix[..code_len(prefix)].split('\n').count()).ok()?;
+    let is_unfinished = line < error.line && error.text.starts_with("Expecting");
+    is_unfinished.then(|| ProgramError { line, column: 0, text: String::new() })
 }
 
 /// Whether the last line of code ends in a comment that reads as a divisor, as in `n // 2 + 1;`.
-fn ends_in_floor_division(source_before_error: &str) -> bool {
-    let (code, rest) = source_before_error.split_at(code_len(source_before_error));
+fn ends_in_floor_division(prefix: &str) -> bool {
+    use TokenKind::{Identifier, Number, Punctuation};
+    let (code, rest) = prefix.split_at(code_len(prefix));
     let comment = rest.lines().next().and_then(|line| line.trim().strip_prefix("//")).unwrap_or_default();
     let words = split_into_tokens(comment);
-    let is_prose =
-        words.windows(2).any(|pair| pair.iter().all(|(_, piece)| *piece != TokenKind::Punctuation));
+    let is_prose = words.windows(2).any(|pair| pair.iter().all(|(_, piece)| *piece != Punctuation));
     let is_divisor = match words[..] {
-        [(_, TokenKind::Identifier), (";" | "{", _)] | [(_, TokenKind::Number), .., (";" | "{" | ":", _)] => {
-            true
-        }
-        [(_, TokenKind::Number), ..] => !comment.contains(char::is_alphabetic),
+        [(_, Identifier), (";" | "{", _)] | [(_, Number), .., (";" | "{" | ":", _)] => true,
+        [(_, Number), ..] => !comment.contains(char::is_alphabetic),
         _ => false,
     };
     is_divisor && !is_prose && code.ends_with(|c: char| c.is_alphanumeric() || matches!(c, ')' | ']'))

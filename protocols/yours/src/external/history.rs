@@ -66,12 +66,8 @@ impl ProcessHistory {
     }
 
     pub fn with_step(&self, input: ProcessInput, output: Arc<ProcessOutput>) -> Self {
-        let step = HistoryStep {
-            input_history_hash: self.hash_after(&input),
-            input,
-            output,
-            previous: self.latest.clone(),
-        };
+        let input_history_hash = self.hash_after(&input);
+        let step = HistoryStep { input, output, input_history_hash, previous: self.latest.clone() };
         Self { seed: self.seed, step_count: self.step_count + 1, latest: Some(Arc::new(step)) }
     }
 

@@ -70,11 +70,8 @@ impl LiveProgram {
             Ok(mut process) => {
                 let output = process.step(input);
                 if output.failure.is_none() {
-                    self.return_to_idle_pool(IdleProcess {
-                        input_history_hash,
-                        previous_step: history.weak_latest_step(),
-                        process,
-                    });
+                    let previous_step = history.weak_latest_step();
+                    self.return_to_idle_pool(IdleProcess { input_history_hash, previous_step, process });
                 }
                 output
             }
@@ -113,9 +110,9 @@ impl LiveProgram {
     /// Returns a process to the pool, and ends those that are unreachable or exceed the limit.
     fn return_to_idle_pool(&self, process: IdleProcess) {
         let mut pool = lock(&self.idle_processes);
-        let is_unreachable =
-            |idle: &mut IdleProcess| idle.previous_step.as_ref().is_some_and(|step| step.strong_count() == 0);
-        let mut evicted: Vec<IdleProcess> = pool.extract_if(.., is_unreachable).collect();
+        let is_freed = |step: &Weak<HistoryStep>| step.strong_count() == 0;
+        let mut evicted =
+            Vec::from_iter(pool.extract_if(.., |it| it.previous_step.as_ref().is_some_and(is_freed)));
         if pool.len() >= MAX_IDLE_PROCESSES {
             evicted.push(pool.remove(0));
         }
@@ -141,18 +138,13 @@ fn describe_difference(step: &HistoryStep, replayed: &ProcessOutput) -> String {
         let printed = output.stdout_lines.iter().map(|line| format!("printed {line}"));
         let logged = output.log.iter().map(|line| format!("logged “{line}”"));
         let failed = output.failure.iter().map(|reason| format!("failed ({reason})"));
-        let waited = output
-            .alarm_after_ns
-            .map_or("waited for input".to_owned(), |ns| format!("slept for {}", Time(ns)));
-        printed.chain(logged).chain(failed).chain([waited]).collect()
+        let slept = output.alarm_after_ns.map(|ns| format!("slept for {}", Time(ns)));
+        printed.chain(logged).chain(failed).chain([slept.unwrap_or("waited for input".to_owned())]).collect()
     };
     let mut pairs = actions(&step.output).into_iter().zip(actions(replayed));
     let (first, second) = pairs.find(|(first, second)| first != second).unwrap_or_default();
-    let cause = step
-        .input
-        .stdin_line
-        .as_ref()
-        .map_or("a timer".to_owned(), |line| format!("the input {}", truncate_chars(line, 160)));
+    let line = step.input.stdin_line.as_ref();
+    let cause = line.map_or("a timer".to_owned(), |line| format!("the input {}", truncate_chars(line, 160)));
     format!(
         "The program is not deterministic. After {cause} at {}, it first {}, but in a replay it {}. Check whether it was \
          rebuilt, or depends on files or hardware random numbers.",

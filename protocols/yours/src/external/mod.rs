@@ -19,13 +19,12 @@
 mod description;
 mod history;
 mod live;
-mod node;
+pub(crate) mod node;
 mod process;
 mod recording;
 
 pub use description::ProgramDescription;
 pub use live::MAX_PARALLEL_RUNS;
-pub(crate) use node::ExternalNode;
 pub use process::{Launcher, Process, ProcessInput, ProcessOutput};
 pub use recording::MAX_RECORDING_BYTES;
 
@@ -62,18 +61,13 @@ pub fn register_program(
     registered.retain(|(_, program)| program.strong_count() > 0);
     registered.push((text.clone(), Arc::downgrade(&live)));
     let source = ProgramSource::external(&text, options, None);
-    source.parse_cached(|_| ExternalProgram {
-        description: description.clone(),
-        outputs: OutputSource::Live(Arc::clone(&live)),
-        observed_incarnations: None,
-    });
+    source.parse_cached(|_| ExternalProgram::new(description, OutputSource::Live(Arc::clone(&live))));
     source
 }
 
 /// Whether `source` describes an external program that has not been registered, so that no new run can be computed.
 pub fn is_program_missing(source: &ProgramSource) -> bool {
-    ExternalProgram::from_source(source)
-        .is_some_and(|program| !matches!(program.outputs, OutputSource::Live(_)))
+    ExternalProgram::from_source(source).is_some_and(|it| !matches!(it.outputs, OutputSource::Live(_)))
 }
 
 /// Where a node's outputs come from.
@@ -101,22 +95,24 @@ impl fmt::Debug for ExternalProgram {
 }
 
 impl ExternalProgram {
+    fn new(description: &ProgramDescription, outputs: OutputSource) -> Self {
+        Self { description: description.clone(), outputs, observed_incarnations: None }
+    }
+
     /// The program that `source` describes, or `None` if it is a Rhai program.
     pub(crate) fn from_source(source: &ProgramSource) -> Option<Arc<Self>> {
         let description = ProgramDescription::from_source(source)?;
         Some(source.parse_cached(|text| {
+            use OutputSource::{Live, Recorded, Unavailable};
             let outputs = match source.recorded_output().map(Recording::decode) {
-                Some(Some(recording)) => OutputSource::Recorded(Arc::new(recording)),
-                Some(None) => OutputSource::Unavailable("the program's recorded output is damaged"),
+                Some(Some(recording)) => Recorded(Arc::new(recording)),
+                Some(None) => Unavailable("the program's recorded output is damaged"),
                 None => lock(&REGISTERED_PROGRAMS)
                     .iter()
                     .find_map(|(known, program)| program.upgrade().filter(|_| known == text))
-                    .map_or(
-                        OutputSource::Unavailable("the run does not include its program's output"),
-                        OutputSource::Live,
-                    ),
+                    .map_or(Unavailable("the run does not include its program's output"), Live),
             };
-            Self { description: description.clone(), outputs, observed_incarnations: None }
+            Self::new(&description, outputs)
         }))
     }
 
@@ -130,7 +126,7 @@ impl ExternalProgram {
         let output = match &self.outputs {
             OutputSource::Live(program) => program.output_for(history, &input),
             OutputSource::Recorded(recording) => recording
-                .lookup_output(history, &input)
+                .output_for(history, &input)
                 .ok_or("the run has left the path on which its program's output was recorded")?,
             OutputSource::Unavailable(reason) => return Err(reason),
         };
@@ -161,19 +157,14 @@ impl ProcessIncarnation {
 
     /// Whether the process had a response from its disk.
     pub fn uses_disk(&self) -> bool {
-        let is_from_disk = |line: &str| {
-            serde_json::from_str::<serde_json::Value>(line)
-                .is_ok_and(|message| message["src"] == node::DISK_SERVICE_NAME)
-        };
-        self.input_lines().into_iter().any(|(_, line)| is_from_disk(line))
+        let parse = |(_, line)| serde_json::from_str::<serde_json::Value>(line);
+        self.input_lines().into_iter().flat_map(parse).any(|it| it["src"] == node::DISK_SERVICE_NAME)
     }
 
     /// Each line of the process's standard input, with the time on the node's monotonic clock.
     pub fn input_lines(&self) -> Vec<(Time, &str)> {
-        let steps = self.history.steps().into_iter();
-        steps
-            .filter_map(|step| Some((Time(step.input.monotonic_ns), step.input.stdin_line.as_deref()?)))
-            .collect()
+        let inputs = self.history.steps().into_iter().map(|step| &step.input);
+        inputs.filter_map(|input| Some((Time(input.monotonic_ns), input.stdin_line.as_deref()?))).collect()
     }
 }
 
@@ -186,16 +177,15 @@ pub fn replay_incarnations(setup: &RunSetup) -> Result<Vec<ProcessIncarnation>, 
     let Some(program) = ExternalProgram::from_source(source) else { return Ok(Vec::new()) };
     let observed = Arc::new(Mutex::new(Vec::new()));
     let observing = ProgramSource::new(source.text());
-    observing.parse_cached(|_| ExternalProgram {
-        observed_incarnations: Some(Arc::clone(&observed)),
-        ..(*program).clone()
-    });
+    let observer =
+        ExternalProgram { observed_incarnations: Some(Arc::clone(&observed)), ..(*program).clone() };
+    observing.parse_cached(|_| observer.clone());
     let mut setup = setup.clone();
     setup.parameters.set_code(Some(observing));
     let end = RunPosition::end_of(setup.end);
     let mut trace = Trace::default();
-    match crate::LAB.start(setup).advance(end, MAX_REPLAYED_EVENTS, &mut TraceRecorder::for_trace(&mut trace))
-    {
+    let mut run = crate::LAB.start(setup);
+    match run.advance(end, MAX_REPLAYED_EVENTS, &mut TraceRecorder::for_trace(&mut trace)) {
         sim::lab::StopReason::Stuck(reason) => Err(reason.to_string()),
         sim::lab::StopReason::EventLimit => Err("the run is too long to replay".to_owned()),
         _ => Ok(std::mem::take(&mut *lock(&observed))),

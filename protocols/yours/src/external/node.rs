@@ -10,9 +10,13 @@ use crate::settings::WorkloadKind;
 use crate::value_conversion::truncate_chars;
 use crate::{Context, Event, Fact, Timer, WriteRecord};
 use serde_json::{Map, Value as Json, json};
+use sim::Message as _;
 use sim::{ActorId, Span, SyncId};
 use std::collections::VecDeque;
 use std::sync::Arc;
+
+/// A message's fields, as JSON.
+type Body = Map<String, Json>;
 
 /// Fires when the program's earliest sleep ends.
 const ALARM_TIMER: Timer = Timer::Own(0);
@@ -99,12 +103,9 @@ impl ExternalNode {
             message_kinds: Vec::new(),
         };
         context.rule("start", || "starts its program and sends it “init”".to_owned());
-        let ids = (node.name_of(context.me(), context), node.node_names(context));
-        node.send_setup_request(
-            SetupRequest::Init,
-            json!({"type": "init", "node_id": ids.0, "node_ids": ids.1}),
-            context,
-        );
+        let (me, nodes) = (node.name_of(context.me(), context), node.node_names(context));
+        let init = json!({"type": "init", "node_id": me, "node_ids": nodes});
+        node.send_setup_request(SetupRequest::Init, init, context);
         node.run_pending_steps(false, context);
         node
     }
@@ -163,9 +164,9 @@ impl ExternalNode {
     fn receive(&mut self, from: ActorId, message: &Message, context: &mut Context<'_>) {
         let sender = self.name_of(message.forwarded_from.unwrap_or(from), context);
         let line = self.format_input_line(&sender, &Json::Object((*message.body).clone()), context);
-        let is_request = from.is_client() && context.settings().service_name_of(from).is_none();
+        let is_request = context.settings().is_workload_client(from);
         context.rule(if is_request { "request" } else { "message" }, || {
-            format!("gives its program “{}” from {from}", sim::Message::label(message))
+            format!("gives its program “{}” from {from}", message.label())
         });
         if is_request && self.pending_setup.is_some() {
             self.held_client_lines.push(line);
@@ -202,15 +203,10 @@ impl ExternalNode {
     fn step(&mut self, stdin_line: Option<String>, context: &mut Context<'_>) -> Result<(), NodeHaltReason> {
         context.report_cpu_cost(SIM_EVENTS_PER_STEP);
         let now_ns = context.monotonic_time().0;
-        let input = ProcessInput {
-            monotonic_ns: now_ns,
-            wall_ns: RUN_START_UNIX_NS.saturating_add(context.wall_time().0),
-            stdin_line,
-        };
-        self.history = self
-            .program
-            .step(context.me(), &self.history, input)
-            .map_err(NodeHaltReason::OutputUnavailable)?;
+        let wall_ns = RUN_START_UNIX_NS.saturating_add(context.wall_time().0);
+        let input = ProcessInput { monotonic_ns: now_ns, wall_ns, stdin_line };
+        let stepped = self.program.step(context.me(), &self.history, input);
+        self.history = stepped.map_err(NodeHaltReason::OutputUnavailable)?;
         let Some(output) = self.history.latest().map(|step| Arc::clone(&step.output)) else { return Ok(()) };
         let budgets = RunBudgets::new(context.settings());
         for text in &output.log {
@@ -263,30 +259,27 @@ impl ExternalNode {
             return self.handle_setup_reply(&body, context);
         }
         let to = self.actor_named(&destination, context).ok_or_else(|| {
-            let advice = if destination == "n0" {
-                "If it expects IDs from n0, add --zero-based-ids"
-            } else {
-                "Use the IDs in “init”"
+            let advice = match destination.as_str() {
+                "n0" => "If it expects IDs from n0, add --zero-based-ids",
+                _ => "Use the IDs in “init”",
             };
-            format!(
-                "The program sent a message to “{}”, which does not exist. {advice}",
-                truncate_chars(&destination, 40)
-            )
+            let name = truncate_chars(&destination, 40);
+            format!("The program sent a message to “{name}”, which does not exist. {advice}")
         })?;
         let kind = self.message_kind(&body);
         // Maelstrom lets a node forward a request under its original sender, who then gets the reply directly.
         let forwarded_from = self.actor_named(&source, context).filter(|sender| *sender != context.me());
         let message = Message::with_kind(kind, body).sent_by_external_program(forwarded_from);
-        if to.is_client() && context.settings().service_name_of(to).is_none() {
-            budgets.charge_reply(sim::Message::heap_bytes(&message).into(), context)?;
+        if context.settings().is_workload_client(to) {
+            budgets.charge_reply(message.heap_bytes().into(), context)?;
         }
-        context.rule("send", || format!("sends “{}” to {to}", sim::Message::label(&message)));
+        context.rule("send", || format!("sends “{}” to {to}", message.label()));
         context.send(to, message);
         Ok(())
     }
 
     /// The word by which the timeline and commands refer to this type of message, if its type is a plain word.
-    fn message_kind(&mut self, body: &Map<String, Json>) -> Option<&'static str> {
+    fn message_kind(&mut self, body: &Body) -> Option<&'static str> {
         // The type of an RPC may be qualified, as in `Raft.AppendEntries`.
         let word = body.get("type")?.as_str()?.rsplit('.').next()?;
         if let Some(known) = self.message_kinds.iter().find(|known| **known == word) {
@@ -301,7 +294,7 @@ impl ExternalNode {
         Some(kind)
     }
 
-    fn handle_setup_reply(&mut self, body: &Map<String, Json>, context: &Context<'_>) -> Result<(), String> {
+    fn handle_setup_reply(&mut self, body: &Body, context: &Context<'_>) -> Result<(), String> {
         let in_reply_to = body.get("in_reply_to").and_then(Json::as_u64);
         let Some(request) = self.pending_setup.take_if(|request| in_reply_to == Some(*request as u64)) else {
             return Ok(());
@@ -320,18 +313,12 @@ impl ExternalNode {
         Ok(())
     }
 
-    fn serve_disk_request(
-        &mut self,
-        mut request: Map<String, Json>,
-        context: &mut Context<'_>,
-    ) -> Result<(), String> {
+    fn serve_disk_request(&mut self, mut request: Body, context: &mut Context<'_>) -> Result<(), String> {
         let id = request.remove("msg_id");
         match request.get("type").and_then(Json::as_str) {
             Some("load") => {
-                let data = context
-                    .disk_contents()
-                    .get_str(DISK_SERVICE_NAME)
-                    .and_then(|text| serde_json::from_str::<Json>(text).ok());
+                let stored = context.disk_contents().get_str(DISK_SERVICE_NAME);
+                let data = stored.and_then(|text| serde_json::from_str::<Json>(text).ok());
                 let reply = json!({"type": "load_ok", "in_reply_to": id, "data": data});
                 self.ready_input_lines.push_back(self.format_input_line(DISK_SERVICE_NAME, &reply, context));
             }
@@ -344,11 +331,8 @@ impl ExternalNode {
                 let data = request.remove("data").unwrap_or_default();
                 context.rule("flush", || "starts to sync its program's data to disk".to_owned());
                 context.write(WriteRecord::replace_with_text(DISK_SERVICE_NAME, &data.to_string()));
-                let reply = self.format_input_line(
-                    DISK_SERVICE_NAME,
-                    &json!({"type": "save_ok", "in_reply_to": id}),
-                    context,
-                );
+                let reply = json!({"type": "save_ok", "in_reply_to": id});
+                let reply = self.format_input_line(DISK_SERVICE_NAME, &reply, context);
                 self.pending_saves.push_back((context.sync(), reply));
             }
             _ => return Err("The program sent “disk” a request that is neither “save” nor “load”".to_owned()),
@@ -358,12 +342,10 @@ impl ExternalNode {
 }
 
 /// Splits a message into its source, destination and body.
-fn parse_envelope(line: &str) -> Option<(String, String, Map<String, Json>)> {
+fn parse_envelope(line: &str) -> Option<(String, String, Body)> {
     let Json::Object(mut envelope) = serde_json::from_str(line).ok()? else { return None };
     match (envelope.remove("src")?, envelope.remove("dest")?, envelope.remove("body")?) {
-        (Json::String(source), Json::String(destination), Json::Object(body)) => {
-            Some((source, destination, body))
-        }
+        (Json::String(from), Json::String(to), Json::Object(body)) => Some((from, to, body)),
         _ => None,
     }
 }

@@ -84,11 +84,7 @@ impl Recording {
     }
 
     /// The recorded output for this input, or `None` if the recorded process had other inputs.
-    pub fn lookup_output(
-        &self,
-        history: &ProcessHistory,
-        input: &ProcessInput,
-    ) -> Option<Arc<ProcessOutput>> {
+    pub fn output_for(&self, history: &ProcessHistory, input: &ProcessInput) -> Option<Arc<ProcessOutput>> {
         let steps = self.steps_by_seed.get(&history.seed())?;
         let (hash, output) = steps.get(usize::try_from(history.step_count()).ok()?)?;
         (*hash == history.hash_after(input) & STORED_HASH_MASK).then(|| Arc::clone(output))

@@ -5,7 +5,7 @@ use super::binary_operator::BinaryOp;
 use super::error::{EvalResult, script_error, throw_text, truncate_name, type_mismatch};
 use super::evaluator::{Evaluator, unbound_this_error};
 use super::rhai_builtins;
-use super::syntax::{ChainAccess, ChainLink, Expr, ExprKind};
+use super::syntax::{ChainAccess, ChainLink, Expr, ExprKind, NameId};
 use super::value::{Array, SCALAR_SIZE_BYTES, Value};
 use rhai::{EvalAltResult, ImmutableString, Position};
 use smallvec::SmallVec;
@@ -30,9 +30,8 @@ impl EvaluatedLink<'_> {
     /// The index that this step looks up in an array.
     fn array_index(&self, items: &Array) -> EvalResult<usize> {
         let Value::Int(index) = self.index else { return type_mismatch("i64", &self.index) };
-        let out_of_bounds =
-            || script_error(EvalAltResult::ErrorArrayBounds(items.len(), index, Position::NONE));
-        resolve_index(items.len(), index).map_or_else(out_of_bounds, Ok)
+        let error = || script_error(EvalAltResult::ErrorArrayBounds(items.len(), index, Position::NONE));
+        resolve_index(items.len(), index).map_or_else(error, Ok)
     }
 }
 
@@ -84,9 +83,8 @@ impl<'a> Evaluator<'a> {
                 break;
             }
             let ChainAccess::Method(name, _) = link.access else {
-                value = self
-                    .read_link(&value, &steps[link_index])
-                    .map_err(|interrupt| interrupt.or_position(link.position))?;
+                let read = self.read_link(&value, &steps[link_index]);
+                value = read.map_err(|interrupt| interrupt.or_position(link.position))?;
                 continue;
             };
             let mut arguments = std::mem::take(&mut steps[link_index].arguments);
@@ -122,21 +120,16 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    pub(super) fn assign(
-        &mut self,
-        target: &'a Expr,
-        operator: Option<&'a BinaryOp>,
-        value: &'a Expr,
-    ) -> EvalResult {
+    pub(super) fn assign(&mut self, to: &'a Expr, op: Option<&'a BinaryOp>, value: &'a Expr) -> EvalResult {
         let mut value = self.evaluate(value)?;
-        let (root, links) = match &target.kind {
+        let (root, links) = match &to.kind {
             ExprKind::AccessChain(root, links) => (&**root, &links[..]),
-            _ => (target, &[][..]),
+            _ => (to, &[][..]),
         };
         let steps = self.evaluate_links(links)?;
         let change: MutationFn<'_, 'a> = &mut |machine, target_value| {
             let value = std::mem::take(&mut value);
-            match operator {
+            match op {
                 Some(operator) => machine.compound_assign(operator, target_value, value)?,
                 None => *target_value = value,
             }
@@ -155,11 +148,7 @@ impl<'a> Evaluator<'a> {
 
     /// Whether `root` is `this` or a local variable that may change. Fails if it is a local constant, unless the change is
     /// a call of a `method` that the program defines, which gets a copy.
-    pub(super) fn is_assignable(
-        &self,
-        root: &Expr,
-        method: Option<super::syntax::NameId>,
-    ) -> EvalResult<bool> {
+    pub(super) fn is_assignable(&self, root: &Expr, method: Option<NameId>) -> EvalResult<bool> {
         let ExprKind::Variable(name) = root.kind else { return Ok(matches!(root.kind, ExprKind::This)) };
         match (self.local_variable_index(name).map(|index| self.variables[index].is_constant), method) {
             (Some(false), _) => Ok(true),
@@ -172,11 +161,9 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    fn constant_assignment_error<T>(&self, name: super::syntax::NameId) -> EvalResult<T> {
-        script_error(EvalAltResult::ErrorAssignmentToConstant(
-            truncate_name(self.script.name_text(name)),
-            Position::NONE,
-        ))
+    fn constant_assignment_error<T>(&self, name: NameId) -> EvalResult<T> {
+        let name = truncate_name(self.script.name_text(name));
+        script_error(EvalAltResult::ErrorAssignmentToConstant(name, Position::NONE))
     }
 
     /// Applies a change to an assignable variable as a whole.
@@ -189,7 +176,7 @@ impl<'a> Evaluator<'a> {
         &mut self,
         root: &Expr,
         path: &[EvaluatedLink<'a>],
-        creates_missing_key: bool,
+        adds_key: bool,
         change: MutationFn<'_, 'a>,
     ) -> EvalResult {
         let variable = match root.kind {
@@ -198,19 +185,19 @@ impl<'a> Evaluator<'a> {
         };
         let Some((name, index)) = variable else {
             let Some(mut this) = self.this.take() else { return unbound_this_error() };
-            let outcome = self.mutate_and_check_size(&mut this, path, creates_missing_key, change);
+            let outcome = self.mutate_and_check_size(&mut this, path, adds_key, change);
             self.this = Some(this);
             return outcome;
         };
         self.charge_deferred_copy(index)?;
         if let Value::CapturedVariable(cell) = self.variables[index].value {
             let Some(mut value) = self.captured_cells[cell].take() else { return self.data_race_error(name) };
-            let outcome = self.mutate_and_check_size(&mut value, path, creates_missing_key, change);
+            let outcome = self.mutate_and_check_size(&mut value, path, adds_key, change);
             self.captured_cells[cell] = Some(value);
             return outcome;
         }
         let mut value = std::mem::take(&mut self.variables[index].value);
-        let outcome = self.mutate_and_check_size(&mut value, path, creates_missing_key, change);
+        let outcome = self.mutate_and_check_size(&mut value, path, adds_key, change);
         self.variables[index].value = value;
         outcome
     }
@@ -221,22 +208,22 @@ impl<'a> Evaluator<'a> {
         &mut self,
         root: &mut Value,
         path: &[EvaluatedLink<'a>],
-        creates_missing_key: bool,
+        adds_key: bool,
         change: MutationFn<'_, 'a>,
     ) -> EvalResult {
-        let outcome = self.mutate_path(root, path, creates_missing_key, change);
+        let outcome = self.mutate_path(root, path, adds_key, change);
         if outcome.as_ref().err().is_none_or(|interrupt| interrupt.is_catchable()) {
             self.meter.check_size_and_depth(root)?;
         }
         outcome
     }
 
-    /// Follows a path into a value. If `creates_missing_key` is set, the last step adds a missing key.
+    /// Follows a path into a value. If `adds_key` is set, the last step adds a missing key.
     fn mutate_path(
         &mut self,
         value: &mut Value,
         path: &[EvaluatedLink<'a>],
-        creates_missing_key: bool,
+        adds_key: bool,
         change: MutationFn<'_, 'a>,
     ) -> EvalResult {
         let Some((step, rest)) = path.split_first() else { return change(self, value) };
@@ -248,42 +235,35 @@ impl<'a> Evaluator<'a> {
                 machine.meter.charge_string_scan(key)?;
                 let index = match map.find_interned_key_index(key) {
                     Ok(index) => index,
-                    Err(index) if creates_missing_key && rest.is_empty() => {
+                    Err(index) if adds_key && rest.is_empty() => {
                         machine.meter.charge_item_shifts(map.keys().len() - index)?;
                         machine.meter.charge_allocation(2 * SCALAR_SIZE_BYTES)?;
                         Arc::make_mut(map).insert_at(index, key.clone(), Value::Unit);
                         index
                     }
-                    Err(_) => {
-                        return machine.mutate_path(&mut Value::Unit, rest, creates_missing_key, change);
-                    }
+                    Err(_) => return machine.mutate_path(&mut Value::Unit, rest, adds_key, change),
                 };
-                Arc::make_mut(map).update_value_at(index, |item| {
-                    machine.mutate_path(item, rest, creates_missing_key, change)
-                })
+                Arc::make_mut(map)
+                    .update_value_at(index, |item| machine.mutate_path(item, rest, adds_key, change))
             }
-            (_, ChainAccess::Property(name)) if creates_missing_key && rest.is_empty() => {
-                let text = format!(
-                    "“{}” cannot be set on a value of type {}",
-                    truncate_name(name),
-                    value.type_name()
-                );
+            (_, ChainAccess::Property(name)) if adds_key && rest.is_empty() => {
+                let (name, type_name) = (truncate_name(name), value.type_name());
+                let text = format!("“{name}” cannot be set on a value of type {type_name}");
                 script_error(EvalAltResult::ErrorDotExpr(text, Position::NONE))
             }
             (_, ChainAccess::Property(name)) => {
                 let mut copy = machine.read_property(value, name)?;
-                machine.mutate_path(&mut copy, rest, creates_missing_key, change)
+                machine.mutate_path(&mut copy, rest, adds_key, change)
             }
             (Value::Array(array), _) => {
                 let index = step.array_index(array)?;
-                Arc::make_mut(array).update_item_at(index, |item| {
-                    machine.mutate_path(item, rest, creates_missing_key, change)
-                })
+                Arc::make_mut(array)
+                    .update_item_at(index, |item| machine.mutate_path(item, rest, adds_key, change))
             }
             // A character of a string, a bit of a number or a byte of a blob.
             _ => {
                 let mut part = rhai_builtins::read_index(value, &step.index, machine.meter)?;
-                let result = machine.mutate_path(&mut part, rest, creates_missing_key, change)?;
+                let result = machine.mutate_path(&mut part, rest, adds_key, change)?;
                 *value = rhai_builtins::with_element(value, &step.index, &part, machine.meter)?;
                 Ok(result)
             }

@@ -1,6 +1,6 @@
 //! The array built-ins that take no callback.
 
-use super::error::{EvalResult, script_error};
+use super::error::{BuiltinResult, EvalResult, script_error};
 use super::evaluator::Evaluator;
 use super::value::{Array, SCALAR_SIZE_BYTES, Value};
 use rhai::{EvalAltResult, Position};
@@ -70,7 +70,7 @@ impl Evaluator<'_> {
         name: &str,
         receiver: &mut Value,
         arguments: &[Value],
-    ) -> EvalResult<Option<Value>> {
+    ) -> BuiltinResult {
         if let Some(result) = self.call_callback_builtin(name, receiver, arguments)? {
             return Ok(Some(result));
         }
@@ -110,9 +110,7 @@ impl Evaluator<'_> {
             ("truncate", [Value::Int(kept)]) => (clamp_count(*kept, length)..length, Vec::new(), nothing),
             ("chop", [Value::Int(kept)]) => (0..length - clamp_count(*kept, length), Vec::new(), nothing),
             ("split", [Value::Int(index)]) => (clamp_offset(length, *index)..length, Vec::new(), Value::from),
-            ("reverse", []) => {
-                (0..length, (0..length).rev().map(|index| items[index].clone()).collect(), nothing)
-            }
+            ("reverse", []) => (0..length, (0..length).rev().map(|at| items[at].clone()).collect(), nothing),
             ("sort" | "sort_desc", []) => {
                 (0..length, self.sort_scalars(&items.to_contiguous(), name == "sort_desc")?, nothing)
             }
@@ -132,8 +130,8 @@ impl Evaluator<'_> {
                 Some(range) if name == "drain" || range.is_empty() => (range, Vec::new(), Value::from),
                 Some(range) => {
                     self.meter.charge_steps(length as u64)?;
-                    let removed =
-                        [items.copy_range(0..range.start), items.copy_range(range.end..length)].concat();
+                    let before = items.copy_range(0..range.start);
+                    let removed = [before, items.copy_range(range.end..length)].concat();
                     *receiver = items.copy_range(range).into();
                     return Ok(Some(removed.into()));
                 }
@@ -148,35 +146,32 @@ impl Evaluator<'_> {
     }
 
     /// Calls a built-in that leaves the array unchanged, or returns `None` if there is none that takes these arguments.
-    fn query_array(&mut self, name: &str, items: &Array, arguments: &[Value]) -> EvalResult<Option<Value>> {
+    fn query_array(&mut self, name: &str, items: &Array, arguments: &[Value]) -> BuiltinResult {
         let length = items.len();
+        let offset = |index: &i64| clamp_offset(length, *index);
         let index_value = |index: Option<usize>| index.map_or(Value::Int(-1), Value::from_usize);
-        let range = match (name, arguments) {
-            ("len", []) => return Ok(Some(Value::from_usize(length))),
-            ("is_empty", []) => return Ok(Some(Value::Bool(items.is_empty()))),
-            ("get", [Value::Int(index)]) => {
-                return Ok(Some(items.get(clamp_offset(length, *index)).cloned().unwrap_or_default()));
-            }
-            ("contains", [wanted]) => {
-                return Ok(Some(Value::Bool(self.position_of(items, wanted, 0)?.is_some())));
-            }
-            ("index_of", [wanted]) => return Ok(Some(index_value(self.position_of(items, wanted, 0)?))),
-            ("index_of", [wanted, Value::Int(start)]) => {
-                return Ok(Some(index_value(self.position_of(
-                    items,
-                    wanted,
-                    clamp_offset(length, *start),
-                )?)));
+        Ok(Some(match (name, arguments) {
+            ("len", []) => Value::from_usize(length),
+            ("is_empty", []) => Value::Bool(items.is_empty()),
+            ("get", [Value::Int(index)]) => items.get(offset(index)).cloned().unwrap_or_default(),
+            ("contains", [wanted]) => Value::Bool(self.position_of(items, wanted, 0)?.is_some()),
+            ("index_of", [wanted]) => index_value(self.position_of(items, wanted, 0)?),
+            ("index_of", [item, Value::Int(from)]) => {
+                index_value(self.position_of(items, item, offset(from))?)
             }
             ("order" | "order_desc", []) => {
-                return Ok(Some(self.sort_scalars(&items.to_contiguous(), name == "order_desc")?.into()));
+                self.sort_scalars(&items.to_contiguous(), name == "order_desc")?.into()
             }
-            ("extract", [Value::Int(start)]) => Some(clamp_offset(length, *start)..length),
-            ("extract", selected) => range_from_arguments(length, selected),
-            _ => None,
-        };
-        self.meter.charge_steps(range.as_ref().map_or(0, |range| range.len() as u64 / 2))?;
-        Ok(range.map(|range| items.copy_range(range).into()))
+            _ => {
+                let range = match (name, arguments) {
+                    ("extract", [Value::Int(start)]) => Some(offset(start)..length),
+                    ("extract", selected) => range_from_arguments(length, selected),
+                    _ => None,
+                };
+                self.meter.charge_steps(range.as_ref().map_or(0, |range| range.len() as u64 / 2))?;
+                return Ok(range.map(|range| items.copy_range(range).into()));
+            }
+        }))
     }
 
     fn position_of(&mut self, items: &Array, wanted: &Value, start: usize) -> EvalResult<Option<usize>> {
@@ -193,8 +188,7 @@ impl Evaluator<'_> {
 
     /// Sorts items of one scalar type.
     fn sort_scalars(&mut self, items: &[Value], descending: bool) -> EvalResult<Vec<Value>> {
-        let unsortable =
-            |why: String| script_error(EvalAltResult::ErrorFunctionNotFound(why, Position::NONE));
+        let unsortable = |why| script_error(EvalAltResult::ErrorFunctionNotFound(why, Position::NONE));
         let [first, _, ..] = items else { return Ok(items.to_vec()) };
         let bytes: u64 = items.iter().map(|item| item.size().bytes).sum();
         self.meter.charge_steps(bytes / SCALAR_SIZE_BYTES * u64::from(items.len().ilog2()) / 2)?;

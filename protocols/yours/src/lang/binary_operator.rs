@@ -64,9 +64,7 @@ impl BinaryOp {
         Some(Value::Bool(match self.kind {
             OperatorKind::Equal => ordering.is_eq(),
             OperatorKind::NotEqual => ordering.is_ne(),
-            OperatorKind::Comparison(wanted, or_equal) => {
-                ordering == wanted || (or_equal && ordering.is_eq())
-            }
+            OperatorKind::Comparison(wanted, or_equal) => ordering == wanted || or_equal && ordering.is_eq(),
             _ => return None,
         }))
     }

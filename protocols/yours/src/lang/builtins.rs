@@ -1,12 +1,12 @@
 //! Routes a call of a built-in to its implementation, and implements those that accept any type.
 
 use super::binary_operator::BinaryOp;
-use super::error::{EvalInterrupt, EvalResult, function_not_found, script_error, throw_text, truncate_name};
+use super::error::*;
 use super::evaluator::Evaluator;
 use super::function_names::is_closure_name;
 use super::meter::check_string_length;
 use super::value::{Array, FnPointer, Map, Value};
-use super::{format, rhai_builtins};
+use super::{format, rhai_builtins::call_rhai_builtin};
 use rhai::{EvalAltResult, FnPtr, ImmutableString, Position};
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ impl Evaluator<'_> {
             "get_fn_metadata_list" => self.function_metadata_list(None, None),
             _ => match self.host.call(name, &[], self.call_position, self.meter) {
                 Some(outcome) => outcome,
-                None => rhai_builtins::call_rhai_builtin(name, None, &[], self.meter),
+                None => call_rhai_builtin(name, None, &[], self.meter),
             },
         }
     }
@@ -28,43 +28,36 @@ impl Evaluator<'_> {
         &mut self,
         name: &str,
         receiver: &mut Value,
-        mut arguments: Vec<Value>,
+        mut args: Vec<Value>,
     ) -> EvalResult {
         self.meter.charge_steps(2)?;
         let position = self.call_position;
         let specific = match receiver {
-            Value::Array(array) if arguments.is_empty() && name == "len" => {
+            Value::Array(array) if args.is_empty() && name == "len" => {
                 return Ok(Value::from_usize(array.len()));
             }
-            Value::Array(_) => self.call_array_builtin(name, receiver, &arguments)?,
-            Value::Map(_) => self.call_map_builtin(name, receiver, &arguments)?,
+            Value::Array(_) => self.call_array_builtin(name, receiver, &args)?,
+            Value::Map(_) => self.call_map_builtin(name, receiver, &args)?,
             Value::Function(function) if name == "call" => {
-                return self.call_function_pointer(&Arc::clone(function), None, arguments);
+                return self.call_function_pointer(&Arc::clone(function), None, args);
             }
             _ => None,
         };
         let result = match specific {
             Some(result) => Some(result),
-            None => self.call_generic_builtin(name, receiver, &arguments)?,
+            None => self.call_generic_builtin(name, receiver, &args)?,
         };
         if let Some(result) = result {
             return if result.is_container() { self.meter.charge_new_value(result) } else { Ok(result) };
         }
-        arguments.insert(0, receiver.clone());
-        match self.host.call(name, &arguments, position, self.meter) {
-            Some(outcome) => outcome,
-            None => rhai_builtins::call_rhai_builtin(name, Some(receiver), &arguments[1..], self.meter),
-        }
+        args.insert(0, receiver.clone());
+        let outcome = self.host.call(name, &args, position, self.meter);
+        outcome.unwrap_or_else(|| call_rhai_builtin(name, Some(receiver), &args[1..], self.meter))
     }
 
-    fn call_generic_builtin(
-        &mut self,
-        name: &str,
-        receiver: &mut Value,
-        arguments: &[Value],
-    ) -> EvalResult<Option<Value>> {
+    fn call_generic_builtin(&mut self, name: &str, receiver: &mut Value, args: &[Value]) -> BuiltinResult {
         use Value::{Int, Str};
-        let result = match (name, &*receiver, arguments) {
+        let result = match (name, &*receiver, args) {
             ("min", Int(a), [Int(b)]) => Int(*a.min(b)),
             ("max", Int(a), [Int(b)]) => Int(*a.max(b)),
             ("type_of", _, []) => receiver.type_name().into(),
@@ -84,7 +77,7 @@ impl Evaluator<'_> {
                 self.compound_assign(&BinaryOp::new("+"), receiver, item.clone())?;
                 Value::Unit
             }
-            ("curry", _, _) => self.curry(receiver.clone(), arguments.to_vec())?,
+            ("curry", _, _) => self.curry(receiver.clone(), args.to_vec())?,
             ("name" | "is_anonymous", Value::Function(_), []) => self.read_property(receiver, name)?,
             ("Fn", Str(name), []) => Value::Function(self.function_pointer(name)?),
             ("pad", Str(text), [Int(length), padding @ (Str(_) | Value::Char(_))]) => {
@@ -93,7 +86,7 @@ impl Evaluator<'_> {
             }
             ("is_shared", _, []) => Value::Bool(false),
             ("is_def_var", Str(name), []) => Value::Bool(
-                self.script.lookup_name(name).and_then(|name| self.local_variable_index(name)).is_some(),
+                self.script.lookup_name(name).and_then(|it| self.local_variable_index(it)).is_some(),
             ),
             ("is_def_fn", Str(name), [Int(arity)]) => self.is_function_defined(None, name, *arity)?,
             ("is_def_fn", Str(this_type), [Str(name), Int(arity)]) => {
@@ -108,15 +101,13 @@ impl Evaluator<'_> {
                 format::parse_json(text)?
             }
             ("tag" | "set_tag", ..) => {
-                return throw_text("values have no tags: keep the number in a map beside the value");
+                throw_text("values have no tags: keep the number in a map beside the value")?
             }
             // An operator called through a pointer, such as `Fn("+")`.
             (_, _, [right]) if BinaryOp::is_operator_symbol(name) => {
                 self.apply_binary(&BinaryOp::new(name), receiver.clone(), right.clone())?
             }
-            ("call" | "eval" | "Fn", ..) => {
-                return function_not_found(name, std::iter::once(&*receiver).chain(arguments));
-            }
+            ("call" | "eval" | "Fn", ..) => function_not_found(name, [&*receiver].into_iter().chain(args))?,
             _ => return Ok(None),
         };
         Ok(Some(result))
@@ -126,7 +117,7 @@ impl Evaluator<'_> {
     pub(super) fn function_pointer(&mut self, name: &ImmutableString) -> EvalResult<Arc<FnPointer>> {
         self.meter.charge_steps(name.len() as u64)?;
         FnPtr::new(name.clone()).or_else(|error| script_error(*error))?;
-        Ok(Arc::new(FnPointer { name: name.clone(), bound_arguments: Array::default() }))
+        Ok(FnPointer::new(name.clone(), Array::default()))
     }
 
     /// Pads a string to a number of characters. Rhai's version never returns if the padding is empty.
@@ -154,19 +145,14 @@ impl Evaluator<'_> {
             (Value::Function(function), "name") => Ok(Value::Str(function.name.clone())),
             (Value::Function(function), "is_anonymous") => Ok(Value::Bool(is_closure_name(&function.name))),
             _ if value.is_container() || matches!(value, Value::Unit) || name == "tag" => {
-                let text = format!(
-                    "a value of type {} has no property “{}”",
-                    value.type_name(),
-                    truncate_name(name)
-                );
+                let (type_name, name) = (value.type_name(), truncate_name(name));
+                let text = format!("a value of type {type_name} has no property “{name}”");
                 script_error(EvalAltResult::ErrorDotExpr(text, Position::NONE))
             }
-            _ => rhai_builtins::call_rhai_builtin(
-                &format!("get${}", truncate_name(name)),
-                Some(&mut value.clone()),
-                &[],
-                self.meter,
-            ),
+            _ => {
+                let getter = format!("get${}", truncate_name(name));
+                call_rhai_builtin(&getter, Some(&mut value.clone()), &[], self.meter)
+            }
         }
     }
 
@@ -190,8 +176,7 @@ impl Evaluator<'_> {
         for function in &script.functions {
             self.meter.charge_steps(40 + 4 * function.parameters.len() as u64)?;
             let text = script.name_text(function.name);
-            let arity_differs =
-                arity.is_some_and(|arity| usize::try_from(arity) != Ok(function.parameters.len()));
+            let arity_differs = arity.is_some_and(|it| usize::try_from(it) != Ok(function.parameters.len()));
             if arity_differs || name.is_some_and(|name| name != text) {
                 continue;
             }

@@ -1,7 +1,7 @@
 //! The array built-ins that take a callback, such as `map`, `filter` and `sort`.
 
 use super::arrays::{clamp_offset, without_repeats};
-use super::error::{EvalResult, function_not_found};
+use super::error::{BuiltinResult, EvalResult, function_not_found};
 use super::evaluator::Evaluator;
 use super::value::{Array, FnPointer, Value};
 use std::sync::Arc;
@@ -27,8 +27,7 @@ impl Evaluator<'_> {
         let mut arguments: Vec<Value> = leading_argument.into_iter().collect();
         let accepts =
             |extra| self.resolve_function_pointer(callback, arguments.len() + extra, Some(item)).is_some();
-        let extra =
-            [0, 1, 2].into_iter().take(2 + usize::from(index.is_some())).find(|extra| accepts(*extra));
+        let extra = (0..2 + usize::from(index.is_some())).find(|extra| accepts(*extra));
         let is_plain_builtin = extra.is_none() && arguments.is_empty() && callback.bound_arguments.is_empty();
         if extra == Some(0) || is_plain_builtin {
             return self.call_function_pointer(callback, Some(item), arguments);
@@ -61,7 +60,7 @@ impl Evaluator<'_> {
         name: &str,
         receiver: &mut Value,
         arguments: &[Value],
-    ) -> EvalResult<Option<Value>> {
+    ) -> BuiltinResult {
         let (callback, rest) = match (name, arguments) {
             ("zip", [other @ Value::Array(_), Value::Function(callback)]) => {
                 (Arc::clone(callback), std::slice::from_ref(other))
@@ -70,10 +69,9 @@ impl Evaluator<'_> {
             (_, [Value::Function(callback), rest @ ..]) => (Arc::clone(callback), rest),
             (_, [Value::Str(text), rest @ ..]) if NAMED_CALLBACK_BUILTINS.contains(&name) => {
                 // `index_of("x")` searches for the string unless the program has a function of that name.
-                let is_function = self
-                    .script
-                    .lookup_name(text)
-                    .is_some_and(|it| !self.script.names[it.0].function_indices.is_empty());
+                let known = self.script.lookup_name(text);
+                let is_function =
+                    known.is_some_and(|it| !self.script.names[it.0].function_indices.is_empty());
                 if name == "index_of" && !is_function {
                     return Ok(None);
                 }
@@ -87,8 +85,7 @@ impl Evaluator<'_> {
         let (callback, length) = (&*callback, array.len());
         let result = match (name, rest) {
             ("for_each", []) => {
-                let takes_index = self.resolve_function_pointer(callback, 0, None).is_none()
-                    && self.resolve_function_pointer(callback, 1, None).is_some();
+                let takes_index = self.needs_index_argument(callback, 0);
                 for index in 0..length {
                     let arguments = takes_index.then(|| Value::from_usize(index)).into_iter().collect();
                     Arc::make_mut(array).update_item_at(index, |item| {
@@ -101,8 +98,7 @@ impl Evaluator<'_> {
                 machine.invoke_callback_at_index(array, index, callback, None)
             })?,
             ("zip", [Value::Array(other)]) => {
-                let takes_index = self.resolve_function_pointer(callback, 2, None).is_none()
-                    && self.resolve_function_pointer(callback, 3, None).is_some();
+                let takes_index = self.needs_index_argument(callback, 2);
                 self.build_array(length.min(other.len()), |machine, index| {
                     let pair = [array[index].clone(), other[index].clone()];
                     let arguments = pair.into_iter().chain(takes_index.then(|| Value::from_usize(index)));
@@ -123,8 +119,7 @@ impl Evaluator<'_> {
                 result.into()
             }
             ("some" | "all", []) | ("index_of" | "find" | "find_map", [] | [Value::Int(_)]) => {
-                let start =
-                    rest.first().and_then(Value::as_int).map_or(0, |start| clamp_offset(length, start));
+                let start = rest.first().and_then(Value::as_int).map_or(0, |at| clamp_offset(length, at));
                 self.find_item_with_callback(name, array, start, callback)?
             }
             ("reduce" | "reduce_rev", [] | [_]) => {
@@ -136,10 +131,8 @@ impl Evaluator<'_> {
                 total
             }
             ("dedup", []) => {
-                let kept = without_repeats(array, |last, item| {
-                    Ok(is_bool_true(&self.call_comparator(callback, last, item)?))
-                })?;
-                *receiver = kept.into();
+                let is_repeat = |a: &_, b: &_| Ok(is_bool_true(&self.call_comparator(callback, a, b)?));
+                *receiver = without_repeats(array, is_repeat)?.into();
                 Value::Unit
             }
             ("sort" | "sort_by", []) => {
@@ -152,18 +145,24 @@ impl Evaluator<'_> {
         Ok(Some(result))
     }
 
+    /// Whether a callback can only be called if an index follows its `arity` other arguments.
+    fn needs_index_argument(&self, callback: &FnPointer, arity: usize) -> bool {
+        let accepts = |count| self.resolve_function_pointer(callback, count, None).is_some();
+        !accepts(arity) && accepts(arity + 1)
+    }
+
     /// Builds an array item by item, failing as soon as it is too large.
     fn build_array(
         &mut self,
         length: usize,
-        mut make_item: impl FnMut(&mut Self, usize) -> EvalResult,
+        mut make: impl FnMut(&mut Self, usize) -> EvalResult,
     ) -> EvalResult {
         let (mut items, mut bytes) = (Vec::with_capacity(length), 0);
         for index in 0..length {
-            let make_item = make_item(self, index)?;
-            bytes += make_item.size().bytes;
+            let item = make(self, index)?;
+            bytes += item.size().bytes;
             self.meter.check_value_bytes(bytes)?;
-            items.push(make_item);
+            items.push(item);
         }
         Ok(items.into())
     }
@@ -213,10 +212,8 @@ impl Evaluator<'_> {
         let mut right = self.merge_sort(right, callback)?.into_iter().peekable();
         let mut merged = Vec::with_capacity(items.len());
         while let (Some(earlier), Some(later)) = (left.peek(), right.peek()) {
-            let later_is_less = matches!(
-                self.call_comparator(callback, later, earlier)?,
-                Value::Int(..0) | Value::Bool(true)
-            );
+            let verdict = self.call_comparator(callback, later, earlier)?;
+            let later_is_less = matches!(verdict, Value::Int(..0) | Value::Bool(true));
             merged.extend(if later_is_less { right.next() } else { left.next() });
         }
         merged.extend(left.chain(right));

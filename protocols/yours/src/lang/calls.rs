@@ -21,9 +21,8 @@ impl<'a> Evaluator<'a> {
     ) -> EvalResult {
         self.meter.charge_steps(3 + arguments.len() as u64)?;
         if self.call_depth >= MAX_CALL_DEPTH {
-            return limit_exceeded(format!(
-                "calls nest more than {MAX_CALL_DEPTH} deep: is there endless recursion?"
-            ));
+            let text = format!("calls nest more than {MAX_CALL_DEPTH} deep: is there endless recursion?");
+            return limit_exceeded(text);
         }
         let (caller_frame, caller_variables) = (self.frame_first_variable_index, self.variables.len());
         let caller_this = std::mem::replace(&mut self.this, this.as_deref_mut().map(std::mem::take));
@@ -32,13 +31,13 @@ impl<'a> Evaluator<'a> {
         }
         self.call_depth += 1;
         let mut parameters = function.parameters.iter().zip(arguments);
-        let outcome =
-            parameters.try_for_each(|(name, value)| self.push_variable(*name, value, false)).and_then(|()| {
-                for parameter in &mut self.variables[caller_variables..] {
-                    parameter.copy_uncharged = passing == PassingMode::ByBorrow;
-                }
-                self.run_statements(&function.body)
-            });
+        let bound = parameters.try_for_each(|(name, value)| self.push_variable(*name, value, false));
+        let outcome = bound.and_then(|()| {
+            for parameter in &mut self.variables[caller_variables..] {
+                parameter.copy_uncharged = passing == PassingMode::ByBorrow;
+            }
+            self.run_statements(&function.body)
+        });
         self.call_depth -= 1;
         self.variables.truncate(caller_variables);
         self.frame_first_variable_index = caller_frame;
@@ -67,18 +66,17 @@ impl<'a> Evaluator<'a> {
         match text {
             "curry" => return self.evaluate_curry(first, rest),
             "is_shared" if rest.is_empty() => {
-                return self
-                    .evaluate_borrowed(first)
-                    .map(|_| Value::Bool(self.captured_variable_cell(first).is_some()));
+                self.evaluate_borrowed(first)?;
+                return Ok(Value::Bool(self.captured_variable_cell(first).is_some()));
             }
             _ => {}
         }
-        if let Some(function) =
-            definition.filter(|_| !call.shares_caller_scope && call.first_arg_pure && call.other_args_pure)
-        {
+        let are_arguments_pure = call.first_arg_pure && call.other_args_pure;
+        if let Some(function) = definition.filter(|_| !call.shares_caller_scope && are_arguments_pure) {
             let mut arguments = Vec::with_capacity(call.arguments.len());
             for argument in &call.arguments {
-                arguments.push(if self.can_pass_by_borrow(argument) {
+                let borrows = self.can_pass_by_borrow(argument);
+                arguments.push(if borrows {
                     self.evaluate_borrowed(argument)?
                 } else {
                     self.evaluate(argument)?
@@ -170,8 +168,8 @@ impl<'a> Evaluator<'a> {
 
     /// Whether a callback can change the item that it is called on.
     pub(super) fn uses_this(&self, function: &FnPointer) -> bool {
-        match self.script.lookup_name(&function.name).map(|name| &self.script.names[name.0].function_indices)
-        {
+        let name = self.script.lookup_name(&function.name);
+        match name.map(|name| &self.script.names[name.0].function_indices) {
             Some(functions) if !functions.is_empty() => {
                 functions.iter().any(|index| self.script.functions[*index].uses_this)
             }
@@ -240,10 +238,7 @@ impl<'a> Evaluator<'a> {
             (Some(definition), this) => machine.call_script_fn(definition, this, all, PassingMode::ByCopy),
             (None, Some(this)) => machine.call_builtin(&function.name, this, all),
             (None, None) if all.is_empty() => machine.call_nullary_builtin(&function.name),
-            (None, None) => {
-                let mut receiver = all.remove(0);
-                machine.call_builtin(&function.name, &mut receiver, all)
-            }
+            (None, None) => machine.call_builtin(&function.name, &mut all.remove(0), all),
         })
     }
 }

@@ -22,8 +22,8 @@ pub struct Array {
 
 impl Clone for Array {
     fn clone(&self) -> Self {
-        let (mut shared_prefix, chunks) =
-            (self.shared_prefix.clone(), self.tail.chunks_exact(ITEMS_PER_CHUNK));
+        let mut shared_prefix = self.shared_prefix.clone();
+        let chunks = self.tail.chunks_exact(ITEMS_PER_CHUNK);
         let mut tail = Vec::with_capacity(chunks.remainder().len() + 1);
         tail.extend_from_slice(chunks.remainder());
         if chunks.len() > 0 {
@@ -88,11 +88,7 @@ impl Array {
 
     /// All items as one slice. This may copy them, so use it only where the work is linear anyway.
     pub fn to_contiguous(&self) -> Cow<'_, [Value]> {
-        if self.chunks().is_empty() {
-            Cow::Borrowed(&self.tail)
-        } else {
-            self.copy_range(0..self.len()).into()
-        }
+        if self.chunks().is_empty() { self.tail[..].into() } else { self.copy_range(0..self.len()).into() }
     }
 
     pub fn push(&mut self, item: Value) {
@@ -103,9 +99,9 @@ impl Array {
     /// Replaces a valid range of items and returns the old ones.
     pub fn splice(&mut self, range: Range<usize>, mut new: Vec<Value>) -> Vec<Value> {
         if range.len() == new.len() {
-            range
-                .zip(&mut new)
-                .for_each(|(index, new)| self.update_item_at(index, |old| std::mem::swap(old, new)));
+            for (index, new) in range.zip(&mut new) {
+                self.update_item_at(index, |old| std::mem::swap(old, new));
+            }
             return new;
         }
         let first_chunk = range.start / ITEMS_PER_CHUNK;

@@ -5,6 +5,9 @@ use rhai::{EvalAltResult, Position};
 
 pub type EvalResult<T = Value> = Result<T, Box<EvalInterrupt>>;
 
+/// The result of a built-in, which is `None` if there is none that takes the given arguments.
+pub type BuiltinResult = EvalResult<Option<Value>>;
+
 #[derive(Debug)]
 pub enum EvalInterrupt {
     Break(Value),
@@ -37,33 +40,22 @@ pub fn throw_text<T>(text: &str) -> EvalResult<T> {
 
 /// Fails because `found` is not of the expected type.
 pub fn type_mismatch<T>(expected: &str, found: &Value) -> EvalResult<T> {
-    script_error(EvalAltResult::ErrorMismatchDataType(
-        expected.to_owned(),
-        found.type_name().to_owned(),
-        Position::NONE,
-    ))
+    let (expected, found) = (expected.to_owned(), found.type_name().to_owned());
+    script_error(EvalAltResult::ErrorMismatchDataType(expected, found, Position::NONE))
 }
 
 /// Fails because no function of this name takes these arguments.
-pub fn function_not_found<'a, T>(
-    name: &str,
-    arguments: impl IntoIterator<Item = &'a Value>,
-) -> EvalResult<T> {
-    let types: Vec<&str> = arguments.into_iter().take(8).map(Value::type_name).collect();
-    let name = truncate_name(name);
-    script_error(EvalAltResult::ErrorFunctionNotFound(
-        format!("{name} ({})", types.join(", ")),
-        Position::NONE,
-    ))
+pub fn function_not_found<'a, T>(name: &str, args: impl IntoIterator<Item = &'a Value>) -> EvalResult<T> {
+    let types: Vec<&str> = args.into_iter().take(8).map(Value::type_name).collect();
+    let signature = format!("{} ({})", truncate_name(name), types.join(", "));
+    script_error(EvalAltResult::ErrorFunctionNotFound(signature, Position::NONE))
 }
 
 impl EvalInterrupt {
     /// Sets the position, unless a more precise one is already known.
     pub fn or_position(mut self: Box<Self>, position: Position) -> Box<Self> {
         match &mut *self {
-            EvalInterrupt::Thrown(_, known) | EvalInterrupt::LimitExceeded(_, known) if known.is_none() => {
-                *known = position
-            }
+            Self::Thrown(_, known) | Self::LimitExceeded(_, known) if known.is_none() => *known = position,
             EvalInterrupt::Error(error) if error.position().is_none() => {
                 error.set_position(position);
             }
@@ -116,25 +108,23 @@ pub(super) fn message_without_position(error: &EvalAltResult) -> String {
 
 /// The fields that `catch` adds for a particular kind of error.
 fn error_fields_for_catch(error: &EvalAltResult) -> Vec<(&'static str, Value)> {
-    use EvalAltResult as E;
+    use EvalAltResult::*;
     match error {
-        E::ErrorArrayBounds(length, index, _)
-        | E::ErrorStringBounds(length, index, _)
-        | E::ErrorBitFieldBounds(length, index, _) => {
+        ErrorArrayBounds(length, index, _)
+        | ErrorStringBounds(length, index, _)
+        | ErrorBitFieldBounds(length, index, _) => {
             vec![("length", Value::from_usize(*length)), ("index", Value::Int(*index))]
         }
-        E::ErrorMismatchDataType(requested, actual, _) => {
+        ErrorMismatchDataType(requested, actual, _) => {
             vec![("requested", requested.as_str().into()), ("actual", actual.as_str().into())]
         }
-        E::ErrorFunctionNotFound(name, _) | E::ErrorNonPureMethodCallOnConstant(name, _) => {
+        ErrorFunctionNotFound(name, _) | ErrorNonPureMethodCallOnConstant(name, _) => {
             vec![("function", name.as_str().into())]
         }
-        E::ErrorVariableNotFound(name, _)
-        | E::ErrorDataRace(name, _)
-        | E::ErrorAssignmentToConstant(name, _) => {
+        ErrorVariableNotFound(name, _) | ErrorDataRace(name, _) | ErrorAssignmentToConstant(name, _) => {
             vec![("variable", name.as_str().into())]
         }
-        E::ErrorIndexingType(types, _) => vec![("type", types.as_str().into())],
+        ErrorIndexingType(types, _) => vec![("type", types.as_str().into())],
         _ => Vec::new(),
     }
 }

@@ -5,7 +5,7 @@ use super::meter::{ResourceMeter, limit_exceeded};
 use super::syntax::{Expr, ExprKind, ForLoop, LoopExpr, NameId, Script, SwitchExpr};
 use super::value::{Array, FnPointer, Map, SCALAR_SIZE_BYTES, Value};
 use super::{format, rhai_builtins};
-use rhai::{EvalAltResult, Position};
+use rhai::{EvalAltResult, ImmutableString, Position};
 use sim::ordered::SortedSet;
 use std::sync::Arc;
 
@@ -20,8 +20,8 @@ pub trait Host {
     fn call(
         &mut self,
         name: &str,
-        arguments: &[Value],
-        position: Position,
+        args: &[Value],
+        at: Position,
         meter: &mut ResourceMeter,
     ) -> Option<EvalResult>;
 }
@@ -58,10 +58,7 @@ pub struct Globals {
 impl Globals {
     /// The name of the first variable that is not a constant.
     pub fn first_non_constant_name<'a>(&self, script: &'a Script) -> Option<&'a str> {
-        self.variables
-            .iter()
-            .find(|variable| !variable.is_constant)
-            .map(|variable| script.name_text(variable.name))
+        self.variables.iter().find(|it| !it.is_constant).map(|it| script.name_text(it.name))
     }
 }
 
@@ -108,7 +105,7 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    /// Adds the line of every statement, condition and `evaluate_switch` arm that runs to `executed_lines`.
+    /// Adds the line of every statement, condition and `switch` arm that runs to `executed_lines`.
     pub fn with_line_tracing(self, executed_lines: Option<&'a mut SortedSet<u32>>) -> Self {
         Self { executed_lines, ..self }
     }
@@ -125,9 +122,7 @@ impl<'a> Evaluator<'a> {
     /// Runs the statements outside of functions.
     pub fn run_top_level(mut self) -> EvalResult<Globals> {
         match self.run_statements(&self.script.top_level_statements) {
-            Err(interrupt) if !matches!(*interrupt, EvalInterrupt::Return(_) | EvalInterrupt::Exit) => {
-                Err(interrupt)
-            }
+            Err(error) if !matches!(*error, EvalInterrupt::Return(_) | EvalInterrupt::Exit) => Err(error),
             _ => Ok(Globals { variables: self.variables, captured_cells: self.captured_cells }),
         }
     }
@@ -180,9 +175,8 @@ impl<'a> Evaluator<'a> {
     pub(super) fn with_deeper_nesting(&mut self, inner: impl FnOnce(&mut Self) -> EvalResult) -> EvalResult {
         self.meter.charge_steps(1)?;
         if self.nesting_depth >= MAX_EXPRESSION_NESTING {
-            return limit_exceeded(format!(
-                "calls and expressions nest more than {MAX_EXPRESSION_NESTING} deep"
-            ));
+            let text = format!("calls and expressions nest more than {MAX_EXPRESSION_NESTING} deep");
+            return limit_exceeded(text);
         }
         self.nesting_depth += 1;
         let outcome = inner(self);
@@ -202,8 +196,8 @@ impl<'a> Evaluator<'a> {
             ExprKind::Binary(parts) => self.evaluate_binary(&parts.0, &parts.1, &parts.2),
             ExprKind::Assign(parts) => self.assign(&parts.0, parts.1.as_ref(), &parts.2),
             ExprKind::InterpolatedString(parts) => self.interpolate(parts),
-            ExprKind::Array(items) => self.evaluate_array_literal(items),
-            ExprKind::Map(keys, entries) => self.evaluate_map_literal(keys, entries),
+            ExprKind::Array(items) => self.evaluate_array(items),
+            ExprKind::Map(keys, entries) => self.evaluate_map(keys, entries),
             ExprKind::And(parts) => self.evaluate_short_circuit(parts, false),
             ExprKind::Or(parts) => self.evaluate_short_circuit(parts, true),
             ExprKind::Coalesce(parts) => self.evaluate_coalesce(parts),
@@ -232,10 +226,8 @@ impl<'a> Evaluator<'a> {
 
     /// The index of a variable of the current function.
     pub(super) fn local_variable_index(&self, name: NameId) -> Option<usize> {
-        self.variables[self.frame_first_variable_index..]
-            .iter()
-            .rposition(|variable| variable.name == name)
-            .map(|it| self.frame_first_variable_index + it)
+        let first = self.frame_first_variable_index;
+        self.variables[first..].iter().rposition(|variable| variable.name == name).map(|index| first + index)
     }
 
     /// Looks up a local variable or, failing that, a global constant.
@@ -255,10 +247,7 @@ impl<'a> Evaluator<'a> {
             None if info.function_indices.is_empty() => {
                 script_error(EvalAltResult::ErrorVariableNotFound(truncate_name(&info.text), Position::NONE))
             }
-            None => Ok(Value::Function(Arc::new(FnPointer {
-                name: info.text.clone(),
-                bound_arguments: Array::default(),
-            }))),
+            None => Ok(Value::Function(FnPointer::new(info.text.clone(), Array::default()))),
         }
     }
 
@@ -277,21 +266,17 @@ impl<'a> Evaluator<'a> {
     /// Charges for a borrowed parameter's copy, because it is about to change.
     pub(super) fn charge_deferred_copy(&mut self, index: usize) -> EvalResult<()> {
         let variable = &mut self.variables[index];
-        if std::mem::take(&mut variable.copy_uncharged) {
-            self.meter.charge_copy(&variable.value)
-        } else {
-            Ok(())
-        }
+        let is_due = std::mem::take(&mut variable.copy_uncharged);
+        if is_due { self.meter.charge_copy(&variable.value) } else { Ok(()) }
     }
 
     /// Whether an argument can be passed without a copy, because a function without `this` cannot change what it refers to.
     pub(super) fn can_pass_by_borrow(&self, argument: &Expr) -> bool {
         match &argument.kind {
             ExprKind::AccessChain(root, _) => self.can_pass_by_borrow(root),
-            ExprKind::Variable(name) => !matches!(
-                self.lookup_variable(*name),
-                Some(Variable { value: Value::CapturedVariable(_), .. })
-            ),
+            ExprKind::Variable(name) => {
+                !self.lookup_variable(*name).is_some_and(|it| matches!(it.value, Value::CapturedVariable(_)))
+            }
             _ => true,
         }
     }
@@ -328,16 +313,12 @@ impl<'a> Evaluator<'a> {
         self.meter.charge_new_value(text.as_str().into())
     }
 
-    fn evaluate_array_literal(&mut self, items: &'a [Expr]) -> EvalResult {
+    fn evaluate_array(&mut self, items: &'a [Expr]) -> EvalResult {
         let values = self.evaluate_expressions(items)?;
         self.charge_container_literal(values.into(), items.len())
     }
 
-    fn evaluate_map_literal(
-        &mut self,
-        keys: &Arc<Vec<rhai::ImmutableString>>,
-        entries: &'a [(usize, Expr)],
-    ) -> EvalResult {
+    fn evaluate_map(&mut self, keys: &Arc<Vec<ImmutableString>>, entries: &'a [(usize, Expr)]) -> EvalResult {
         self.meter.charge_steps(keys.len() as u64 / 4)?;
         let mut values = vec![Value::Unit; keys.len()];
         for (index, value) in entries {
@@ -367,9 +348,7 @@ impl<'a> Evaluator<'a> {
         self.record_line(expression);
         match self.evaluate_borrowed(expression)? {
             Value::Bool(flag) => Ok(flag),
-            other => {
-                type_mismatch("bool", &other).map_err(|interrupt| interrupt.or_position(expression.position))
-            }
+            other => type_mismatch("bool", &other).map_err(|error| error.or_position(expression.position)),
         }
     }
 
@@ -424,9 +403,9 @@ impl<'a> Evaluator<'a> {
     fn evaluate_switch(&mut self, switch: &'a SwitchExpr) -> EvalResult {
         let subject = self.evaluate(&switch.subject)?;
         self.meter.charge_steps((subject.size().bytes / 8) + switch.range_cases.len() as u64 / 2)?;
-        let arms = rhai_builtins::switch_case_hash(&subject)
-            .and_then(|hash| switch.arms_by_literal_hash.get(&hash))
-            .map_or(&[][..], Vec::as_slice);
+        let hash = rhai_builtins::switch_case_hash(&subject);
+        let arms =
+            hash.and_then(|hash| switch.arms_by_literal_hash.get(&hash)).map_or(&[][..], Vec::as_slice);
         let number = subject.as_int().map(rhai::Dynamic::from_int);
         let ranges =
             switch.range_cases.iter().filter(|range| number.as_ref().is_some_and(|it| range.contains(it)));
@@ -437,9 +416,8 @@ impl<'a> Evaluator<'a> {
                 return self.evaluate(result);
             }
         }
-        let Some((_, default)) = switch.default_arm.map(|arm| &switch.arms[arm]) else {
-            return Ok(Value::Unit);
-        };
+        let Some(arm) = switch.default_arm else { return Ok(Value::Unit) };
+        let (_, default) = &switch.arms[arm];
         self.record_line(default);
         self.evaluate(default)
     }
@@ -457,12 +435,10 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    fn run_loop(&mut self, loop_expression: &'a LoopExpr) -> EvalResult {
-        let mut tests = loop_expression.checks_condition_first;
-        while !tests
-            || self.evaluate_condition(&loop_expression.condition)? != loop_expression.exits_when_condition_is
-        {
-            if let Some(value) = self.run_loop_body(&loop_expression.body)? {
+    fn run_loop(&mut self, repeat: &'a LoopExpr) -> EvalResult {
+        let mut tests = repeat.checks_condition_first;
+        while !tests || self.evaluate_condition(&repeat.condition)? != repeat.exits_when_condition_is {
+            if let Some(value) = self.run_loop_body(&repeat.body)? {
                 return Ok(value);
             }
             tests = true;

@@ -78,13 +78,9 @@ fn write_via_rhai(
 /// Formats a value like Rhai's `to_string`, truncated to a length that an error message can quote.
 pub fn abbreviated_text(value: &Value) -> String {
     let mut text = String::new();
-    let mut meter = ResourceMeter::new(EventLimits {
-        max_steps: 2_000,
-        max_allocated_bytes: 1 << 20,
-        max_value_bytes: 1 << 20,
-    });
-    let is_whole =
-        write_display(value, &mut text, &mut meter).is_ok() && text.chars().count() <= MAX_THROWN_VALUE_CHARS;
+    let limits = EventLimits { max_steps: 2_000, max_allocated_bytes: 1 << 20, max_value_bytes: 1 << 20 };
+    let is_written = write_display(value, &mut text, &mut ResourceMeter::new(limits)).is_ok();
+    let is_whole = is_written && text.chars().count() <= MAX_THROWN_VALUE_CHARS;
     if is_whole { text } else { text.chars().take(MAX_THROWN_VALUE_CHARS - 1).chain(['…']).collect() }
 }
 

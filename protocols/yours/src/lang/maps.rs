@@ -1,7 +1,7 @@
 //! The map built-ins.
 
 use super::callbacks::is_bool_true;
-use super::error::EvalResult;
+use super::error::{BuiltinResult, EvalResult};
 use super::evaluator::Evaluator;
 use super::meter::check_string_length;
 use super::rhai_builtins;
@@ -15,15 +15,15 @@ impl Evaluator<'_> {
         &mut self,
         name: &str,
         receiver: &mut Value,
-        arguments: &[Value],
-    ) -> EvalResult<Option<Value>> {
+        args: &[Value],
+    ) -> BuiltinResult {
         let bytes = receiver.size().bytes;
         let Value::Map(map) = receiver else { return Ok(None) };
-        if let [Value::Str(key), ..] = arguments {
+        if let [Value::Str(key), ..] = args {
             self.meter.charge_string_scan(key)?;
         }
         let length = map.keys().len();
-        let result = match (name, arguments) {
+        let result = match (name, args) {
             ("len", []) => Value::from_usize(length),
             ("is_empty", []) => Value::Bool(length == 0),
             ("contains", [Value::Str(key)]) => Value::Bool(map.find_index(key).is_ok()),
@@ -64,9 +64,8 @@ impl Evaluator<'_> {
             }
             ("to_json", []) => {
                 self.meter.charge_steps(bytes / 4)?;
-                let converted =
-                    rhai_builtins::to_dynamic(receiver).try_cast::<rhai::Map>().unwrap_or_default();
-                let text = rhai::format_map_as_json(&converted);
+                let converted = rhai_builtins::to_dynamic(receiver).try_cast::<rhai::Map>();
+                let text = rhai::format_map_as_json(&converted.unwrap_or_default());
                 check_string_length(text.len())?;
                 self.meter.charge_new_value(text.as_str().into())?
             }

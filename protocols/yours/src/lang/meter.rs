@@ -47,10 +47,8 @@ pub fn format_bytes(bytes: u64) -> String {
 /// Fails if a string or a blob of this length would be too long.
 pub fn check_string_length(bytes: usize) -> EvalResult<()> {
     if bytes > MAX_STRING_BYTES {
-        return limit_exceeded(format!(
-            "too large: a string holds at most {}",
-            format_bytes(MAX_STRING_BYTES as u64)
-        ));
+        let limit = format_bytes(MAX_STRING_BYTES as u64);
+        return limit_exceeded(format!("too large: a string holds at most {limit}"));
     }
     Ok(())
 }
@@ -78,10 +76,9 @@ impl ResourceMeter {
     #[cold]
     fn out_of_steps_error(&self) -> EvalResult<()> {
         let mostly_copies = self.bytes_allocated / COPIED_BYTES_PER_STEP > self.steps_used / 2;
-        let hint = if mostly_copies {
-            "does a loop copy a large array or map?"
-        } else {
-            "is there an infinite loop?"
+        let hint = match mostly_copies {
+            true => "does a loop copy a large array or map?",
+            false => "is there an infinite loop?",
         };
         limit_exceeded(format!("more than {} steps for one event: {hint}", self.limits.max_steps))
     }
@@ -100,9 +97,8 @@ impl ResourceMeter {
         self.bytes_allocated = self.bytes_allocated.saturating_add(bytes);
         if self.bytes_allocated > self.limits.max_allocated_bytes {
             let limit = format_bytes(self.limits.max_allocated_bytes);
-            return limit_exceeded(format!(
-                "too much memory: one event may allocate or copy at most {limit}"
-            ));
+            let text = format!("too much memory: one event may allocate or copy at most {limit}");
+            return limit_exceeded(text);
         }
         self.charge_steps(bytes / COPIED_BYTES_PER_STEP)
     }
@@ -133,9 +129,8 @@ impl ResourceMeter {
             self.charge_steps(size.bytes / 32)?;
             value.recompute_depth();
             if value.size().depth > MAX_VALUE_DEPTH {
-                return limit_exceeded(format!(
-                    "too large: arrays and maps nest at most {MAX_VALUE_DEPTH} deep"
-                ));
+                let text = format!("too large: arrays and maps nest at most {MAX_VALUE_DEPTH} deep");
+                return limit_exceeded(text);
             }
         }
         Ok(())

@@ -1,6 +1,7 @@
 //! Evaluates operators. Common cases and everything that involves an array or a map are handled here; Rhai handles the rest.
 
-use super::binary_operator::{BinaryOp, OperatorKind};
+use super::binary_operator::BinaryOp;
+use super::binary_operator::OperatorKind::{Add, Comparison, Equal, NotEqual};
 use super::error::{EvalResult, function_not_found};
 use super::evaluator::Evaluator;
 use super::syntax::Expr;
@@ -16,18 +17,13 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    pub(super) fn evaluate_binary(
-        &mut self,
-        operator: &BinaryOp,
-        left: &'a Expr,
-        right: &'a Expr,
-    ) -> EvalResult {
+    pub(super) fn evaluate_binary(&mut self, op: &BinaryOp, left: &'a Expr, right: &'a Expr) -> EvalResult {
         let left = self.evaluate_borrowed(left)?;
         if left.is_container() && !right.is_pure() {
             self.meter.charge_copy(&left)?;
         }
         let right = self.evaluate_borrowed(right)?;
-        self.apply_binary(operator, left, right)
+        self.apply_binary(op, left, right)
     }
 
     pub(super) fn apply_binary(&mut self, operator: &BinaryOp, mut left: Value, right: Value) -> EvalResult {
@@ -45,19 +41,18 @@ impl<'a> Evaluator<'a> {
         let is_opaque = matches!(left, Value::Opaque(_)) || matches!(right, Value::Opaque(_));
         let has_container = left.is_container() || right.is_container();
         match (operator.kind, &left, &right) {
-            (OperatorKind::Equal, ..) => self.are_equal(&left, &right).map(Value::Bool),
-            (OperatorKind::NotEqual, ..) => self.are_equal(&left, &right).map(|equal| Value::Bool(!equal)),
-            (OperatorKind::Comparison(..), ..) if has_container && left.type_name() != right.type_name() => {
+            (Equal, ..) => self.are_equal(&left, &right).map(Value::Bool),
+            (NotEqual, ..) => self.are_equal(&left, &right).map(|equal| Value::Bool(!equal)),
+            (Comparison(..), ..) if has_container && left.type_name() != right.type_name() => {
                 Ok(Value::Bool(false))
             }
-            (OperatorKind::Add, Value::Str(_), _) | (OperatorKind::Add, _, Value::Str(_)) if !is_opaque => {
+            (Add, Value::Str(_), _) | (Add, _, Value::Str(_)) if !is_opaque => {
                 let mut text = String::new();
                 format::write_display(&left, &mut text, self.meter)?;
                 format::write_display(&right, &mut text, self.meter)?;
                 self.meter.charge_new_value(text.as_str().into())
             }
-            (OperatorKind::Add, Value::Array(_), Value::Array(_))
-            | (OperatorKind::Add, Value::Map(_), Value::Map(_)) => {
+            (Add, Value::Array(_), Value::Array(_)) | (Add, Value::Map(_), Value::Map(_)) => {
                 self.meter.charge_copy(&left)?;
                 self.meter.charge_copy(&right)?;
                 self.compound_assign(operator, &mut left, right)?;
@@ -71,18 +66,18 @@ impl<'a> Evaluator<'a> {
     /// Applies a compound assignment operator such as `+=` to a value in place.
     pub(super) fn compound_assign(
         &mut self,
-        operator: &BinaryOp,
+        op: &BinaryOp,
         target: &mut Value,
         value: Value,
     ) -> EvalResult<()> {
-        let method = match (operator.kind, &*target, &value) {
-            (OperatorKind::Add, Value::Array(_), Value::Array(_)) => "append",
-            (OperatorKind::Add, Value::Array(_), _) => "push",
-            (OperatorKind::Add, Value::Map(_), Value::Map(_)) => "mixin",
-            (OperatorKind::Add, Value::Opaque(blob), Value::Int(_)) if blob.is_blob() => "push",
-            (OperatorKind::Add, Value::Opaque(blob), _) if blob.is_blob() => "append",
+        let method = match (op.kind, &*target, &value) {
+            (Add, Value::Array(_), Value::Array(_)) => "append",
+            (Add, Value::Array(_), _) => "push",
+            (Add, Value::Map(_), Value::Map(_)) => "mixin",
+            (Add, Value::Opaque(blob), Value::Int(_)) if blob.is_blob() => "push",
+            (Add, Value::Opaque(blob), _) if blob.is_blob() => "append",
             _ => {
-                *target = self.apply_binary(operator, target.clone(), value)?;
+                *target = self.apply_binary(op, target.clone(), value)?;
                 return Ok(());
             }
         };
@@ -100,7 +95,7 @@ impl<'a> Evaluator<'a> {
                 return Ok(text.chars().eq([*letter]));
             }
             (Value::Array(a), Value::Array(b)) if a.len() == b.len() => {
-                return self.all_pairs_equal(a.iter().zip(b.iter()));
+                return self.are_all_equal(a.iter().zip(b.iter()));
             }
             (Value::Map(a), Value::Map(b)) if a.keys().len() == b.keys().len() => {
                 for (a, b) in a.keys().iter().zip(b.keys()) {
@@ -114,23 +109,16 @@ impl<'a> Evaluator<'a> {
             }
             (Value::Function(_), Value::Function(_)) => return function_not_found("==", [left, right]),
             (Value::Opaque(_), Value::Opaque(_)) if left.type_name() == right.type_name() => {
-                let result = rhai_builtins::call_rhai_builtin(
-                    "==",
-                    Some(&mut left.clone()),
-                    std::slice::from_ref(right),
-                    self.meter,
-                )?;
+                let (mut left, right) = (left.clone(), std::slice::from_ref(right));
+                let result = rhai_builtins::call_rhai_builtin("==", Some(&mut left), right, self.meter)?;
                 return Ok(matches!(result, Value::Bool(true)));
             }
             _ => return Ok(false),
         };
-        self.all_pairs_equal(a.iter().zip(b))
+        self.are_all_equal(a.iter().zip(b))
     }
 
-    fn all_pairs_equal<'v>(
-        &mut self,
-        pairs: impl Iterator<Item = (&'v Value, &'v Value)>,
-    ) -> EvalResult<bool> {
+    fn are_all_equal<'v>(&mut self, pairs: impl Iterator<Item = (&'v Value, &'v Value)>) -> EvalResult<bool> {
         for (a, b) in pairs {
             self.meter.charge_steps(1)?;
             if !self.are_equal(a, b)? {

@@ -55,10 +55,7 @@ pub fn from_dynamic(value: &Dynamic) -> Value {
         map.iter().map(|(key, item)| (key.as_str().into(), from_dynamic(item))).collect::<Map>().into()
     } else if let Some(pointer) = value.read_lock::<FnPtr>() {
         let bound: Vec<Value> = pointer.iter_curry().map(from_dynamic).collect();
-        Value::Function(Arc::new(FnPointer {
-            name: pointer.fn_name().into(),
-            bound_arguments: Array::from(bound),
-        }))
+        Value::Function(FnPointer::new(pointer.fn_name().into(), Array::from(bound)))
     } else {
         let heap_bytes = value.as_blob_ref().map_or(0, |blob| blob.len());
         Value::Opaque(Arc::new(OpaqueRhaiValue { value: value.flatten_clone(), heap_bytes }))
@@ -171,10 +168,8 @@ fn call_helper_script(name: &str, arguments: &[&Value], meter: &mut ResourceMete
     let values: Vec<Dynamic> = arguments.iter().map(|value| to_dynamic(value)).collect();
     let RhaiEngines { unlimited_engine, helper_ast, .. } = &*RHAI_ENGINES;
     let options = CallFnOptions::new().eval_ast(false);
-    convert_rhai_result(
-        unlimited_engine.call_fn_with_options(options, &mut Scope::new(), helper_ast, name, values),
-        meter,
-    )
+    let result = unlimited_engine.call_fn_with_options(options, &mut Scope::new(), helper_ast, name, values);
+    convert_rhai_result(result, meter)
 }
 
 fn check_indexable(value: &Value, index: &Value) -> EvalResult<()> {
@@ -231,9 +226,7 @@ impl ForLoopItems {
     pub fn from_value(source: Value) -> EvalResult<Self> {
         match &source {
             Value::Array(array) => return Ok(ForLoopItems::Array(Arc::clone(array), 0)),
-            Value::Map(_) | Value::Function(_) => {
-                return script_error(EvalAltResult::ErrorFor(Position::NONE));
-            }
+            Value::Map(_) | Value::Function(_) => script_error(EvalAltResult::ErrorFor(Position::NONE))?,
             Value::Opaque(value) => {
                 if let Some(range) = value.read_lock::<Range<i64>>() {
                     return Ok(ForLoopItems::ExclusiveRange(range.clone()));
@@ -244,12 +237,7 @@ impl ForLoopItems {
             }
             _ => {}
         }
-        Ok(ForLoopItems::LazyBatches {
-            source,
-            fetched_items: Arc::default(),
-            requested_count: 0,
-            next_index: 0,
-        })
+        Ok(Self::LazyBatches { source, fetched_items: Arc::default(), requested_count: 0, next_index: 0 })
     }
 
     pub fn next(&mut self, meter: &mut ResourceMeter) -> EvalResult<Option<Value>> {
@@ -260,11 +248,9 @@ impl ForLoopItems {
             ForLoopItems::LazyBatches { source, fetched_items, requested_count, next_index } => {
                 if *next_index == *requested_count {
                     *requested_count = (*requested_count * 2).max(32);
-                    if let Value::Array(batch) = call_helper_script(
-                        "first_items",
-                        &[source, &Value::from_usize(*requested_count)],
-                        meter,
-                    )? {
+                    let count = Value::from_usize(*requested_count);
+                    if let Value::Array(batch) = call_helper_script("first_items", &[source, &count], meter)?
+                    {
                         meter.charge_steps(8 * batch.len() as u64)?;
                         *fetched_items = batch;
                     }

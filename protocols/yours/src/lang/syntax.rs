@@ -1,4 +1,4 @@
-//! Converts Rhai's syntax tree into the tree that the machine evaluates.
+//! Converts Rhai's syntax tree into the tree that the evaluator runs.
 
 use super::binary_operator::BinaryOp;
 use super::engine::rhai_engine;
@@ -209,10 +209,8 @@ impl Script {
             all.filter(|function| function.parameters.len() == arity)
         };
         let fits = |function: &&FunctionDefinition| {
-            function
-                .this_type
-                .as_ref()
-                .is_some_and(|wanted| receiver.is_some_and(|it| wanted == it.type_name()))
+            let wanted = function.this_type.as_ref();
+            wanted.is_some_and(|wanted| receiver.is_some_and(|it| wanted == it.type_name()))
         };
         candidates().find(fits).or_else(|| candidates().find(|function| function.this_type.is_none()))
     }
@@ -231,11 +229,9 @@ impl AstLowering {
         self.script.lookup_name(text).unwrap_or_else(|| {
             let name = NameId(self.script.names.len());
             let is_mutating_builtin = function_names::is_mutating_builtin(text);
-            self.script.names.push(InternedName {
-                text: text.into(),
-                function_indices: Vec::new(),
-                is_mutating_builtin,
-            });
+            let interned =
+                InternedName { text: text.into(), function_indices: Vec::new(), is_mutating_builtin };
+            self.script.names.push(interned);
             self.script.name_by_text.insert(text.into(), name);
             name
         })
@@ -300,13 +296,9 @@ impl AstLowering {
                 let arms_by_literal_hash =
                     table.cases.iter().map(|(hash, case)| (*hash, case.blocks.to_vec())).collect();
                 let (range_cases, default_arm) = (table.ranges.to_vec(), table.def_case);
-                ExprKind::Switch(Box::new(SwitchExpr {
-                    subject: self.lower_expr(subject),
-                    arms,
-                    arms_by_literal_hash,
-                    range_cases,
-                    default_arm,
-                }))
+                let subject = self.lower_expr(subject);
+                let switch = SwitchExpr { subject, arms, arms_by_literal_hash, range_cases, default_arm };
+                ExprKind::Switch(Box::new(switch))
             }
             Stmt::While(flow, _) | Stmt::Do(flow, ..) => {
                 let condition = match flow.expr {
@@ -335,22 +327,16 @@ impl AstLowering {
             },
             Stmt::Assignment(parts) => {
                 let operator = parts.0.get_op_assignment_info().map(|info| BinaryOp::new(info.5));
-                ExprKind::Assign(Box::new((
-                    self.lower_expr(&parts.1.lhs),
-                    operator,
-                    self.lower_expr(&parts.1.rhs),
-                )))
+                let (target, value) = (self.lower_expr(&parts.1.lhs), self.lower_expr(&parts.1.rhs));
+                ExprKind::Assign(Box::new((target, operator, value)))
             }
             Stmt::TryCatch(flow, _) => {
                 let variable = match &flow.expr {
                     rhai::Expr::Variable(variable, ..) => Some(self.intern_name(&variable.1)),
                     _ => None,
                 };
-                ExprKind::Try(
-                    self.lower_block(flow.body.statements()),
-                    variable,
-                    self.lower_block(flow.branch.statements()),
-                )
+                let body = self.lower_block(flow.body.statements());
+                ExprKind::Try(body, variable, self.lower_block(flow.branch.statements()))
             }
             Stmt::BreakLoop(value, flags, _) if flags.contains(ASTFlags::BREAK) => {
                 ExprKind::Break(self.lower_expr_or_unit(value.as_deref()))
@@ -427,13 +413,9 @@ impl AstLowering {
                 let first_arg_pure = arguments.first().is_none_or(Expr::is_pure);
                 let other_args_pure = arguments.iter().skip(1).all(Expr::is_pure);
                 let (name, shares_caller_scope) = (self.intern_name(&call.name), call.capture_parent_scope);
-                ExprKind::Call(Box::new(FunctionCall {
-                    name,
-                    arguments,
-                    shares_caller_scope,
-                    first_arg_pure,
-                    other_args_pure,
-                }))
+                let call =
+                    FunctionCall { name, arguments, shares_caller_scope, first_arg_pure, other_args_pure };
+                ExprKind::Call(Box::new(call))
             }
         }
     }
@@ -462,10 +444,8 @@ impl AstLowering {
             };
             let is_null_safe = flags.contains(ASTFlags::NEGATED);
             links.push(ChainLink { access, is_null_safe, position: operand.position() });
-            match rest {
-                Some(rest) => parent = rest,
-                None => return Some(links),
-            }
+            let Some(rest) = rest else { return Some(links) };
+            parent = rest;
         }
     }
 }

@@ -89,10 +89,8 @@ impl Value {
             Value::Array(array) => array.contents_size().with_overhead(ARRAY_OVERHEAD_BYTES),
             Value::Map(map) => map.contents_size.with_overhead(MAP_OVERHEAD_BYTES + map.total_key_bytes),
             Value::Function(function) => {
-                let size = function
-                    .bound_arguments
-                    .contents_size()
-                    .with_overhead(ARRAY_OVERHEAD_BYTES + function.name.len() as u64);
+                let overhead = ARRAY_OVERHEAD_BYTES + function.name.len() as u64;
+                let size = function.bound_arguments.contents_size().with_overhead(overhead);
                 ValueSize { unserializable_count: size.unserializable_count + 1, ..size }
             }
             Value::Opaque(value) => flat(value.heap_bytes, 1),
@@ -139,10 +137,9 @@ impl Value {
                 (new.len(), new.len() == old.len(), 0)
             }
             (Value::Map(new), Value::Map(old)) => {
-                new.values
-                    .iter()
-                    .enumerate()
-                    .for_each(|(position, item)| rebase_item(position, item, old.values.get(position)));
+                for (index, item) in new.values.iter().enumerate() {
+                    rebase_item(index, item, old.values.get(index));
+                }
                 let has_same_keys = new.keys == old.keys;
                 (new.values.len(), has_same_keys, if has_same_keys { 0 } else { new.total_key_bytes })
             }
@@ -216,7 +213,7 @@ impl Value {
         if let Value::Int(number) = self { Some(*number) } else { None }
     }
 
-    /// Converts a length or an index to an integer value, saturating at `i64::MIN_MAX_HINT`.
+    /// Converts a length or an index to an integer value, saturating at `i64::MAX`.
     pub fn from_usize(count: usize) -> Value {
         Value::Int(i64::try_from(count).unwrap_or(i64::MAX))
     }
@@ -262,6 +259,12 @@ pub struct FnPointer {
     pub name: ImmutableString,
     /// The leading arguments: captured variables, then whatever `curry` added.
     pub bound_arguments: Array,
+}
+
+impl FnPointer {
+    pub fn new(name: ImmutableString, bound_arguments: Array) -> Arc<Self> {
+        Arc::new(Self { name, bound_arguments })
+    }
 }
 
 /// Shrinks a vector that is mostly spare capacity. Capacity is not metered, so a program must not be able to hoard it.
