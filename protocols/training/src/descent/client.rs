@@ -7,6 +7,8 @@ use sim::client::excerpt;
 use sim::prelude::*;
 use std::sync::Arc;
 
+type Open = OpenRequest<ClientRequest>;
+
 /// The client's behaviour. It has no state besides its current request.
 #[derive(Clone, Debug, Serialize)]
 pub struct TrainingClient;
@@ -21,13 +23,11 @@ impl Requests for TrainingClient {
         match (verb, args) {
             ("read", []) => Ok(ClientRequest::ReadTrainingProgress),
             ("read", _) => Err("expected a command such as “read c1”".to_owned()),
-            (_, [steps]) => match steps.parse() {
-                Ok(steps) if (1..=MAX_STEPS_PER_REQUEST).contains(&steps) => {
-                    Ok(ClientRequest::Train { steps })
-                }
+            (_, [word]) => match word.parse() {
+                Ok(steps @ 1..=MAX_STEPS_PER_REQUEST) => Ok(ClientRequest::Train { steps }),
                 _ => Err(format!(
                     "“{}” is not a valid number of steps. Use a number from 1 to {MAX_STEPS_PER_REQUEST}.",
-                    excerpt(steps)
+                    excerpt(word)
                 )),
             },
             _ => Err("expected a command such as “train c1 5”".to_owned()),
@@ -35,14 +35,11 @@ impl Requests for TrainingClient {
     }
 
     fn choose(_: &mut Client<Self>, context: &mut Context<'_>) -> Option<ClientRequest> {
-        let reads = context.settings().reads_share;
         let mut draw = context.new_rng();
-        let reads = draw.random_range(0..100) < reads;
-        Some(if reads {
-            ClientRequest::ReadTrainingProgress
-        } else {
-            ClientRequest::Train { steps: draw.random_range(1..=MAX_STEPS_PER_REQUEST) }
-        })
+        if draw.random_range(0..100) < context.settings().reads_share {
+            return Some(ClientRequest::ReadTrainingProgress);
+        }
+        Some(ClientRequest::Train { steps: draw.random_range(1..=MAX_STEPS_PER_REQUEST) })
     }
 
     /// The history models progress as a counter: training adds steps, and a read returns the total.
@@ -55,12 +52,7 @@ impl Requests for TrainingClient {
         (context.invoke_operation(function, "", input, label), Settings::SERVER_NODE)
     }
 
-    fn send(
-        &mut self,
-        open: &mut OpenRequest<ClientRequest>,
-        is_retry: bool,
-        context: &mut Context<'_>,
-    ) -> Option<Span> {
+    fn send(&mut self, open: &mut Open, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let (text, node) = (open.request.stable_trace_text().into(), open.node);
         context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
         context.rule("request", || {
@@ -71,7 +63,7 @@ impl Requests for TrainingClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<ClientRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &Open, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: open.request.stable_trace_text().into() });
     }
 

@@ -1,6 +1,7 @@
 //! The lab's metadata: its description, commands, tolerated faults, guarantees and layout.
 
-use super::{GradientExchange, Invariant, Settings};
+use super::GradientExchange::RingAllReduce;
+use super::{Invariant, Settings};
 use sim::prelude::*;
 
 /// The name of the fault in which a worker silently corrupts its sums.
@@ -39,17 +40,12 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 
 /// The guarantees that the lab claims under these settings. Progress requires clients to wait long enough for a response.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
+    use Invariant::*;
     let faults = &fault_model(settings);
-    let model = if settings.staleness == 0 {
-        Invariant::WeightsMatchSingleMachine
-    } else {
-        Invariant::WeightsMatchDelayedSgd
-    };
-    let invariants = [model, Invariant::SampleProcessedOncePerStep, Invariant::CheckpointSurvivesCrash]
-        .map(Invariant::name);
+    let model = if settings.staleness == 0 { WeightsMatchSingleMachine } else { WeightsMatchDelayedSgd };
+    let invariants = [model, SampleProcessedOncePerStep, CheckpointSurvivesCrash].map(Invariant::name);
     let always = invariants.into_iter().chain(["interval-counter"]);
-    let mut claims: Vec<GuaranteeClaim> =
-        always.map(|guarantee| GuaranteeClaim::always(guarantee, faults)).collect();
+    let mut claims: Vec<_> = always.map(|guarantee| GuaranteeClaim::always(guarantee, faults)).collect();
     if settings.timeouts_allow_progress() {
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, faults));
     }
@@ -58,14 +54,11 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 
 /// A ring all-reduce is drawn as a circle, and a parameter server between its clients and its workers.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
-    match settings.exchange {
-        GradientExchange::RingAllReduce => ClusterLayout::Circle,
-        GradientExchange::ParameterServer => ClusterLayout::Columns(vec![
-            client_ids(settings.clients),
-            vec![Settings::SERVER_NODE],
-            settings.worker_ids().collect(),
-        ]),
+    if settings.exchange == RingAllReduce {
+        return ClusterLayout::Circle;
     }
+    let (clients, workers) = (client_ids(settings.clients), settings.worker_ids().collect());
+    ClusterLayout::Columns(vec![clients, vec![Settings::SERVER_NODE], workers])
 }
 
 /// Every actor talks to the server. In a ring, each worker also talks to its neighbours.
@@ -76,7 +69,7 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
         .with_kind("worker", ActorIcon::Accelerator, &workers)
         .with_connections(&[Settings::SERVER_NODE], &client_ids(settings.clients))
         .with_connections(&[Settings::SERVER_NODE], &workers);
-    if settings.exchange == GradientExchange::RingAllReduce {
+    if settings.exchange == RingAllReduce {
         for (worker, next) in workers.iter().zip(workers.iter().cycle().skip(1)) {
             cast = cast.with_connections(&[*worker], &[*next]);
         }

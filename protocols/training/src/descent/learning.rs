@@ -15,12 +15,11 @@ impl Model {
     /// Applies one update: subtracts the learning rate times the mean gradient. The mean is always over the full batch size, so
     /// that a short final batch counts for less and cannot make the model overshoot.
     pub fn apply_gradient(&mut self, sum: &Weights, settings: &Settings) {
-        let by = 100 * i64::from(settings.batch);
-        let rate = i64::from(settings.rate);
+        let (divisor, rate) = (100 * i64::from(settings.batch), i64::from(settings.rate));
         let mut weights = *self.weights();
         for (weight, sum) in weights.iter_mut().zip(sum) {
-            *weight =
-                (*weight - div_round(sum * rate, by)).clamp(-MAX_WEIGHT_MAGNITUDE, MAX_WEIGHT_MAGNITUDE);
+            let change = div_round(sum * rate, divisor);
+            *weight = (*weight - change).clamp(-MAX_WEIGHT_MAGNITUDE, MAX_WEIGHT_MAGNITUDE);
         }
         self.weights_of_recent_steps.push_back(weights);
         while self.weights_of_recent_steps.len() as u64 > settings.staleness + 1 {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum ClientRequest {
     #[says("train {steps}")]
-    #[detail("train for {}", sim::kit::pluralize(*steps, "more step"))]
+    #[detail("train for {}", pluralize(*steps, "more step"))]
     Train { steps: u64 },
     #[says("get progress")]
     #[named("read")]
@@ -31,8 +31,8 @@ impl ClientRequest {
     /// The wording that traces hash and that goals match. It must never change.
     pub(super) fn stable_trace_text(&self) -> String {
         match self {
-            ClientRequest::Train { steps } => format!("train {steps}"),
-            ClientRequest::ReadTrainingProgress => "how far?".to_owned(),
+            Self::Train { steps } => format!("train {steps}"),
+            Self::ReadTrainingProgress => "how far?".to_owned(),
         }
     }
 }
@@ -41,10 +41,8 @@ impl ServerResponse {
     /// The wording that traces hash and that goals match. It must never change.
     pub(super) fn stable_trace_text(&self) -> String {
         match self {
-            ServerResponse::Saved { step, off } => {
-                format!("after {} it is off by {off}", format_step_count(*step))
-            }
-            ServerResponse::TooManyPendingSteps => "no, too many steps are still to be done".to_owned(),
+            Self::Saved { step, off } => format!("after {} it is off by {off}", format_step_count(*step)),
+            Self::TooManyPendingSteps => "no, too many steps are still to be done".to_owned(),
         }
     }
 }
@@ -71,7 +69,7 @@ pub enum Message {
     #[says("start at step {}", model.step + 1)]
     #[detail(
         "generation {generation} starts at step {} with {}; the target is step {goal}",
-        model.step + 1, sim::kit::join_and(workers.iter())
+        model.step + 1, join_and(workers.iter())
     )]
     #[asks]
     Begin { generation: u32, workers: Arc<[ActorId]>, model: Arc<Model>, goal: u64 },
@@ -82,10 +80,7 @@ pub enum Message {
 
     /// A gradient chunk, sent to the next worker in the ring.
     #[says("step {}", step + 1)]
-    #[detail(
-        "a gradient chunk for step {}, hop {}, summed over {}",
-        step + 1, hop + 1, sim::kit::pluralize(sum.of.into(), "worker")
-    )]
+    #[detail("a gradient chunk for step {}, hop {}, summed over {}", step + 1, hop + 1, pluralize(sum.of.into(), "worker"))]
     #[bytes(wire_size_bytes(sum))]
     Part { generation: u32, step: u64, hop: u16, sum: Arc<GradientSum> },
     /// Asks the previous worker in the ring to resend the chunk for this hop.
@@ -121,7 +116,7 @@ pub enum Message {
 
 /// Formats a number of steps, such as `1 step` or `5 steps`.
 pub(super) fn format_step_count(count: u64) -> String {
-    sim::kit::pluralize(count, "step")
+    pluralize(count, "step")
 }
 
 fn wire_size_bytes(sum: &GradientSum) -> u32 {

@@ -132,15 +132,10 @@ impl Protocol for DistributedTraining {
 
     /// Injects silent data corruption into the gradients that a worker sends. The server's sums are never corrupted.
     fn bend(message: &Message, _: &str, _: ActorId, _: u64) -> Option<Message> {
-        match message.clone() {
-            Message::Part { generation, step, hop, sum } => {
-                Some(Message::Part { generation, step, hop, sum: Arc::new(sum.with_flipped_bit()) })
-            }
-            Message::Push { generation, step, sum } => {
-                Some(Message::Push { generation, step, sum: Arc::new(sum.with_flipped_bit()) })
-            }
-            _ => None,
-        }
+        let mut corrupted = message.clone();
+        let (Message::Part { sum, .. } | Message::Push { sum, .. }) = &mut corrupted else { return None };
+        *sum = Arc::new(sum.with_flipped_bit());
+        Some(corrupted)
     }
 
     fn who(role: &str, _: &Cluster<'_, Self>) -> Option<ActorId> {

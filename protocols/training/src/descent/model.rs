@@ -26,12 +26,8 @@ pub type Weights = [i64; WEIGHT_COUNT];
 /// the same rate.
 pub(super) fn sample_features_and_label(number: u64) -> (Weights, i64) {
     let kind = usize::try_from(number % 8).unwrap_or_default();
-    let mut features = [1; WEIGHT_COUNT];
-    for (index, feature) in features.iter_mut().enumerate() {
-        if (index & kind).count_ones() % 2 == 1 {
-            *feature = -1;
-        }
-    }
+    let features: Weights =
+        std::array::from_fn(|index| if (index & kind).count_ones() % 2 == 1 { -1 } else { 1 });
     let price: i64 = features.iter().zip(GROUND_TRUTH_WEIGHTS).map(|(feature, right)| feature * right).sum();
     // Noise of up to 8 thousand in either direction.
     let noise = number.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 60;

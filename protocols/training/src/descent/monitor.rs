@@ -3,7 +3,7 @@
 use super::message::format_step_count;
 use super::model::loss;
 use super::reference::ReferenceTrainer;
-use super::{Actor, DistributedTraining, Fact, Invariant, Model, ServerResponse, Settings};
+use super::{Actor, DistributedTraining, Fact, Invariant, Model, ServerResponse, Settings, Weights};
 use sim::kit::monitor::keep_highest_keys;
 use sim::prelude::*;
 
@@ -29,11 +29,11 @@ pub struct Monitor {
 
 impl sim::Monitor<DistributedTraining> for Monitor {
     fn new(settings: &Settings, _: &Parameters) -> Self {
+        let staleness = settings.staleness;
         Self {
             settings: settings.clone(),
             single_machine_reference: ReferenceTrainer::new(0),
-            stale_reference_trainer: (settings.staleness > 0)
-                .then(|| ReferenceTrainer::new(settings.staleness)),
+            stale_reference_trainer: (staleness > 0).then(|| ReferenceTrainer::new(staleness)),
             newest_checkpoint_step: 0,
             sample_masks_by_step: SortedMap::new(),
             max_acknowledged_step: 0,
@@ -41,14 +41,7 @@ impl sim::Monitor<DistributedTraining> for Monitor {
         }
     }
 
-    fn on_fact(
-        &mut self,
-        _: Time,
-        actor: ActorId,
-        fact: &Fact,
-        _: Option<&Actor>,
-        report: &mut MonitorReport,
-    ) {
+    fn on_fact(&mut self, _: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Opens { step } => {
@@ -60,18 +53,16 @@ impl sim::Monitor<DistributedTraining> for Monitor {
                 self.max_finished_step = *step;
             }
             Fact::Learns { step, .. } => self.max_finished_step = self.max_finished_step.max(*step),
-            Fact::Computes { step, generation, share: sample_mask, .. } => {
-                self.check_samples_disjoint(actor, (*generation, *step), *sample_mask, report);
+            Fact::Computes { step, generation, share, .. } => {
+                self.check_samples_disjoint(id, (*generation, *step), *share, report);
             }
             Fact::Saves { model } => self.check_checkpoint(model, report),
             Fact::Answered { step, answer, .. } => {
                 self.max_acknowledged_step = self.max_acknowledged_step.max(*step);
                 // The reply may have been in flight while the server restarted.
                 self.check_acked_steps_saved(report);
-                report.goal_reached_if(
-                    **answer == ServerResponse::TooManyPendingSteps.stable_trace_text(),
-                    Invariant::TrainRejectionObserved,
-                );
+                let is_rejection = **answer == ServerResponse::TooManyPendingSteps.stable_trace_text();
+                report.goal_reached_if(is_rejection, Invariant::TrainRejectionObserved);
             }
             _ => {}
         }
@@ -79,20 +70,21 @@ impl sim::Monitor<DistributedTraining> for Monitor {
 }
 
 impl Monitor {
+    /// `key` is a generation and a step, and `mask` has a bit set for each sample that worker `id` used in it.
     fn check_samples_disjoint(
         &mut self,
-        worker: ActorId,
-        step: (u32, u64),
-        sample_mask: u64,
+        id: ActorId,
+        key: (u32, u64),
+        mask: u64,
         report: &mut MonitorReport,
     ) {
-        report.goal_reached_if(sample_mask == 0, Invariant::EmptyBatchShareObserved);
-        let shares = self.sample_masks_by_step.entry(step).or_default();
+        report.goal_reached_if(mask == 0, Invariant::EmptyBatchShareObserved);
+        let shares = self.sample_masks_by_step.entry(key).or_default();
         // A restarted worker may compute the same share again.
-        shares.insert(worker, sample_mask);
-        let twice = shares.iter().find(|(other, theirs)| **other != worker && **theirs & sample_mask != 0);
-        if let Some((other, _)) = twice {
-            let sentence = format!("{worker} and {other} processed the same samples in step {}", step.1 + 1);
+        shares.insert(id, mask);
+        if let Some((other, _)) = shares.iter().find(|(other, theirs)| **other != id && **theirs & mask != 0)
+        {
+            let sentence = format!("{id} and {other} processed the same samples in step {}", key.1 + 1);
             report.violation(Invariant::SampleProcessedOncePerStep, sentence);
         }
         keep_highest_keys(&mut self.sample_masks_by_step, MAX_TRACKED_TRAINING_STEPS);
@@ -101,47 +93,33 @@ impl Monitor {
     fn check_acked_steps_saved(&self, report: &mut MonitorReport) {
         let (told, saved) = (self.max_acknowledged_step, self.newest_checkpoint_step);
         report.violation_if(saved < told, Invariant::CheckpointSurvivesCrash, || {
+            let saved = format_step_count(saved);
             format!(
-                "a client was told that step {told} was saved, but the server's checkpoint has only {}",
-                format_step_count(saved)
+                "a client was told that step {told} was saved, but the server's checkpoint has only {saved}"
             )
         });
     }
 
     fn check_checkpoint(&mut self, model: &Model, report: &mut MonitorReport) {
         self.newest_checkpoint_step = model.step;
-        if let Some(sentence) =
-            describe_divergence(model, &mut self.single_machine_reference, "a single machine", &self.settings)
-        {
-            report.violation(Invariant::WeightsMatchSingleMachine, sentence);
-        }
-        if let Some(delayed) = &mut self.stale_reference_trainer
-            && let Some(sentence) =
-                describe_divergence(model, delayed, "a single machine with delayed gradients", &self.settings)
-        {
-            report.violation(Invariant::WeightsMatchDelayedSgd, sentence);
+        let mut compare = |reference: &mut ReferenceTrainer, name, invariant: Invariant| {
+            let expected = reference.weights_after(model.step, &self.settings);
+            report.violation_if(*model.weights() != expected, invariant, || {
+                describe_divergence(model, &expected, name)
+            });
+        };
+        compare(&mut self.single_machine_reference, "a single machine", Invariant::WeightsMatchSingleMachine);
+        if let Some(delayed) = &mut self.stale_reference_trainer {
+            compare(delayed, "a single machine with delayed gradients", Invariant::WeightsMatchDelayedSgd);
         }
     }
 }
 
-/// Describes how a model differs from the reference after the same number of steps, if it does.
-fn describe_divergence(
-    model: &Model,
-    reference: &mut ReferenceTrainer,
-    name: &str,
-    settings: &Settings,
-) -> Option<String> {
-    let expected = reference.weights_after(model.step, settings);
-    if *model.weights() == expected {
-        return None;
+/// Describes how a model differs from the weights that the reference called `name` has after the same number of steps.
+fn describe_divergence(model: &Model, expected: &Weights, name: &str) -> String {
+    let (steps, actual, expected) = (format_step_count(model.step), model.loss(), loss(expected));
+    if actual == expected {
+        return format!("after {steps}, the weights differ from those on {name}");
     }
-    let (step, actual, expected) = (model.step, model.loss(), loss(&expected));
-    Some(if actual == expected {
-        format!("after {}, the weights differ from those on {name}", format_step_count(step))
-    } else {
-        format!(
-            "after {}, the loss is {actual}, but it would be {expected} on {name}",
-            format_step_count(step)
-        )
-    })
+    format!("after {steps}, the loss is {actual}, but it would be {expected} on {name}")
 }

@@ -27,11 +27,10 @@ pub(super) struct NetworkInterface {
 
 /// The generation, step and hop of a message that carries a gradient.
 fn generation_step_and_hop(message: &Message) -> Option<(u32, u64, u16)> {
+    use Message::{Part, Push, Total};
     match *message {
-        Message::Part { generation, step, hop, .. } => Some((generation, step, hop)),
-        Message::Push { generation, step, .. } | Message::Total { generation, step, .. } => {
-            Some((generation, step, 0))
-        }
+        Part { generation, step, hop, .. } => Some((generation, step, hop)),
+        Push { generation, step, .. } | Total { generation, step, .. } => Some((generation, step, 0)),
         _ => None,
     }
 }
@@ -48,34 +47,26 @@ fn enqueue_deduplicated(queue: &mut VecDeque<GradientTransfer>, transfer: Gradie
 
 impl NetworkInterface {
     /// Begins a generation, and abandons the transfers of the previous one.
-    pub(super) fn reset_for_generation(
-        &mut self,
-        membership_generation: u32,
-        worker_count: u64,
-        context: &mut Context<'_>,
-    ) {
-        *self = Self { membership_generation, worker_count, ..Self::default() };
+    pub(super) fn reset_for_generation(&mut self, generation: u32, workers: u64, context: &mut Context<'_>) {
+        *self = Self { membership_generation: generation, worker_count: workers, ..Self::default() };
         context.cancel_timer(Timer::GradientSendFinished);
         context.cancel_timer(Timer::GradientReceiveFinished);
     }
 
     /// How long a message occupies the interface, or `None` if it bypasses the queues.
     fn transmission_time(&self, message: &Message, context: &Context<'_>) -> Option<Span> {
-        generation_step_and_hop(message)
-            .filter(|(generation, ..)| *generation == self.membership_generation)?;
+        generation_step_and_hop(message).filter(|key| key.0 == self.membership_generation)?;
         let parts = if matches!(message, Message::Part { .. }) { self.worker_count.max(1) } else { 1 };
-        Some(Span(context.settings().gradient_transmission_time().0 / parts))
-            .filter(|takes| *takes > Span::ZERO)
+        let time = Span(context.settings().gradient_transmission_time().0 / parts);
+        (time > Span::ZERO).then_some(time)
     }
 
     pub(super) fn send(&mut self, to: ActorId, message: Message, context: &mut Context<'_>) {
         let Some(transmission_time) = self.transmission_time(&message, context) else {
             return context.send(to, message);
         };
-        if enqueue_deduplicated(
-            &mut self.outgoing_transfers,
-            GradientTransfer { peer: to, message, transmission_time },
-        ) {
+        let transfer = GradientTransfer { peer: to, message, transmission_time };
+        if enqueue_deduplicated(&mut self.outgoing_transfers, transfer) {
             self.start_next_send(context);
         }
     }
@@ -94,10 +85,8 @@ impl NetworkInterface {
                 let Some(transmission_time) = self.transmission_time(&message, context) else {
                     return Some(Event::Message { from, message });
                 };
-                if enqueue_deduplicated(
-                    &mut self.incoming_transfers,
-                    GradientTransfer { peer: from, message, transmission_time },
-                ) {
+                let transfer = GradientTransfer { peer: from, message, transmission_time };
+                if enqueue_deduplicated(&mut self.incoming_transfers, transfer) {
                     context.set_timer(Timer::GradientReceiveFinished, transmission_time);
                 }
                 None

@@ -7,7 +7,7 @@ use super::model::{MAX_WEIGHT_MAGNITUDE, sample_features_and_label};
 use super::{Settings, WEIGHT_COUNT, Weights};
 use std::collections::VecDeque;
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct ReferenceTrainer {
     /// How many updates the weights behind each gradient lack. Plain gradient descent has 0.
     staleness_steps: u64,
@@ -22,13 +22,7 @@ pub(super) struct ReferenceTrainer {
 impl ReferenceTrainer {
     pub(super) fn new(staleness: u64) -> Self {
         let stale_weights = (0..staleness).map(|_| [0; WEIGHT_COUNT]).collect();
-        Self {
-            staleness_steps: staleness,
-            steps_taken: 0,
-            next_sample_number: 0,
-            weights: [0; WEIGHT_COUNT],
-            stale_weights,
-        }
+        Self { staleness_steps: staleness, stale_weights, ..Self::default() }
     }
 
     /// The weights after this many steps.

@@ -3,15 +3,12 @@
 //! When a worker times out, the others resume from the last checkpoint as a new generation. A returning worker is admitted only
 //! after the next checkpoint, so that the restart loses only the steps finished while that checkpoint was being written.
 
-use super::message::ClientRequest;
+use super::message::{ClientRequest, ServerResponse};
 use super::network_interface::NetworkInterface;
 use super::settings::{MAX_STEPS_PER_REQUEST, QUARANTINE_DURATION};
-use super::store::PARTS_PER_CHECKPOINT;
+use super::store::{PARTS_PER_CHECKPOINT, ServerDiskRecord, ServerDurableState};
 use super::worker::should_discard_gradient;
-use super::{
-    Context, Event, Fact, GradientSum, Message, Model, ServerDiskRecord, ServerDurableState, ServerResponse,
-    Timer,
-};
+use super::{Context, Event, Fact, GradientSum, Message, Model, Timer};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -77,6 +74,11 @@ impl ParameterServer {
         self.unsynced_writes.write_and_sync(write, context);
     }
 
+    /// Sends a message once everything written so far is durable.
+    fn send_after_sync(&self, to: ActorId, message: Message, context: &mut Context<'_>) {
+        self.unsynced_writes.send_after_sync(to, message, context);
+    }
+
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         let Some(event) = self.network_interface.intercept_event(event, context) else { return };
         match event {
@@ -92,106 +94,74 @@ impl ParameterServer {
     }
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
+        use ClientRequest::{ReadTrainingProgress, Train};
+        use Message::{Here, Push, Request, Save, Wrong};
         let current = self.stored_state.generation;
         match message {
-            Message::Request { number: request_number, ask: ClientRequest::ReadTrainingProgress } => {
-                self.reply_with_progress(from, request_number, context)
-            }
-            Message::Request { number: request_number, ask: ClientRequest::Train { steps } } => {
-                self.on_train_request(from, request_number, steps, context);
-            }
-            // Ignore a delayed heartbeat from before the worker's restart.
-            Message::Here { life: incarnation, .. }
-                if self
-                    .last_heartbeat_by_worker
-                    .get(&from)
-                    .is_some_and(|heard| incarnation < heard.incarnation) => {}
-            Message::Here { life: incarnation, generation, goal, .. } => {
-                self.last_heartbeat_by_worker
-                    .insert(from, LastHeartbeat { received_at: context.monotonic_time(), incarnation });
+            Request { number, ask: ReadTrainingProgress } => self.reply_with_progress(from, number, context),
+            Request { number, ask: Train { steps } } => self.on_train_request(from, number, steps, context),
+            Here { life: incarnation, generation, goal, .. } => {
+                // Ignore a delayed heartbeat from before the worker's restart.
+                if self.last_heartbeat_by_worker.get(&from).is_some_and(|last| incarnation < last.incarnation)
+                {
+                    return;
+                }
+                let heartbeat = LastHeartbeat { received_at: context.monotonic_time(), incarnation };
+                self.last_heartbeat_by_worker.insert(from, heartbeat);
                 if self.active_incarnations.get(&from) != Some(&incarnation) {
                     self.update_active_workers(false, context);
                 } else if generation < current {
                     self.send_generation_start(from, context);
                 } else if goal < self.stored_state.goal {
                     let goal = Message::Goal { generation: current, goal: self.stored_state.goal };
-                    self.unsynced_writes.send_after_sync(from, goal, context);
+                    self.send_after_sync(from, goal, context);
                 }
             }
-            Message::Push { generation, step, sum } if generation == current => {
-                self.on_gradient_push(from, step, &sum, context);
-            }
-            Message::Wrong { generation, node } if generation == current => {
-                self.quarantine_worker(node, context)
-            }
-            Message::Save { generation, model } if generation == current => {
-                self.on_checkpoint_request(from, model, context)
-            }
+            Push { generation, .. } | Wrong { generation, .. } | Save { generation, .. }
+                if generation != current => {}
+            Push { step, sum, .. } => self.on_push(from, step, &sum, context),
+            Wrong { node, .. } => self.quarantine_worker(node, context),
+            Save { model, .. } => self.on_checkpoint_request(from, model, context),
             _ => {}
         }
     }
 
     // --- clients ---
 
-    fn reply_with_progress(&self, client: ActorId, request_number: u64, context: &mut Context<'_>) {
-        let answer = ServerResponse::Saved {
-            step: self.stored_state.checkpoint_step(),
-            off: self.stored_state.checkpoint_loss(),
-        };
-        self.unsynced_writes.send_after_sync(
-            client,
-            Message::Reply { number: request_number, answer },
-            context,
-        );
+    fn reply_with_progress(&self, client: ActorId, number: u64, context: &mut Context<'_>) {
+        let store = &self.stored_state;
+        let answer = ServerResponse::Saved { step: store.checkpoint_step(), off: store.checkpoint_loss() };
+        self.send_after_sync(client, Message::Reply { number, answer }, context);
     }
 
-    fn on_train_request(
-        &mut self,
-        client: ActorId,
-        request_number: u64,
-        steps: u64,
-        context: &mut Context<'_>,
-    ) {
-        if self.stored_state.asked.get(&client).is_none_or(|(newest, _)| *newest < request_number) {
-            let goal = self.stored_state.goal.max(self.stored_state.checkpoint_step());
-            let until =
-                (goal - self.stored_state.checkpoint_step() < MAX_STEPS_PER_REQUEST).then_some(goal + steps);
+    fn on_train_request(&mut self, client: ActorId, number: u64, steps: u64, context: &mut Context<'_>) {
+        let (saved, generation) = (self.stored_state.checkpoint_step(), self.stored_state.generation);
+        if self.stored_state.asked.get(&client).is_none_or(|(newest, _)| *newest < number) {
+            let goal = self.stored_state.goal.max(saved);
+            let unsaved = goal - saved;
+            let until = (unsaved < MAX_STEPS_PER_REQUEST).then_some(goal + steps);
             context.rule("target", || match until {
                 Some(until) => format!("raises the target from step {goal} to step {until} for {client}"),
-                None => format!(
-                    "rejects the request from {client}, because {} steps are not saved yet",
-                    goal - self.stored_state.checkpoint_step()
-                ),
+                None => {
+                    format!("rejects the request from {client}, because {unsaved} steps are not saved yet")
+                }
             });
-            self.persist(ServerDiskRecord::Asked { client, number: request_number, until }, context);
+            self.persist(ServerDiskRecord::Asked { client, number, until }, context);
             if let Some(goal) = until {
                 context.report_fact(Fact::Goal { steps, goal });
-                let generation = self.stored_state.generation;
-                for worker in self.active_incarnations.keys() {
-                    self.unsynced_writes.send_after_sync(
-                        *worker,
-                        Message::Goal { generation, goal },
-                        context,
-                    );
+                for worker in self.active_workers() {
+                    self.send_after_sync(worker, Message::Goal { generation, goal }, context);
                 }
             }
         }
-        match self.stored_state.asked.get(&client) {
-            Some((newest, Some(until))) if *newest == request_number => {
-                if *until <= self.stored_state.checkpoint_step() {
-                    self.reply_with_progress(client, request_number, context);
-                } else {
-                    self.clients_awaiting_response.insert(client);
-                }
+        match self.stored_state.asked.get(&client).filter(|(newest, _)| *newest == number) {
+            Some((_, Some(until))) if *until <= saved => self.reply_with_progress(client, number, context),
+            Some((_, Some(_))) => drop(self.clients_awaiting_response.insert(client)),
+            Some((_, None)) => {
+                let answer = ServerResponse::TooManyPendingSteps;
+                self.send_after_sync(client, Message::Reply { number, answer }, context);
             }
-            Some((newest, None)) if *newest == request_number => {
-                self.unsynced_writes.send_after_sync(
-                    client,
-                    Message::Reply { number: request_number, answer: ServerResponse::TooManyPendingSteps },
-                    context,
-                );
-            }
-            _ => {}
+            None => {}
         }
     }
 
@@ -206,8 +176,7 @@ impl ParameterServer {
             now.since(heard.received_at) < patience && !self.quarantine_end_by_worker.contains_key(worker)
         };
         let alive = self.last_heartbeat_by_worker.iter().filter(|(worker, heard)| is_alive(worker, heard));
-        let alive: SortedMap<ActorId, u32> =
-            alive.map(|(worker, heard)| (*worker, heard.incarnation)).collect();
+        let alive: SortedMap<_, _> = alive.map(|(worker, heard)| (*worker, heard.incarnation)).collect();
         // If no worker is alive, keep the generation: a worker that was only silent can then simply continue.
         if alive.is_empty() {
             return;
@@ -241,20 +210,16 @@ impl ParameterServer {
         self.network_interface.reset_for_generation(generation, workers, context);
         context.report_fact(Fact::Begins { workers, step, generation });
         context.rule("members", || {
-            let workers = sim::kit::join_and(self.active_workers());
+            let workers = join_and(self.active_workers());
             format!("starts generation {generation} with {workers}, from the checkpoint at step {step}")
         });
         self.active_workers().for_each(|worker| self.send_generation_start(worker, context));
     }
 
     fn send_generation_start(&self, worker: ActorId, context: &mut Context<'_>) {
-        let start_generation = Message::Begin {
-            generation: self.stored_state.generation,
-            workers: self.active_workers().collect(),
-            model: Arc::clone(&self.generation_start_model),
-            goal: self.stored_state.goal,
-        };
-        self.unsynced_writes.send_after_sync(worker, start_generation, context);
+        let (generation, goal) = (self.stored_state.generation, self.stored_state.goal);
+        let (workers, model) = (self.active_workers().collect(), Arc::clone(&self.generation_start_model));
+        self.send_after_sync(worker, Message::Begin { generation, workers, model, goal }, context);
     }
 
     /// Quarantines a worker whose gradient was corrupt. A sole worker is kept, because it exchanges no gradients.
@@ -272,14 +237,10 @@ impl ParameterServer {
     // --- checkpoints ---
 
     fn on_checkpoint_request(&mut self, from: ActorId, model: Arc<Model>, context: &mut Context<'_>) {
-        if model.step <= self.stored_state.checkpoint_step() {
-            return self.unsynced_writes.send_after_sync(
-                from,
-                Message::Saved { step: self.stored_state.checkpoint_step() },
-                context,
-            );
-        }
-        if self.checkpoint_in_progress.is_none() {
+        let saved = self.stored_state.checkpoint_step();
+        if model.step <= saved {
+            self.send_after_sync(from, Message::Saved { step: saved }, context);
+        } else if self.checkpoint_in_progress.is_none() {
             self.begin_checkpoint(model, context);
         } else if self.pending_checkpoint_step().is_some_and(|step| step < model.step) {
             self.queued_checkpoint = Some(model);
@@ -310,13 +271,12 @@ impl ParameterServer {
         let step = model.step;
         context.report_fact(Fact::Saves { model });
         context.rule("checkpoint", || format!("has written all {PARTS_PER_CHECKPOINT} pieces of the checkpoint for step {step}, and reports it once they are durable"));
-        for worker in self.active_incarnations.keys() {
-            self.unsynced_writes.send_after_sync(*worker, Message::Saved { step }, context);
-        }
+        self.active_workers()
+            .for_each(|worker| self.send_after_sync(worker, Message::Saved { step }, context));
         for client in std::mem::take(&mut self.clients_awaiting_response) {
             match self.stored_state.asked.get(&client) {
-                Some((request_number, Some(until))) if *until <= step => {
-                    self.reply_with_progress(client, *request_number, context)
+                Some(&(number, Some(until))) if until <= step => {
+                    self.reply_with_progress(client, number, context)
                 }
                 _ => drop(self.clients_awaiting_response.insert(client)),
             }
@@ -329,20 +289,15 @@ impl ParameterServer {
 
     // --- summing gradients ---
 
-    fn on_gradient_push(
-        &mut self,
-        from: ActorId,
-        step: u64,
-        sum: &Arc<GradientSum>,
-        context: &mut Context<'_>,
-    ) {
+    /// Adds a worker's gradient to its step's sum, and sends the sum once it is complete.
+    fn on_push(&mut self, from: ActorId, step: u64, sum: &Arc<GradientSum>, context: &mut Context<'_>) {
         if should_discard_gradient(sum, from, step, context) {
             return self.quarantine_worker(from, context);
         }
         if !self.active_incarnations.contains_key(&from) {
             return;
         }
-        let members = self.active_incarnations.len();
+        let (members, generation) = (self.active_incarnations.len(), self.stored_state.generation);
         let new = || PartialGradientSum { contributors: SortedSet::new(), sum: Arc::clone(sum) };
         let adding = self.partial_sums_by_step.entry(step).or_insert_with(new);
         let is_first = adding.contributors.is_empty();
@@ -350,19 +305,15 @@ impl ParameterServer {
         if is_new && !is_first {
             Arc::make_mut(&mut adding.sum).add(sum);
         }
+        let count = adding.contributors.len();
         context.rule("aggregate", || {
-            let next = if adding.contributors.len() < members { "waits" } else { "sends the sum" };
-            format!(
-                "has {} of {members} gradients for step {}, so it {next}",
-                adding.contributors.len(),
-                step + 1
-            )
+            let next = if count < members { "waits" } else { "sends the sum" };
+            format!("has {count} of {members} gradients for step {}, so it {next}", step + 1)
         });
-        if adding.contributors.len() < members {
+        if count < members {
             return;
         }
-        let total =
-            Message::Total { generation: self.stored_state.generation, step, sum: Arc::clone(&adding.sum) };
+        let total = Message::Total { generation, step, sum: Arc::clone(&adding.sum) };
         // A sum reveals nothing about the disk, so it need not wait for an fsync.
         if !is_new {
             return self.network_interface.send(from, total, context);

@@ -1,6 +1,6 @@
 //! The lab's settings and potholes, and the values derived from them.
 
-use super::Invariant;
+use super::Invariant::{self, WeightsMatchDelayedSgd, WeightsMatchSingleMachine};
 use sim::{ActorId, Span};
 
 /// How the workers' gradients are summed.
@@ -97,29 +97,21 @@ pub struct Potholes {
     pub uneven_batches: bool,
     /// The workers' average gradients are averaged without weights, so samples on workers with smaller shares count for
     /// more.
-    #[breaks(
-        "Unweighted average of averages",
-        Invariant::WeightsMatchSingleMachine,
-        Invariant::WeightsMatchDelayedSgd
-    )]
+    #[breaks("Unweighted average of averages", WeightsMatchSingleMachine, WeightsMatchDelayedSgd)]
     pub mean_of_means: bool,
     /// All workers sample the data with the same seed, so they process the same samples.
     #[breaks(
         "Same seed on every worker",
         Invariant::SampleProcessedOncePerStep,
-        Invariant::WeightsMatchSingleMachine,
-        Invariant::WeightsMatchDelayedSgd
+        WeightsMatchSingleMachine,
+        WeightsMatchDelayedSgd
     )]
     pub same_seed: bool,
     /// Each checkpoint overwrites the previous one, so a crash during the write leaves no valid checkpoint.
     #[breaks("Overwrite the only checkpoint", "interval-counter", Invariant::CheckpointSurvivesCrash)]
     pub overwrite_checkpoint: bool,
     /// Nodes do not verify gradient checksums, so silent data corruption reaches the model.
-    #[breaks(
-        "Gradient checksums not verified",
-        Invariant::WeightsMatchSingleMachine,
-        Invariant::WeightsMatchDelayedSgd
-    )]
+    #[breaks("Gradient checksums not verified", WeightsMatchSingleMachine, WeightsMatchDelayedSgd)]
     pub no_checksum: bool,
 }
 

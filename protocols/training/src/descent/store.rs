@@ -53,12 +53,8 @@ impl ServerDurableState {
                 if *over {
                     self.saved = None;
                 }
-                let before = self
-                    .partial_checkpoint
-                    .filter(|(step, _)| *step == model.step)
-                    .map_or(0, |(_, pieces)| pieces);
-                self.partial_checkpoint =
-                    (*piece == 0 || before == *piece).then_some((model.step, piece + 1));
+                let continues = *piece == 0 || self.partial_checkpoint == Some((model.step, *piece));
+                self.partial_checkpoint = continues.then_some((model.step, piece + 1));
                 if self.partial_checkpoint == Some((model.step, PARTS_PER_CHECKPOINT)) {
                     self.saved = Some(Arc::clone(model));
                     self.partial_checkpoint = None;

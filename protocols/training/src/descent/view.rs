@@ -21,11 +21,11 @@ pub(super) fn describe_actor(
 
 fn describe_server(server: &ParameterServer, view: &mut ActorView) {
     let store = server.stored_state();
+    let saved = store.checkpoint_step();
     view.role = Some(fact::SERVER_ROLE);
-    view.headline =
-        format!("Parameter server, checkpointed after {}", format_step_count(store.checkpoint_step()));
-    view.badge = format!("saved {}", store.checkpoint_step());
-    view.add_field("saved", "steps saved", store.checkpoint_step(), "saves");
+    view.headline = format!("Parameter server, checkpointed after {}", format_step_count(saved));
+    view.badge = format!("saved {saved}");
+    view.add_field("saved", "steps saved", saved, "saves");
     view.add_field("off", "loss", store.checkpoint_loss(), "saves");
     view.add_field("goal", "target step", store.goal, "goal");
     if let Some(step) = server.pending_checkpoint_step() {
@@ -38,10 +38,9 @@ fn describe_server(server: &ParameterServer, view: &mut ActorView) {
 }
 
 fn describe_worker(me: ActorId, worker: &Worker, view: &mut ActorView) {
-    let step = worker.model.step;
-    view.role =
-        Some(if worker.has_joined_generation() { fact::WORKER_ROLE } else { fact::JOINING_WORKER_ROLE });
-    view.headline = match (worker.has_joined_generation(), worker.is_idle()) {
+    let (step, has_joined) = (worker.model.step, worker.has_joined_generation());
+    view.role = Some(if has_joined { fact::WORKER_ROLE } else { fact::JOINING_WORKER_ROLE });
+    view.headline = match (has_joined, worker.is_idle()) {
         (false, _) => "Waiting to join the training".to_owned(),
         (true, true) => format!("Idle after {}", format_step_count(step)),
         (true, false) => format!("Working on step {}", step + 1),
@@ -49,7 +48,7 @@ fn describe_worker(me: ActorId, worker: &Worker, view: &mut ActorView) {
     view.badge = format!("{step} done");
     view.add_field("step", "steps finished", step, "learns");
     view.add_field("off", "loss", worker.model.loss(), "learns");
-    if worker.has_joined_generation() && worker.previous_in_ring(me) != me {
+    if has_joined && worker.previous_in_ring(me) != me {
         view.add_field("before", "previous worker in the ring", worker.previous_in_ring(me), "joins");
     }
 }
@@ -62,11 +61,8 @@ pub(super) fn state_strips(cluster: &Cluster<'_, DistributedTraining>) -> Vec<St
 
 /// A table of how many workers have contributed to each chunk of each worker's current step.
 fn chunk_contributors_strip(cluster: &Cluster<'_, DistributedTraining>) -> StatePanel {
-    let all = cluster
-        .running(Actor::worker)
-        .map(|(_, worker)| worker.contributors_per_chunk().count())
-        .max()
-        .unwrap_or_default();
+    let chunk_counts = cluster.running(Actor::worker).map(|(_, it)| it.contributors_per_chunk().count());
+    let all = chunk_counts.max().unwrap_or_default();
     let columns = ["steps done".to_owned()].into_iter().chain((1..=all).map(|part| format!("chunk {part}")));
     let rows = cluster.running(Actor::worker).map(|(id, worker)| {
         let mut entries = vec![TableEntry::new(worker.model.step.to_string())];
@@ -86,20 +82,16 @@ fn chunk_contributors_strip(cluster: &Cluster<'_, DistributedTraining>) -> State
 /// A table of the checkpoint's weights, the most advanced worker's weights and the true weights.
 fn model_weights_strip(cluster: &Cluster<'_, DistributedTraining>) -> StatePanel {
     let row = |name: &str, model: &Model, actor: Option<ActorId>| {
-        let weights =
-            model.weights().iter().map(|weight| TableEntry::new((weight / FIXED_POINT_SCALE).to_string()));
+        let weights = model.weights().iter().map(|it| TableEntry::new((it / FIXED_POINT_SCALE).to_string()));
         let entries = weights.chain([TableEntry::new(model.loss().to_string())]).collect();
         TableRow { actor, name: name.into(), entries }
     };
     let saved = cluster.running(Actor::server).find_map(|(_, server)| server.stored_state().saved.clone());
     let mut rows = vec![row("saved", &saved.unwrap_or_default(), Some(Settings::SERVER_NODE))];
-    let ahead =
-        cluster.running(Actor::worker).max_by_key(|(id, worker)| (worker.model.step, std::cmp::Reverse(*id)));
+    let ahead = cluster.running(Actor::worker).max_by_key(|(id, it)| (it.model.step, std::cmp::Reverse(*id)));
     rows.extend(ahead.map(|(id, worker)| row(&id.to_string(), &worker.model, Some(id))));
-    let right = GROUND_TRUTH_WEIGHTS
-        .iter()
-        .map(|right| TableEntry::new(right.to_string()).emphasised(Emphasis::Faint));
-    let entries = right.chain([TableEntry::default()]).collect();
+    let truth = GROUND_TRUTH_WEIGHTS.map(|it| TableEntry::new(it.to_string()).emphasised(Emphasis::Faint));
+    let entries = truth.into_iter().chain([TableEntry::default()]).collect();
     rows.push(TableRow { actor: None, name: "true values".into(), entries });
     let legend = "The model's weights, in thousands: the base price of a flat, and how much each feature adds or subtracts.";
     StatePanel::table("Model", legend, NAMES.into_iter().chain(["loss"]), rows)

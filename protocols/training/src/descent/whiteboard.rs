@@ -1,11 +1,14 @@
 //! The picture: the loss curve beside a single machine's, and the exchange of gradients in the current step.
 
-use super::worker::StepExchangeState;
-use super::{
-    Actor, DistributedTraining, Fact, GradientExchange, Invariant, Model, ParameterServer,
-    ServerDurableState, Settings, Worker, baseline,
-};
+use super::server::ParameterServer;
+use super::store::ServerDurableState;
+use super::worker::{StepExchangeState, Worker};
+use super::{Actor, DistributedTraining, Fact, GradientExchange, Invariant, Model, Settings, baseline};
+use ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 use sim::prelude::drawing::*;
+
+/// The loss after each of several steps, as (step, loss).
+type LossCurve = Vec<(u64, u64)>;
 
 /// How many steps the loss curve shows.
 const LOSS_CURVE_STEP_COUNT: u64 = 120;
@@ -33,34 +36,26 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar
     let server = cluster.nodes_with_disks(Actor::server).next();
     let store = server.map(|(_, server, disk)| server.map_or(disk, ParameterServer::stored_state));
     let state = if cluster.actor_state(Settings::SERVER_NODE).is_some() { "" } else { " (down)" };
-    let (server, saved) = (
-        format!("server {}{state}", Settings::SERVER_NODE),
-        store.map_or(0, ServerDurableState::checkpoint_step),
-    );
+    let server = format!("server {}{state}", Settings::SERVER_NODE);
+    let saved = store.map_or(0, ServerDurableState::checkpoint_step);
     let mut exchange =
         if is_ring { round.ring_panel(past) } else { round.parameter_server_panel(past, &server, saved) };
     let outside = cluster.settings.worker_ids().filter(|id| round.ring_workers.iter().all(|it| it.id != *id));
-    let outside = sim::kit::join_and(outside);
     if round.ring_workers.len() < usize::from(cluster.settings.workers) {
-        exchange.add_note(&format!("Not taking part: {outside}."), ItemStyle::InTransition);
+        exchange.add_note(&format!("Not taking part: {}.", join_and(outside)), InTransition);
     }
-    exchange.notes.extend(
-        round.describe_exchange_problem(past).map(|text| DiagramItem::new(&text, ItemStyle::Violation)),
-    );
+    exchange.notes.extend(round.describe_exchange_problem(past).map(|it| DiagramItem::new(&it, Violation)));
     let mut panels = vec![loss_panel(cluster.settings, past), exchange];
     if is_ring {
         let checkpoint = format!("Parameter {server} has a checkpoint of step {saved}.");
-        panels.push(round.chunk_contributors_panel().with_note(&checkpoint, ItemStyle::Plain));
+        panels.push(round.chunk_contributors_panel().with_note(&checkpoint, Plain));
     }
     Whiteboard { panels }
 }
 
 /// The workers' recent steps with their losses, newest first, and an earlier checkpoint if it must equal a single machine's model.
-fn losses_and_checkpoint<'a>(
-    settings: &Settings,
-    past: &TraceSoFar<'a>,
-) -> (Vec<(u64, u64)>, Option<&'a Model>) {
-    let (mut curve, mut checkpoint): (Vec<(u64, u64)>, Option<&Model>) = (Vec::new(), None);
+fn losses_and_checkpoint<'a>(settings: &Settings, past: &TraceSoFar<'a>) -> (LossCurve, Option<&'a Model>) {
+    let mut curve = LossCurve::new();
     let is_exact = past.violation().is_none() && settings.staleness == 0;
     // Reading backwards skips the steps that were undone by a return to a checkpoint.
     for (.., fact) in past.facts::<Fact>((Time::ZERO, past.now())).rev() {
@@ -73,14 +68,11 @@ fn losses_and_checkpoint<'a>(
                     curve.insert(index, (*step, *off));
                 }
             }
-            Fact::Saves { model } if is_exact && Some(model.step) <= first => {
-                checkpoint = Some(model);
-                break;
-            }
+            Fact::Saves { model } if is_exact && Some(model.step) <= first => return (curve, Some(model)),
             _ => {}
         }
     }
-    (curve, checkpoint)
+    (curve, None)
 }
 
 /// The workers' loss after each recent step, and a single machine's.
@@ -98,45 +90,29 @@ fn loss_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
         0 => it.id == Invariant::WeightsMatchSingleMachine.name() || alone != actual,
         _ => it.id == Invariant::WeightsMatchDelayedSgd.name() || actual > alone.max(initial),
     });
-    let points = |losses: &[(u64, u64)]| {
-        losses.iter().map(|(step, loss)| (*step as f64, (*loss).max(1) as f64)).collect()
-    };
+    let points = |curve: &LossCurve| curve.iter().map(|&(x, y)| (x as f64, y.max(1) as f64)).collect();
     let mut chart = Chart::new("training step", "loss");
     chart.y_axis.log = true;
     let highest = curve.iter().chain(&expected).fold(initial, |highest, (_, loss)| highest.max(*loss));
     chart.y_axis.range = Some((1.0, highest as f64 * 1.5));
-    let style = if differs { ItemStyle::Violation } else { ItemStyle::SeriesColour(0) };
-    chart.add_curve(
-        DiagramItem::new(&pluralize(settings.workers.into(), "worker"), style),
-        SeriesStyle::Line,
-        points(&curve),
-    );
-    chart.add_curve(
-        DiagramItem::new("single machine", ItemStyle::Plain),
-        SeriesStyle::Dashed,
-        points(&expected),
-    );
+    let style = if differs { Violation } else { ItemStyle::SeriesColour(0) };
+    let workers = DiagramItem::new(&pluralize(settings.workers.into(), "worker"), style);
+    chart.add_curve(workers, SeriesStyle::Line, points(&curve));
+    chart.add_curve(DiagramItem::new("single machine", Plain), SeriesStyle::Dashed, points(&expected));
     let mut panel = Panel::new("Training loss", Diagram::Chart(chart));
     if alone != actual {
         let stale = if settings.staleness > 0 { ", with stale gradients," } else { "" };
         let text = format!(
             "After step {last}{stale} the loss is {actual}. On a single machine it would be {alone}."
         );
-        panel.add_note(&text, if differs { ItemStyle::Violation } else { ItemStyle::InTransition });
+        panel.add_note(&text, if differs { Violation } else { InTransition });
     } else if differs {
-        panel.add_note(
-            "The weights differ from a single machine's, although the loss is similar.",
-            ItemStyle::Violation,
-        );
+        panel
+            .add_note("The weights differ from a single machine's, although the loss is similar.", Violation);
     } else {
-        panel.add_note(
-            &format!("After step {last} the loss is {actual}, as on a single machine."),
-            ItemStyle::Faint,
-        );
+        panel.add_note(&format!("After step {last} the loss is {actual}, as on a single machine."), Faint);
     }
-    panel
-        .notes
-        .extend(describe_lost_checkpoint(past).map(|text| DiagramItem::new(&text, ItemStyle::Violation)));
+    panel.notes.extend(describe_lost_checkpoint(past).map(|text| DiagramItem::new(&text, Violation)));
     panel
 }
 
@@ -145,21 +121,20 @@ fn describe_lost_checkpoint(past: &TraceSoFar<'_>) -> Option<String> {
     let is_meant = |id| id == Invariant::CheckpointSurvivesCrash.name() || id == "interval-counter";
     let violation = past.shown_violation().filter(|it| is_meant(it.id))?;
     let mut found = None;
-    past.facts::<Fact>((Time::ZERO, violation.at)).rev().find_map(|(at, _, fact)| {
-        match fact {
-            Fact::Opens { step } => found = found.or(Some((*step, "restarted from"))),
-            Fact::Answered { step, .. } if at == violation.at => found = Some((*step, "then reported")),
-            Fact::Saves { model } => {
-                let (step, verb) = found.filter(|(step, _)| *step < model.step)?;
+    for (at, _, fact) in past.facts::<Fact>((Time::ZERO, violation.at)).rev() {
+        match (fact, found) {
+            (Fact::Opens { step }, None) => found = Some((*step, "restarted from")),
+            (Fact::Answered { step, .. }, _) if at == violation.at => found = Some((*step, "then reported")),
+            (Fact::Saves { model }, Some((step, verb))) if step < model.step => {
+                let saved = model.step;
                 return Some(format!(
-                    "Checkpoint lost: the server had saved step {}, but {verb} step {step}.",
-                    model.step
+                    "Checkpoint lost: the server had saved step {saved}, but {verb} step {step}."
                 ));
             }
             _ => {}
         }
-        None
-    })
+    }
+    None
 }
 
 impl<'a> ShownGradientExchange<'a> {
@@ -168,7 +143,7 @@ impl<'a> ShownGradientExchange<'a> {
         let worker = |id| cluster.actor_state(id).and_then(Actor::worker);
         let all: Vec<ActorId> = cluster.settings.worker_ids().collect();
         let newest =
-            all.iter().filter_map(|id| worker(*id)).map(Worker::generation_and_ring).max_by_key(|it| it.0);
+            all.iter().filter_map(|id| Some(worker(*id)?.generation_and_ring())).max_by_key(|it| it.0);
         let (generation, ring) = newest.filter(|(_, ring)| !ring.is_empty()).unwrap_or((0, &all));
         let current = |id| worker(id).filter(|it| it.generation_and_ring().0 == generation);
         let active = || ring.iter().filter_map(|id| current(*id));
@@ -176,8 +151,7 @@ impl<'a> ShownGradientExchange<'a> {
         let step_number =
             if active().any(|it| it.steps.contains_key(&next)) { next } else { next.saturating_sub(1) };
         let member = |id: &ActorId| {
-            let step_exchange =
-                current(*id).and_then(|it| it.steps.get(&step_number)).filter(|it| !it.parts.is_empty());
+            let step_exchange = current(*id).and_then(|it| it.started_exchange(step_number));
             ShownWorker { id: *id, state_if_running: worker(*id), step_exchange }
         };
         Self { step_number, ring_workers: ring.iter().map(member).collect() }
@@ -185,15 +159,14 @@ impl<'a> ShownGradientExchange<'a> {
 
     fn worker_card(member: &ShownWorker<'_>, past: &TraceSoFar<'_>) -> GraphCard {
         let (state, style) = match (member.state_if_running, member.step_exchange) {
-            (None, _) => ("down", ItemStyle::Down),
-            _ if past.is_paused(member.id) => ("paused", ItemStyle::Down),
-            (_, Some(step)) if step.complete_sum().is_some() => ("has the sum", ItemStyle::Plain),
-            (_, Some(_)) => ("exchanging", ItemStyle::InTransition),
-            _ => ("no gradient", ItemStyle::Faint),
+            (None, _) => ("down", Down),
+            _ if past.is_paused(member.id) => ("paused", Down),
+            (_, Some(step)) if step.complete_sum().is_some() => ("has the sum", Plain),
+            (_, Some(_)) => ("exchanging", InTransition),
+            _ => ("no gradient", Faint),
         };
-        GraphCard::new(
-            DiagramItem::new(&format!("worker {}\n{state}", member.id), style).selecting(member.id),
-        )
+        let id = member.id;
+        GraphCard::new(DiagramItem::new(&format!("worker {id}\n{state}"), style).selecting(id))
     }
 
     /// Each worker, paired with the next worker in the ring.
@@ -209,15 +182,13 @@ impl<'a> ShownGradientExchange<'a> {
             graph.cards.push(Self::worker_card(member, past));
             let hop = next.step_exchange.map_or(0, StepExchangeState::received_chunk_count);
             let item = match member.step_exchange.and_then(|step| step.sent_chunks().get(hop)) {
-                _ if is_corrupting_link(member, next) => DiagramItem::new("corrupt", ItemStyle::Violation),
+                _ if is_corrupting_link(member, next) => DiagramItem::new("corrupt", Violation),
                 Some(_) => {
                     let chunk = (index + 2 * count - hop) % count;
-                    DiagramItem::new(
-                        &format!("chunk {}", chunk + 1),
-                        ItemStyle::series_colour_for(chunk as u64),
-                    )
+                    let colour = ItemStyle::series_colour_for(chunk as u64);
+                    DiagramItem::new(&format!("chunk {}", chunk + 1), colour)
                 }
-                None => DiagramItem::new("", ItemStyle::Faint),
+                None => DiagramItem::new("", Faint),
             };
             graph.add_edge(index, (index + 1) % count, item);
         }
@@ -225,30 +196,18 @@ impl<'a> ShownGradientExchange<'a> {
     }
 
     /// The workers around the parameter server, each pushing its gradient or holding the sum.
-    fn parameter_server_panel(
-        &self,
-        past: &TraceSoFar<'_>,
-        server_label: &str,
-        checkpoint_step: u64,
-    ) -> Panel {
-        const WORKER_CARD_POSITIONS: [(u16, u16); 8] =
-            [(0, 0), (2, 0), (2, 2), (0, 2), (1, 0), (1, 2), (0, 1), (2, 1)];
+    fn parameter_server_panel(&self, past: &TraceSoFar<'_>, server: &str, saved_step: u64) -> Panel {
+        const POSITIONS: [(u16, u16); 8] = [(0, 0), (2, 0), (2, 2), (0, 2), (1, 0), (1, 2), (0, 1), (2, 1)];
         let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
-        let head = DiagramItem::new(
-            &format!("parameter {server_label}\ncheckpoint of step {checkpoint_step}"),
-            ItemStyle::Leader,
-        );
+        let head = DiagramItem::new(&format!("parameter {server}\ncheckpoint of step {saved_step}"), Leader);
         graph.cards.push(GraphCard::new(head.selecting(Settings::SERVER_NODE)).placed_at(1, 1));
-        for (index, (member, (column, row))) in (1..).zip(self.ring_workers.iter().zip(WORKER_CARD_POSITIONS))
-        {
+        for (index, (member, (column, row))) in (1..).zip(self.ring_workers.iter().zip(POSITIONS)) {
             graph.cards.push(Self::worker_card(member, past).placed_at(column, row));
-            match member.step_exchange.map(StepExchangeState::complete_sum) {
-                Some(Some(sum)) if !sum.has_valid_checksum() => {
-                    graph.add_edge(0, index, DiagramItem::new("corrupt", ItemStyle::Violation))
-                }
-                Some(Some(_)) => graph.add_edge(0, index, DiagramItem::new("sum", ItemStyle::Plain)),
-                Some(None) => graph.add_edge(index, 0, DiagramItem::new("gradient", ItemStyle::InTransition)),
-                None => graph.add_edge(index, 0, DiagramItem::new("", ItemStyle::Faint)),
+            match member.step_exchange.map(|it| it.complete_sum().map(|sum| sum.has_valid_checksum())) {
+                Some(Some(false)) => graph.add_edge(0, index, DiagramItem::new("corrupt", Violation)),
+                Some(Some(true)) => graph.add_edge(0, index, DiagramItem::new("sum", Plain)),
+                Some(None) => graph.add_edge(index, 0, DiagramItem::new("gradient", InTransition)),
+                None => graph.add_edge(index, 0, DiagramItem::new("", Faint)),
             }
         }
         Panel::new(&format!("Gradient exchange of step {}", self.step_number + 1), Diagram::Graph(graph))
@@ -258,60 +217,47 @@ impl<'a> ShownGradientExchange<'a> {
     fn chunk_contributors_panel(&self) -> Panel {
         let count = self.ring_workers.len();
         let mut grid = Grid::with_columns("chunk", 1..=count);
-        for member in &self.ring_workers {
-            let mut row = GridRow::new(
-                DiagramItem::new(&format!("worker {}", member.id), ItemStyle::Plain).selecting(member.id),
-            );
-            for (chunk, sum) in
-                (0..).zip(member.step_exchange.iter().flat_map(|step| &step.parts).take(count))
-            {
+        for &ShownWorker { id, step_exchange, .. } in &self.ring_workers {
+            let mut row = GridRow::new(DiagramItem::new(&format!("worker {id}"), Plain).selecting(id));
+            for (chunk, sum) in (0..).zip(step_exchange.iter().flat_map(|step| &step.parts).take(count)) {
                 let text = format!("{}/{count}", sum.of);
                 row.cells.push(Some(match usize::from(sum.of) {
-                    _ if !sum.has_valid_checksum() => DiagramItem::new("bad", ItemStyle::Violation)
-                        .tooltip("This sum does not match its checksum."),
+                    _ if !sum.has_valid_checksum() => {
+                        DiagramItem::new("bad", Violation).tooltip("This sum does not match its checksum.")
+                    }
                     all if all == count => DiagramItem::new(&text, ItemStyle::series_colour_for(chunk)),
-                    1 => DiagramItem::new(&text, ItemStyle::Faint),
-                    _ => DiagramItem::new(&text, ItemStyle::Pending),
+                    1 => DiagramItem::new(&text, Faint),
+                    _ => DiagramItem::new(&text, Pending),
                 }));
             }
             grid.rows.push(row);
         }
         let key = "Each cell counts the workers whose gradients have been summed.";
-        Panel::new("Gradient chunks", Diagram::Grid(grid)).with_note(key, ItemStyle::Faint)
+        Panel::new("Gradient chunks", Diagram::Grid(grid)).with_note(key, Faint)
     }
 
     /// What is wrong with the exchange: corruption, duplicate samples, or a worker that the others wait for.
     fn describe_exchange_problem(&self, past: &TraceSoFar<'_>) -> Option<String> {
-        if let Some((member, next)) =
-            self.ring_links().find(|(member, next)| is_corrupting_link(member, next))
-        {
-            let (sender, receiver) = (member.id, next.id);
-            return Some(format!(
-                "Worker {sender} sent corrupt sums, and {receiver} accepted them unchecked."
-            ));
+        if let Some((member, next)) = self.ring_links().find(|(from, to)| is_corrupting_link(from, to)) {
+            let (from, to) = (member.id, next.id);
+            return Some(format!("Worker {from} sent corrupt sums, and {to} accepted them unchecked."));
         }
         let violation = past.violation()?;
         if violation.id == "progress" {
-            let absent = self
-                .ring_workers
-                .iter()
-                .find(|member| member.step_exchange.is_none() && member.state_if_running.is_some())?;
-            let is_awaited = violation.at == past.focus_time()
-                && self.ring_workers.iter().any(|it| it.step_exchange.is_some());
-            return is_awaited.then(|| {
-                format!("The others wait forever for worker {}, which sends no gradient.", absent.id)
-            });
+            let workers = || self.ring_workers.iter();
+            let id = workers().find(|it| it.step_exchange.is_none() && it.state_if_running.is_some())?.id;
+            let is_awaited =
+                violation.at == past.focus_time() && workers().any(|it| it.step_exchange.is_some());
+            return is_awaited
+                .then(|| format!("The others wait forever for worker {id}, which sends no gradient."));
         }
         let computed = past.facts::<Fact>((Time::ZERO, past.now())).rev().take(200);
-        let shares = computed.filter_map(|(_, worker, fact)| match fact {
-            Fact::Computes { step, generation, share, .. } if *share != 0 => {
-                Some((worker, (*generation, *step, *share)))
-            }
-            _ => None,
+        let shares = computed.filter_map(|(_, worker, fact)| {
+            let Fact::Computes { step, generation, share, .. } = *fact else { return None };
+            (share != 0).then_some((worker, (generation, step, share)))
         });
         let mut pairs = shares.clone().zip(shares.skip(1));
-        let ((one, (_, step, _)), (other, _)) =
-            pairs.find(|(one, other)| one.1 == other.1 && one.0 != other.0)?;
+        let ((one, (_, step, _)), (other, _)) = pairs.find(|(a, b)| a.1 == b.1 && a.0 != b.0)?;
         Some(format!("Workers {other} and {one} trained on the same samples in step {}.", step + 1))
     }
 }

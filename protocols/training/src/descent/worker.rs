@@ -6,12 +6,10 @@
 //! to the one that it receives, and ends up with one fully summed chunk. In the next n − 1 hops (all-gather), those chunks
 //! circulate to all workers. Each worker sends 2(n − 1)/n times its gradient's size in total.
 
-use super::gradient_sum::weight_range_of_chunk;
-use super::model::gradient;
+use super::gradient_sum::{GradientSum, weight_range_of_chunk};
+use super::model::{Model, WEIGHT_COUNT, gradient};
 use super::network_interface::NetworkInterface;
-use super::{
-    Context, Event, Fact, GradientExchange, GradientSum, Message, Model, Settings, Timer, WEIGHT_COUNT,
-};
+use super::{Context, Event, Fact, GradientExchange, Message, Settings, Timer};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -95,6 +93,16 @@ impl Worker {
         self.model.step >= self.target_step
     }
 
+    /// Returns true if steps remain to be trained, or a checkpoint to be acknowledged.
+    fn has_unfinished_work(&self) -> bool {
+        !self.is_idle() || self.unacked_checkpoint.is_some()
+    }
+
+    /// The exchange of a step, once the worker has computed its own gradient for it.
+    pub(super) fn started_exchange(&self, step: u64) -> Option<&StepExchangeState> {
+        self.steps.get(&step).filter(|exchange| !exchange.parts.is_empty())
+    }
+
     /// The worker that is `offset` positions after `me` in the ring.
     fn ring_member_after(&self, me: ActorId, offset: usize) -> ActorId {
         let index = self.ring_index(me) + offset;
@@ -111,9 +119,8 @@ impl Worker {
     }
 
     fn send_heartbeat(&self, context: &mut Context<'_>) {
-        let (life, generation, step, goal) =
-            (self.incarnation, self.membership_generation, self.model.step, self.target_step);
-        context.send(Settings::SERVER_NODE, Message::Here { life, generation, step, goal });
+        let (life, generation, goal) = (self.incarnation, self.membership_generation, self.target_step);
+        context.send(Settings::SERVER_NODE, Message::Here { life, generation, step: self.model.step, goal });
         context.set_timer(Timer::Heartbeat, context.settings().beat);
     }
 
@@ -133,15 +140,11 @@ impl Worker {
         match message {
             Message::Begin { generation, workers, model, goal } if generation > current => {
                 context.report_fact(Fact::Joins { step: model.step, generation });
+                self.network_interface.reset_for_generation(generation, workers.len() as u64, context);
                 (self.membership_generation, self.ring_members, self.target_step) =
                     (generation, workers, goal);
                 (self.next_step_to_compute, self.model) = (model.step, (*model).clone());
                 self.steps.clear();
-                self.network_interface.reset_for_generation(
-                    generation,
-                    self.ring_members.len() as u64,
-                    context,
-                );
                 (self.unacked_checkpoint, self.awaited_at_last_resend) = (None, WaitTargets::default());
                 self.compute_allowed_steps(context);
             }
@@ -150,7 +153,7 @@ impl Worker {
                 self.compute_allowed_steps(context);
             }
             Message::Part { generation, step, hop, sum } if generation == current => {
-                self.on_gradient_chunk(from, step, hop, sum, context);
+                self.on_chunk(from, step, hop, sum, context);
             }
             Message::Missing { generation, step, hop } if generation == current => {
                 let sent = self.steps.get(&step).and_then(|step| step.sent_chunks.get(usize::from(hop)));
@@ -174,18 +177,15 @@ impl Worker {
         while self.next_step_to_compute < self.target_step
             && self.next_step_to_compute <= self.model.step + context.settings().staleness
         {
-            let step = self.next_step_to_compute;
             self.next_step_to_compute += 1;
-            self.compute_gradient(step, context);
+            self.compute_gradient(self.next_step_to_compute - 1, context);
             // A sole worker never waits, so yield between steps to let its heartbeats and incoming messages through.
             if self.ring_members.len() == 1 {
                 context.set_timer(Timer::StartNextStep, Span::micros(1));
                 break;
             }
         }
-        if (!self.is_idle() || self.unacked_checkpoint.is_some())
-            && !context.is_timer_set(Timer::ResendTimeout)
-        {
+        if self.has_unfinished_work() && !context.is_timer_set(Timer::ResendTimeout) {
             context.set_timer(Timer::ResendTimeout, context.settings().resend_interval());
         }
     }
@@ -214,25 +214,20 @@ impl Worker {
             own.iter_mut().for_each(|sum| *sum = *sum * even / mine);
         }
         context.rule("compute", || {
-let scale = if potholes.mean_of_means { ", scaled as if all shares were equal" } else { "" };
-format!("computes the gradient for step {} from share {} of {workers} ({samples} of {}), with the weights after step {seen}{scale}", step + 1, index + 1, sim::kit::pluralize(count, "sample"))
-});
-        match settings.exchange {
-            GradientExchange::ParameterServer if workers > 1 => {
-                let sum = Arc::new(GradientSum::new(&own));
-                self.steps.entry(step).or_default().parts = vec![Arc::clone(&sum)];
-                self.push_gradient(step, sum, context);
-            }
-            // A sole worker has nothing to exchange, so it is treated as a ring of one.
-            GradientExchange::ParameterServer | GradientExchange::RingAllReduce => {
-                let parts = self.ring_members.len();
-                let cut = (0..parts)
-                    .map(|number| Arc::new(GradientSum::new(&own[weight_range_of_chunk(number, parts)])));
-                self.steps.entry(step).or_default().parts = cut.collect();
-                self.send_gradient_chunk(step, self.ring_index(context.me()), context);
-                self.drain_buffered_chunks(step, context);
-            }
+            let scale = if potholes.mean_of_means { ", scaled as if all shares were equal" } else { "" };
+            format!("computes the gradient for step {} from share {} of {workers} ({samples} of {}), with the weights after step {seen}{scale}", step + 1, index + 1, pluralize(count, "sample"))
+        });
+        if settings.exchange == GradientExchange::ParameterServer && workers > 1 {
+            let sum = Arc::new(GradientSum::new(&own));
+            self.steps.entry(step).or_default().parts = vec![Arc::clone(&sum)];
+            return self.push_gradient(step, sum, context);
         }
+        // A sole worker has nothing to exchange, so it is treated as a ring of one.
+        let parts = self.ring_members.len();
+        let chunks = (0..parts).map(|it| Arc::new(GradientSum::new(&own[weight_range_of_chunk(it, parts)])));
+        self.steps.entry(step).or_default().parts = chunks.collect();
+        self.send_gradient_chunk(step, self.ring_index(context.me()), context);
+        self.drain_buffered_chunks(step, context);
     }
 
     fn push_gradient(&mut self, step: u64, sum: Arc<GradientSum>, context: &mut Context<'_>) {
@@ -242,7 +237,7 @@ format!("computes the gradient for step {} from share {} of {workers} ({samples}
 
     // --- the ring ---
 
-    fn on_gradient_chunk(
+    fn on_chunk(
         &mut self,
         from: ActorId,
         step: u64,
@@ -265,46 +260,41 @@ format!("computes the gradient for step {} from share {} of {workers} ({samples}
     }
 
     /// Processes the received chunks in hop order, and completes the step after the last hop.
-    fn drain_buffered_chunks(&mut self, step_number: u64, context: &mut Context<'_>) {
-        let (me, worker_count) = (self.ring_index(context.me()), self.ring_members.len());
-        loop {
-            let Some(step) = self.steps.get_mut(&step_number).filter(|step| !step.parts.is_empty()) else {
+    fn drain_buffered_chunks(&mut self, number: u64, context: &mut Context<'_>) {
+        let (me, workers) = (self.ring_index(context.me()), self.ring_members.len());
+        while let Some(step) = self.steps.get_mut(&number).filter(|step| !step.parts.is_empty()) {
+            let hop = step.received_chunk_count();
+            if hop == 2 * (workers - 1) {
+                if step.complete_sum.is_none() {
+                    let values: Vec<i64> = step.parts.iter().flat_map(|it| &it.values).copied().collect();
+                    let sum = GradientSum { of: workers as u16, ..GradientSum::new(&values) };
+                    step.complete_sum = Some(Arc::new(sum));
+                    self.apply_completed_sums(context);
+                }
                 return;
-            };
-            let hop = usize::from(step.next_hop_to_receive);
-            if hop == 2 * (worker_count - 1) {
-                break;
             }
             let Some(got) = step.buffered_chunks_by_hop.remove(&step.next_hop_to_receive) else { return };
             step.next_hop_to_receive += 1;
             // Each hop brings the preceding chunk, which is added to during reduce-scatter and stored during all-gather.
-            let index = (me + 2 * worker_count - hop - 1) % worker_count;
+            let index = (me + 2 * workers - hop - 1) % workers;
             let Some(part) = step.parts.get_mut(index) else { return };
-            if hop < worker_count - 1 {
+            let chunk = || format!("chunk {} of step {}", index + 1, number + 1);
+            if hop < workers - 1 {
                 Arc::make_mut(part).add(&got);
                 context.rule("reduce", || {
                     format!(
-                        "adds its gradient to chunk {} of step {}, which then covers {} of {worker_count} workers",
-                        index + 1,
-                        step_number + 1,
+                        "adds its gradient to {}, which then covers {} of {workers} workers",
+                        chunk(),
                         part.of
                     )
                 });
             } else {
                 *part = got;
-                context.rule("gather", || {
-                    format!("replaces chunk {} of step {} with the finished sum", index + 1, step_number + 1)
-                });
+                context.rule("gather", || format!("replaces {} with the finished sum", chunk()));
             }
-            if hop + 1 < 2 * (worker_count - 1) {
-                self.send_gradient_chunk(step_number, index, context);
+            if hop + 1 < 2 * (workers - 1) {
+                self.send_gradient_chunk(number, index, context);
             }
-        }
-        if let Some(step) = self.steps.get_mut(&step_number).filter(|step| step.complete_sum.is_none()) {
-            let values: Vec<i64> = step.parts.iter().flat_map(|part| part.values.iter().copied()).collect();
-            step.complete_sum =
-                Some(Arc::new(GradientSum { of: worker_count as u16, ..GradientSum::new(&values) }));
-            self.apply_completed_sums(context);
         }
     }
 
@@ -347,8 +337,8 @@ format!("computes the gradient for step {} from share {} of {workers} ({samples}
 
     fn request_checkpoint(&self, context: &mut Context<'_>) {
         if let Some(model) = self.unacked_checkpoint.clone() {
-            context
-                .send(Settings::SERVER_NODE, Message::Save { generation: self.membership_generation, model });
+            let generation = self.membership_generation;
+            context.send(Settings::SERVER_NODE, Message::Save { generation, model });
         }
     }
 
@@ -379,7 +369,7 @@ format!("computes the gradient for step {} from share {} of {workers} ({samples}
                 format!("asks {node} again, because step {step} has made no progress since the last timeout")
             });
         }
-        if !self.is_idle() || self.unacked_checkpoint.is_some() {
+        if self.has_unfinished_work() {
             context.set_timer(Timer::ResendTimeout, context.settings().resend_interval());
         }
     }
@@ -402,15 +392,12 @@ pub(super) fn should_discard_gradient(
         return false;
     }
     let verifies = !context.settings().potholes.no_checksum;
-    context.rule("verify", || match verifies {
-        true => format!(
-            "discards the gradient from {from} for step {}, because its values do not add up to its checksum",
-            step + 1
-        ),
-        false => format!(
-            "accepts a corrupt gradient from {from} for step {} without verifying its checksum",
-            step + 1
-        ),
+    context.rule("verify", || {
+        let gradient = format!("gradient from {from} for step {}", step + 1);
+        match verifies {
+            true => format!("discards the {gradient}, because its values do not add up to its checksum"),
+            false => format!("accepts a corrupt {gradient} without verifying its checksum"),
+        }
     });
     if verifies {
         context.report_fact(Fact::Finds { node: from, step });
