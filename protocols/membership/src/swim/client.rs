@@ -24,13 +24,14 @@ impl JobClient {
 
     /// Picks a random live member other than `except`. If there is none, picks from all members.
     fn pick_live_member(&self, except: Option<ActorId>, context: &mut Context<'_>) -> ActorId {
-        let others: Vec<ActorId> =
-            self.live_members.iter().copied().filter(|node| Some(*node) != except).collect();
+        let others: Vec<_> = self.live_members.iter().copied().filter(|id| Some(*id) != except).collect();
         // An isolated member lists only itself. It may have crashed since, and the others may be back.
         let others = if others.is_empty() { context.settings().member_ids().collect() } else { others };
         random_among(&others, context.new_rng())
     }
 }
+
+type Open = OpenRequest<JobRequest>;
 
 impl Requests for JobClient {
     type Protocol = Swim;
@@ -53,18 +54,12 @@ impl Requests for JobClient {
     }
 
     fn begin(&mut self, request: &JobRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
-        let nodes = context.settings().nodes;
-        let named = request.target_member.filter(|node| node.number() <= nodes);
+        let named = request.target_member.filter(|node| node.number() <= context.settings().nodes);
         let node = named.unwrap_or_else(|| self.pick_live_member(None, context));
         (context.invoke_operation("work", "", [node.into()], "work".to_owned()), node)
     }
 
-    fn send(
-        &mut self,
-        open: &mut OpenRequest<JobRequest>,
-        is_retry: bool,
-        context: &mut Context<'_>,
-    ) -> Option<Span> {
+    fn send(&mut self, open: &mut Open, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         if is_retry {
             open.node = self.pick_live_member(Some(open.node), context);
         }
@@ -78,7 +73,7 @@ impl Requests for JobClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, _: &OpenRequest<JobRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, _: &Open, context: &mut Context<'_>) {
         context.report_fact(Fact::ClientGaveUp);
     }
 

@@ -1,7 +1,7 @@
 //! Actions that a member defers until a disk write has completed.
 
-use super::member::DeferredAction;
-use super::{Context, DiskRecord, Fact, Member, MemberStatus, Message};
+use super::member::DeferredAction::{self, *};
+use super::{Context, DiskRecord, Fact, Member, Message};
 
 impl Member {
     /// Runs an action once a disk write is durable. Replies and heartbeats wait only with `check_disk`, or while they would
@@ -10,67 +10,55 @@ impl Member {
         let settings = context.settings();
         let waits = (settings.check_disk || self.pending_incarnation.is_some())
             && !settings.potholes.ack_without_work;
-        if let DeferredAction::SendAck { to, .. } = action {
+        if let SendAck { to, .. } = action {
             context.rule("ping", || match waits {
                 true => format!("waits for a disk write before it acknowledges {to}'s ping"),
                 false => format!("acknowledges {to}'s ping from memory, without using its disk"),
             });
         }
         let write = match action {
-            DeferredAction::AdoptIncarnation(number) => DiskRecord::Number(number),
-            DeferredAction::FinishJob { .. } => DiskRecord::Work,
+            AdoptIncarnation(number) => DiskRecord::Number(number),
+            FinishJob { .. } => DiskRecord::Work,
             _ if !waits => return self.run_deferred(action, context),
             _ => DiskRecord::Mark,
         };
         context.write(write);
-        let sync = context.sync();
-        self.deferred_actions.push_back((sync, action));
+        self.deferred_actions.push_back((context.sync(), action));
     }
 
     pub(super) fn run_deferred(&mut self, action: DeferredAction, context: &mut Context<'_>) {
         let me = context.me();
         match action {
-            DeferredAction::AdoptIncarnation(request_number) => {
+            AdoptIncarnation(number) => {
                 // On a full disk, the fsync can succeed although the new number was never written.
-                if self.pending_incarnation == Some(request_number)
-                    && context.disk_contents().number == request_number
-                {
-                    (self.incarnation, self.pending_incarnation) = (request_number, None);
+                if self.pending_incarnation == Some(number) && context.disk_contents().number == number {
+                    (self.incarnation, self.pending_incarnation) = (number, None);
                     // Incarnation 1 needs no announcement, because every member assumes it initially.
-                    if request_number > 1 {
+                    if number > 1 {
                         self.queue_gossip(me, context);
                     }
                 }
             }
-            DeferredAction::SendAck { to, probe } => {
+            SendAck { to, probe } => {
                 let news = self.take_piggyback_updates(to, context);
                 context.send(to, Message::Ack { probe, news });
             }
-            DeferredAction::ReplyToReconnect { to } => {
-                context.send(to, Message::Alive { news: self.membership_list(me) })
-            }
-            DeferredAction::SendHeartbeats => {
-                let request_number = self.incarnation;
+            ReplyToReconnect { to } => context.send(to, Message::Alive { news: self.membership_list(me) }),
+            SendHeartbeats => {
                 let calls_all = !context.settings().potholes.never_call_the_dead;
                 context.rule("heartbeat", || {
                     let except = if calls_all { "" } else { " that it does not consider dead" };
                     format!("sends a heartbeat to every other member{except}")
                 });
-                let others = self
-                    .membership
-                    .iter()
-                    .filter(|(_, belief)| calls_all || belief.word != MemberStatus::Dead);
-                others.for_each(|(other, _)| context.send(*other, Message::Beat { number: request_number }));
+                let others = self.membership.keys().filter(|id| calls_all || !self.considers_dead(**id));
+                others.for_each(|id| context.send(*id, Message::Beat { number: self.incarnation }));
             }
-            DeferredAction::FinishJob { client, request_number } => {
-                context.report_fact(Fact::Works { client, number: request_number });
+            FinishJob { client, request_number: number } => {
+                context.report_fact(Fact::Works { client, number });
                 context.rule("job", || {
                     format!("responds to {client}, because the result of its job is durable")
                 });
-                context.send(
-                    client,
-                    Message::Done { number: request_number, alive: self.live_members(me).into() },
-                );
+                context.send(client, Message::Done { number, alive: self.live_members(me).into() });
             }
         }
     }
@@ -78,6 +66,6 @@ impl Member {
     /// Starts to persist a new incarnation number. It takes effect once it is durable.
     pub(super) fn raise_incarnation(&mut self, incarnation: u64, context: &mut Context<'_>) {
         self.pending_incarnation = Some(incarnation);
-        self.defer_until_synced(DeferredAction::AdoptIncarnation(incarnation), context);
+        self.defer_until_synced(AdoptIncarnation(incarnation), context);
     }
 }

@@ -1,9 +1,10 @@
 //! Gossip: which updates are piggybacked on messages, and how a member applies those that it receives.
 
-use super::member_status::MembershipUpdateEffect;
-use super::{Context, Fact, FailureDetector, Member, MemberStatus, MembershipUpdate};
+use super::MemberStatus::{Alive, Dead, Suspect};
+use super::member_status::MembershipUpdateEffect::{EntryChanged, Ignored, SuspicionConfirmed};
+use super::message::Gossip;
+use super::{Context, Fact, FailureDetector, Member, MembershipUpdate};
 use sim::ActorId;
-use std::sync::Arc;
 
 impl Member {
     /// Queues the update about a member, to be piggybacked on a limited number of messages.
@@ -11,39 +12,28 @@ impl Member {
         self.gossip_sends_left_by_member.insert(member, context.settings().gossip_retransmit_count());
     }
 
-    fn membership_update_for(&self, member: ActorId) -> MembershipUpdate {
-        let own = MembershipUpdate {
-            about: member,
-            word: MemberStatus::Alive,
-            number: self.incarnation,
-            by: member,
-        };
-        self.membership.get(&member).map_or(own, |belief| belief.to_update(member))
+    fn membership_update_for(&self, about: ActorId) -> MembershipUpdate {
+        let own = MembershipUpdate { about, word: Alive, number: self.incarnation, by: about };
+        self.membership.get(&about).map_or(own, |belief| belief.to_update(about))
     }
 
     /// The updates to piggyback on a message to `to`: those in the queue, and the entry for `to` itself if it is suspected or
     /// dead.
-    pub(super) fn take_piggyback_updates(
-        &mut self,
-        to: ActorId,
-        context: &mut Context<'_>,
-    ) -> Arc<[MembershipUpdate]> {
+    pub(super) fn take_piggyback_updates(&mut self, to: ActorId, context: &mut Context<'_>) -> Gossip {
         if context.settings().detector != FailureDetector::Swim {
             return [].into();
         }
-        let mut member: Vec<ActorId> = self.gossip_sends_left_by_member.keys().copied().collect();
+        let mut members: Vec<ActorId> = self.gossip_sends_left_by_member.keys().copied().collect();
         self.gossip_sends_left_by_member.values_mut().for_each(|left| *left -= 1);
         self.gossip_sends_left_by_member.retain(|_, left| *left > 0);
-        if !member.contains(&to)
-            && self.membership.get(&to).is_some_and(|belief| belief.word != MemberStatus::Alive)
-        {
-            member.push(to);
+        if !members.contains(&to) && self.status_of(to).0 != Alive {
+            members.push(to);
         }
-        member.into_iter().map(|member| self.membership_update_for(member)).collect()
+        members.into_iter().map(|member| self.membership_update_for(member)).collect()
     }
 
     /// The full membership list, including this member.
-    pub(super) fn membership_list(&self, me: ActorId) -> Arc<[MembershipUpdate]> {
+    pub(super) fn membership_list(&self, me: ActorId) -> Gossip {
         self.membership.keys().copied().chain([me]).map(|member| self.membership_update_for(member)).collect()
     }
 
@@ -55,9 +45,8 @@ impl Member {
     /// only makes a live member suspected, which gives it time to refute.
     pub(super) fn merge_membership_list(&mut self, news: &[MembershipUpdate], context: &mut Context<'_>) {
         for news in news {
-            let is_alive =
-                self.membership.get(&news.about).is_some_and(|belief| belief.word != MemberStatus::Dead);
-            let word = if is_alive { news.word.min(MemberStatus::Suspect) } else { news.word };
+            let is_alive = self.membership.get(&news.about).is_some_and(|belief| belief.word != Dead);
+            let word = if is_alive { news.word.min(Suspect) } else { news.word };
             self.apply_update(MembershipUpdate { word, ..*news }, context);
         }
     }
@@ -70,7 +59,7 @@ impl Member {
         let (period, ignores) = (self.completed_periods, context.settings().potholes.old_news_revives);
         let Some(belief) = self.membership.get_mut(&member) else { return };
         let (before, known) = (belief.word, belief.to_update(member));
-        if (before, word) == (MemberStatus::Dead, MemberStatus::Dead) && number > belief.number {
+        if (before, word) == (Dead, Dead) && number > belief.number {
             context.report_fact(Fact::HearsAgain { about: member, number });
             if ignores {
                 context.rule("gossip", || format!("does not record the incarnation in “{update}”, because it already considers {member} dead"));
@@ -78,37 +67,33 @@ impl Member {
                 return;
             }
         }
-        if ignores && (before, word) == (MemberStatus::Dead, MemberStatus::Alive) && number <= belief.number {
+        if ignores && (before, word) == (Dead, Alive) && number <= belief.number {
             context.rule("gossip", || {
                 format!("accepts the stale update “{update}”, although it knows that {known}")
             });
             belief.force_alive(update);
             return context.report_fact(Fact::Returns { about: member, number });
         }
-        let change = belief.apply_update(update, period);
-        if change == MembershipUpdateEffect::EntryChanged {
-            context.rule("gossip", || format!("accepts the update “{update}”, which overrides “{known}”"));
-        }
-        match change {
-            MembershipUpdateEffect::Ignored if (word, number) == (belief.word, belief.number) => return,
+        match belief.apply_update(update, period) {
+            Ignored if (word, number) == (belief.word, belief.number) => return,
             // The sender of a stale update has missed the newer one, so gossip that again.
-            MembershipUpdateEffect::Ignored => context.rule("gossip", || {
+            Ignored => context.rule("gossip", || {
                 format!("ignores the stale update “{update}”, because it knows that {known}")
             }),
-            MembershipUpdateEffect::SuspicionConfirmed => context.rule("gossip", || {
+            SuspicionConfirmed => context.rule("gossip", || {
                 format!("shortens the suspicion timeout for {member}, because {by} suspects it too")
             }),
-            MembershipUpdateEffect::EntryChanged => match (before, word) {
-                (MemberStatus::Alive, MemberStatus::Alive) => {
-                    context.report_fact(Fact::Renews { about: member, number })
+            EntryChanged => {
+                context
+                    .rule("gossip", || format!("accepts the update “{update}”, which overrides “{known}”"));
+                match (before, word) {
+                    (Alive, Alive) => context.report_fact(Fact::Renews { about: member, number }),
+                    (_, Alive) => context.report_fact(Fact::Returns { about: member, number }),
+                    (_, Suspect) => context.report_fact(Fact::HearsSuspect { about: member, number }),
+                    (Dead, Dead) => {}
+                    (_, Dead) => context.report_fact(Fact::HearsDead { about: member, number }),
                 }
-                (_, MemberStatus::Alive) => context.report_fact(Fact::Returns { about: member, number }),
-                (_, MemberStatus::Suspect) => {
-                    context.report_fact(Fact::HearsSuspect { about: member, number })
-                }
-                (MemberStatus::Dead, MemberStatus::Dead) => {}
-                (_, MemberStatus::Dead) => context.report_fact(Fact::HearsDead { about: member, number }),
-            },
+            }
         }
         self.queue_gossip(member, context);
     }
@@ -120,7 +105,7 @@ impl Member {
             // The sender has missed the refutation, so gossip it again.
             return self.queue_gossip(update.about, context);
         }
-        if update.word == MemberStatus::Alive || update.number < newest {
+        if update.word == Alive || update.number < newest {
             return;
         }
         if update.number > newest && context.settings().potholes.restart_at_one {

@@ -34,11 +34,8 @@ impl HeartbeatHistory {
     /// Records a heartbeat. A gap is capped at four periods, or one long silence would excuse all later ones.
     pub fn record_heartbeat(&mut self, now: Time, settings: &Settings) {
         if self.silence_follows_heartbeat {
-            push_bounded(
-                &mut self.intervals_nanos,
-                now.since(self.silent_since).0.min(settings.period.0 * 4),
-                MAX_INTERVAL_SAMPLES,
-            );
+            let gap = self.silence_duration(now).0.min(settings.period.0 * 4);
+            push_bounded(&mut self.intervals_nanos, gap, MAX_INTERVAL_SAMPLES);
         }
         (self.silent_since, self.silence_follows_heartbeat) = (now, true);
     }
@@ -68,15 +65,11 @@ impl HeartbeatHistory {
 
     /// Mean and standard deviation of the gaps, in nanoseconds.
     fn interval_mean_and_deviation(&self, settings: &Settings) -> (u64, u64) {
-        let count = (self.intervals_nanos.len() as u64).max(1);
-        let mean = if self.intervals_nanos.is_empty() {
-            settings.period.0
-        } else {
-            self.intervals_nanos.iter().sum::<u64>() / count
-        };
+        let count = self.intervals_nanos.len() as u64;
+        let mean = self.intervals_nanos.iter().sum::<u64>().checked_div(count).unwrap_or(settings.period.0);
         // In microseconds, so that the squares of minutes fit.
         let squares = self.intervals_nanos.iter().map(|gap| (gap.abs_diff(mean) / 1_000).pow(2));
-        let deviation = (squares.sum::<u64>() / count).isqrt() * 1_000;
+        let deviation = (squares.sum::<u64>() / count.max(1)).isqrt() * 1_000;
         // Set a minimum deviation, because perfectly regular heartbeats do not guarantee that the next is on time.
         (mean, deviation.max(settings.period.0 / 10))
     }

@@ -46,26 +46,19 @@ fn acks_require_working_disk(settings: &Settings) -> bool {
 /// The guarantees claimed under these settings. Freedom from false positives is never among them. With heartbeats, a delayed
 /// heartbeat can make a crashed member look alive, so there is no bound on detection time and no guarantee that a sender works.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
-    let always =
-        |invariant: Invariant| GuaranteeClaim::always(invariant.name(), &ToleratedFaults::standard());
-    let mut claims =
-        vec![always(Invariant::NoAccusationAfterOwnPause), always(Invariant::NoRevivalByStaleGossip)];
+    use Invariant::*;
+    let standard = &ToleratedFaults::standard();
+    let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), standard);
+    let mut claims = vec![always(NoAccusationAfterOwnPause), always(NoRevivalByStaleGossip)];
     if settings.detector == FailureDetector::Swim {
-        claims.push(always(Invariant::CrashesEventuallyDetected));
+        claims.push(always(CrashesEventuallyDetected));
         if acks_require_working_disk(settings) || settings.timeouts_cover_rtt() {
-            claims.push(GuaranteeClaim::always(
-                Invariant::AckImpliesNoStuckJobs.name(),
-                &fault_model(settings),
-            ));
+            claims.push(GuaranteeClaim::always(AckImpliesNoStuckJobs.name(), &fault_model(settings)));
         }
     }
     if settings.timeouts_cover_rtt() {
-        claims.push(always(Invariant::HealthyMembersRejoin));
-        claims.push(GuaranteeClaim::liveness(
-            settings.recovery_time_bound(),
-            false,
-            &ToleratedFaults::standard(),
-        ));
+        claims.push(always(HealthyMembersRejoin));
+        claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, standard));
     }
     claims
 }

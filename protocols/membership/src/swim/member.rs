@@ -15,24 +15,25 @@ pub(super) struct ProbeAttempt {
     pub(super) is_acknowledged: bool,
 }
 
+impl ProbeAttempt {
+    pub(super) fn new(target: ActorId, probe_number: u64) -> Self {
+        Self { target, probe_number, is_acknowledged: false }
+    }
+}
+
 /// An action that may have to wait for an fsync.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub(super) enum DeferredAction {
     /// Adopt a higher incarnation number, which no other member may see before it is durable.
     AdoptIncarnation(u64),
-    SendAck {
-        to: ActorId,
-        probe: ProbeId,
-    },
+    /// Acknowledge a ping.
+    SendAck { to: ActorId, probe: ProbeId },
     /// Reply to a reconnection attempt from a member that considers this one dead.
-    ReplyToReconnect {
-        to: ActorId,
-    },
+    ReplyToReconnect { to: ActorId },
+    /// Send this period's heartbeat to the other members.
     SendHeartbeats,
-    FinishJob {
-        client: ActorId,
-        request_number: u64,
-    },
+    /// Respond to a client whose job's result is now durable.
+    FinishJob { client: ActorId, request_number: u64 },
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -69,9 +70,7 @@ impl Member {
             incarnation,
             membership: others.iter().map(|other| (*other, MembershipEntry::new(*other))).collect(),
             heartbeat_histories: others.iter().map(|other| (*other, HeartbeatHistory::new(now))).collect(),
-
             last_probe_number: recovery.first_request_number(),
-
             period_ends_at: now,
             ping_deadline: now,
             ..Self::default()
@@ -101,7 +100,16 @@ impl Member {
     pub(super) fn status_of(&self, member: ActorId) -> (MemberStatus, u64) {
         self.membership
             .get(&member)
-            .map_or((MemberStatus::Alive, self.incarnation), |belief| (belief.word, belief.number))
+            .map_or((MemberStatus::Alive, self.incarnation), |it| (it.word, it.number))
+    }
+
+    pub(super) fn considers_dead(&self, member: ActorId) -> bool {
+        self.status_of(member).0 == MemberStatus::Dead
+    }
+
+    /// The other members that are not considered dead, in ascending order.
+    pub(super) fn live_peers(&self) -> impl Iterator<Item = ActorId> {
+        self.membership().filter(|(_, belief)| belief.word != MemberStatus::Dead).map(|(id, _)| id)
     }
 
     /// The probe target whose ack is outstanding, if any.
@@ -111,8 +119,7 @@ impl Member {
 
     /// The members that are not considered dead, including `me`, in ascending order.
     pub fn live_members(&self, me: ActorId) -> Vec<ActorId> {
-        let others = self.membership.iter().filter(|(_, belief)| belief.word != MemberStatus::Dead);
-        let mut alive: Vec<ActorId> = others.map(|(other, _)| *other).chain([me]).collect();
+        let mut alive: Vec<ActorId> = self.live_peers().chain([me]).collect();
         alive.sort_unstable();
         alive
     }
@@ -127,8 +134,7 @@ impl Member {
             Event::Timer(Timer::ProtocolPeriod) => self.on_period_timer(context),
             Event::Timer(Timer::PingTimeout) => self.on_ping_timeout(context),
             Event::Synced(sync) => {
-                while let Some((_, action)) = self.deferred_actions.pop_front_if(|(asked, _)| *asked <= sync)
-                {
+                while let Some((_, action)) = self.deferred_actions.pop_front_if(|(id, _)| *id <= sync) {
                     self.run_deferred(action, context);
                 }
             }
@@ -172,10 +178,11 @@ impl Member {
                 self.defer_until_synced(DeferredAction::ReplyToReconnect { to: from }, context);
             }
             Message::Alive { news } => self.merge_membership_list(&news, context),
-            Message::Beat { number: request_number } => self.on_heartbeat(from, request_number, context),
-            Message::Work { number: request_number } => {
-                context.report_fact(Fact::Takes { client: from, number: request_number });
-                self.defer_until_synced(DeferredAction::FinishJob { client: from, request_number }, context);
+            Message::Beat { number } => self.on_heartbeat(from, number, context),
+            Message::Work { number } => {
+                context.report_fact(Fact::Takes { client: from, number });
+                let finish = DeferredAction::FinishJob { client: from, request_number: number };
+                self.defer_until_synced(finish, context);
             }
             Message::Done { .. } => {}
         }
@@ -184,11 +191,8 @@ impl Member {
     /// Records a heartbeat, which revives its sender unless it carries an old incarnation number.
     fn on_heartbeat(&mut self, from: ActorId, incarnation: u64, context: &mut Context<'_>) {
         let now = context.monotonic_time();
-        let (Some(belief), Some(heard)) =
-            (self.membership.get_mut(&from), self.heartbeat_histories.get_mut(&from))
-        else {
-            return;
-        };
+        let Some(belief) = self.membership.get_mut(&from) else { return };
+        let Some(heard) = self.heartbeat_histories.get_mut(&from) else { return };
         if incarnation < belief.number {
             return context.rule("heartbeat", || {
                 format!("ignores a heartbeat from {from} with the old incarnation {incarnation}")

@@ -72,17 +72,17 @@ impl MembershipEntry {
     /// Applies an update received in protocol period `period`. A higher incarnation wins. At the same incarnation, dead
     /// overrides suspect, and suspect overrides alive.
     pub fn apply_update(&mut self, update: MembershipUpdate, period: u64) -> MembershipUpdateEffect {
-        if update.word == MemberStatus::Dead {
-            self.died = self.died.max(Some(update.number));
+        let MembershipUpdate { word, number, by, .. } = update;
+        if word == MemberStatus::Dead {
+            self.died = self.died.max(Some(number));
         }
-        if (update.number, update.word) > (self.number, self.word) {
-            self.suspected_by =
-                [update.by].into_iter().filter(|_| update.word == MemberStatus::Suspect).collect();
-            (self.word, self.number, self.reported_by, self.changed_in_protocol_period) =
-                (update.word, update.number, update.by, period);
+        if (number, word) > (self.number, self.word) {
+            self.suspected_by = (word == MemberStatus::Suspect).then_some(by).into_iter().collect();
+            (self.word, self.number, self.reported_by) = (word, number, by);
+            self.changed_in_protocol_period = period;
             return MembershipUpdateEffect::EntryChanged;
         }
-        let same = (update.number, update.word) == (self.number, self.word);
+        let same = (number, word) == (self.number, self.word);
         if same && self.word == MemberStatus::Suspect && self.suspected_by.insert(update.by) {
             self.reported_by = update.by;
             return MembershipUpdateEffect::SuspicionConfirmed;

@@ -4,6 +4,9 @@ use super::{MemberStatus, MembershipUpdate};
 use sim::prelude::*;
 use std::sync::Arc;
 
+/// The membership updates that a message carries.
+pub(super) type Gossip = Arc<[MembershipUpdate]>;
+
 /// Identifies a probe by the member that started it and a serial number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct ProbeId {
@@ -58,11 +61,8 @@ pub enum Message {
 
 /// A message's short label: its kind, followed by the most severe piggybacked update if any is not “alive”.
 fn label_with_worst_status(kind: &str, updates: &[MembershipUpdate]) -> String {
-    let worst = updates
-        .iter()
-        .filter(|updates| updates.word > MemberStatus::Alive)
-        .max_by_key(|updates| updates.word);
-    worst.map_or_else(|| kind.to_owned(), |updates| format!("{kind}: {} {}", updates.about, updates.word))
+    let worst = updates.iter().filter(|it| it.word > MemberStatus::Alive).max_by_key(|it| it.word);
+    worst.map_or_else(|| kind.to_owned(), |update| format!("{kind}: {} {}", update.about, update.word))
 }
 
 fn describe_gossip(news: &[MembershipUpdate]) -> String {

@@ -1,8 +1,10 @@
 //! Checks the invariants incrementally from the facts that actors report.
 
-use super::{Actor, Fact, FailureDetector, Invariant, Settings, Swim};
+use super::Invariant::{self, *};
+use super::{Actor, Fact, FailureDetector, Settings, Swim};
 use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
+use std::fmt::Arguments;
 use std::sync::Arc;
 
 /// One member's belief about another, reconstructed from its facts.
@@ -40,101 +42,74 @@ pub struct Monitor {
 impl sim::Monitor<Swim> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
         let members = settings.member_ids().map(|member| (member, MonitoredMember::default())).collect();
-        Self {
-            settings: Arc::new(settings.clone()),
-            members: Arc::new(members),
-            health: ClusterHealth::default(),
-        }
+        let settings = Arc::new(settings.clone());
+        Self { settings, members: Arc::new(members), health: ClusterHealth::default() }
     }
 
-    fn on_fact(
-        &mut self,
-        at: Time,
-        actor: ActorId,
-        fact: &Fact,
-        _: Option<&Actor>,
-        report: &mut MonitorReport,
-    ) {
+    fn on_fact(&mut self, at: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
+        use Fact::*;
         Invariant::report_coverage(fact, report);
-        match fact {
-            Fact::Looks { .. } => return self.on_period_start(at, actor, report),
-
-            Fact::Suspects { about: target, .. } => {
-                self.check_accuser_not_paused(actor, format_args!("suspected {target}"), report)
+        match *fact {
+            Looks { .. } => return self.on_period_start(at, id, report),
+            Suspects { about, .. } => {
+                self.check_accuser_not_paused(id, format_args!("suspected {about}"), report)
             }
-            Fact::Buries { about: target, .. } => {
-                self.check_accuser_not_paused(actor, format_args!("declared {target} dead"), report);
-                let up = self.members.get(target).is_some_and(|record| record.is_up);
-                report.goal_reached(if up {
-                    Invariant::WronglyDeclaredDeadObserved
-                } else {
-                    Invariant::CrashDetectionObserved
-                });
+            Buries { about, .. } => {
+                self.check_accuser_not_paused(id, format_args!("declared {about} dead"), report);
+                let is_up = self.members.get(&about).is_some_and(|record| record.is_up);
+                report.goal_reached(if is_up { WronglyDeclaredDeadObserved } else { CrashDetectionObserved });
             }
-            Fact::Reaches { about: target, .. } => self.check_no_stuck_jobs(at, actor, *target, report),
+            Reaches { about, .. } => self.check_no_stuck_jobs(at, id, about, report),
             _ => {}
         }
-        let members = Arc::make_mut(&mut self.members);
-        let Some(record) = members.get_mut(&actor) else { return };
-        match fact {
+        let Some(record) = Arc::make_mut(&mut self.members).get_mut(&id) else { return };
+        match *fact {
             // A period during which the member was paused does not count.
-            Fact::Slept { .. } => {
+            Slept { .. } => {
                 for belief in record.peer_statuses.values_mut() {
                     belief.periods_in_status = belief.periods_in_status.saturating_sub(1);
                 }
             }
-            Fact::Buries { about: target, number }
-            | Fact::HearsDead { about: target, number }
-            | Fact::HearsAgain { about: target, number } => {
-                let belief = record.peer_statuses.entry(*target).or_default();
-                *belief = TrackedPeerStatus {
-                    is_considered_dead: true,
-                    max_dead_incarnation: belief.max_dead_incarnation.max(*number),
-                    periods_in_status: 0,
-                };
+            Buries { about, number } | HearsDead { about, number } | HearsAgain { about, number } => {
+                let belief = record.peer_statuses.entry(about).or_default();
+                (belief.is_considered_dead, belief.periods_in_status) = (true, 0);
+                belief.max_dead_incarnation = belief.max_dead_incarnation.max(number);
             }
-            Fact::HearsSuspect { about: target, number } => {
-                let belief = record.peer_statuses.entry(*target).or_default();
-                report.violation_if(*number <= belief.max_dead_incarnation, Invariant::NoRevivalByStaleGossip, || {
-format!(
-                        "{actor} changed {target} from dead to suspected at incarnation {number}, although it knew that \
-                         {target} had been declared dead at incarnation {}",
-                        belief.max_dead_incarnation
+            HearsSuspect { about, number } => {
+                let belief = record.peer_statuses.entry(about).or_default();
+                (belief.is_considered_dead, belief.periods_in_status) = (false, 0);
+                let died = belief.max_dead_incarnation;
+                report.violation_if(number <= died, NoRevivalByStaleGossip, || {
+                    format!(
+                        "{id} changed {about} from dead to suspected at incarnation {number}, although it knew that \
+                         {about} had been declared dead at incarnation {died}"
                     )
                 });
-                (belief.is_considered_dead, belief.periods_in_status) = (false, 0);
             }
-            Fact::Returns { about: target, number } | Fact::Renews { about: target, number } => {
-                let belief = record.peer_statuses.entry(*target).or_default();
-                report.goal_reached_if(belief.is_considered_dead, Invariant::DeadMemberRevivalObserved);
+            Returns { about, number } | Renews { about, number } => {
+                let belief = record.peer_statuses.entry(about).or_default();
+                report.goal_reached_if(belief.is_considered_dead, DeadMemberRevivalObserved);
                 (belief.is_considered_dead, belief.periods_in_status) = (false, 0);
+                let died = belief.max_dead_incarnation;
                 let needs_higher = self.settings.detector == FailureDetector::Swim;
-                if *number < belief.max_dead_incarnation
-                    || (needs_higher && *number == belief.max_dead_incarnation)
-                {
-                    let sentence = format!(
-                        "{actor} marked {target} alive at incarnation {number}, although it knew that {target} had been \
-                         declared dead at incarnation {}",
-                        belief.max_dead_incarnation
-                    );
-                    report.violation(Invariant::NoRevivalByStaleGossip, sentence);
-                }
+                let is_stale = number < died || (needs_higher && number == died);
+                report.violation_if(is_stale, NoRevivalByStaleGossip, || {
+                    format!(
+                        "{id} marked {about} alive at incarnation {number}, although it knew that {about} had been \
+                         declared dead at incarnation {died}"
+                    )
+                });
             }
-            Fact::Takes { client, number } => {
-                record.unfinished_jobs.entry((*client, *number)).or_insert(at);
-            }
-            Fact::Works { client, number } => {
-                record.unfinished_jobs.remove(&(*client, *number));
-            }
-            Fact::DiskErrorOccurred if !record.unfinished_jobs.is_empty() => {
+            Takes { client, number } => _ = record.unfinished_jobs.entry((client, number)).or_insert(at),
+            Works { client, number } => _ = record.unfinished_jobs.remove(&(client, number)),
+            DiskErrorOccurred if !record.unfinished_jobs.is_empty() => {
                 record.unfinished_jobs.clear();
                 record.first_job_dropped_at.get_or_insert(at);
-                if let Some(asker) = record.pinger_acked_since_drop {
-                    let sentence = format!(
-                        "{actor} acknowledged {asker}'s ping, although its failing disk keeps losing clients' jobs"
-                    );
-                    report.violation(Invariant::AckImpliesNoStuckJobs, sentence);
-                }
+                let Some(asker) = record.pinger_acked_since_drop else { return };
+                let sentence = format!(
+                    "{id} acknowledged {asker}'s ping, although its failing disk keeps losing clients' jobs"
+                );
+                report.violation(AckImpliesNoStuckJobs, sentence);
             }
             _ => {}
         }
@@ -178,82 +153,57 @@ impl Monitor {
 
     /// At the start of `observer`'s protocol period, checks that it has detected old crashes and corrected old false positives.
     fn on_period_start(&mut self, at: Time, observer: ActorId, report: &mut MonitorReport) {
-        let has_settled = self
-            .health
-            .healthy_since()
-            .is_some_and(|since| at > since + self.settings.max_convergence_time());
-        let finding = self.settings.max_detection_periods();
+        let healed_at = self.health.healthy_since();
+        let has_settled = healed_at.is_some_and(|since| at > since + self.settings.max_convergence_time());
+        let limit = self.settings.max_detection_periods();
         let members = Arc::make_mut(&mut self.members);
-        let down: SortedSet<ActorId> =
-            members.iter().filter(|(_, record)| !record.is_up).map(|(member, _)| *member).collect();
+        let down: SortedSet<_> = members.iter().filter(|(_, it)| !it.is_up).map(|(id, _)| *id).collect();
         let Some(record) = members.get_mut(&observer) else { return };
         record.period_start_local_and_true = Some((report.actor_monotonic_time(), at));
         for (target, belief) in record.peer_statuses.iter_mut() {
             belief.periods_in_status += 1;
-            if down.contains(target) && !belief.is_considered_dead && belief.periods_in_status > finding {
-                let sentence = format!(
-                    "{target} crashed {} protocol periods ago, but {observer} still has not declared it dead",
-                    belief.periods_in_status
-                );
-                report.violation(Invariant::CrashesEventuallyDetected, sentence);
-            }
-            if has_settled && belief.is_considered_dead && !down.contains(target) {
-                let sentence = format!(
-                    "{observer} still considers {target} dead long after all faults healed, although {target} is running"
-                );
-                report.violation(Invariant::HealthyMembersRejoin, sentence);
-            }
+            let (is_down, seems_dead, periods) =
+                (down.contains(target), belief.is_considered_dead, belief.periods_in_status);
+            report.violation_if(is_down && !seems_dead && periods > limit, CrashesEventuallyDetected, || {
+                format!("{target} crashed {periods} protocol periods ago, but {observer} still has not declared it dead")
+            });
+            report.violation_if(has_settled && seems_dead && !is_down, HealthyMembersRejoin, || {
+                format!("{observer} still considers {target} dead long after all faults healed, although {target} is running")
+            });
         }
     }
 
-    /// Checks that `member` was not paused before an accusation: its period must not have lasted much longer than usual.
-    fn check_accuser_not_paused(
-        &self,
-        member: ActorId,
-        accused_a_member: std::fmt::Arguments<'_>,
-        report: &mut MonitorReport,
-    ) {
-        let Some((began, _)) =
-            self.members.get(&member).and_then(|record| record.period_start_local_and_true)
-        else {
-            return;
-        };
+    /// When a member's current protocol period began, on its own clock and in simulation time.
+    fn period_start(&self, member: ActorId) -> Option<(Time, Time)> {
+        self.members.get(&member)?.period_start_local_and_true
+    }
+
+    /// Checks that `member` was not paused before it `accused` another: its period must not have lasted much longer than usual.
+    fn check_accuser_not_paused(&self, member: ActorId, accused: Arguments<'_>, report: &mut MonitorReport) {
+        let Some((began, _)) = self.period_start(member) else { return };
         let took = report.actor_monotonic_time().since(began);
-        if took > self.settings.period + self.settings.max_timer_delay() {
+        let was_paused = took > self.settings.period + self.settings.max_timer_delay();
+        report.violation_if(was_paused, NoAccusationAfterOwnPause, || {
             let took = took.rounded();
-            let sentence = format!(
-                "{member} {accused_a_member} right after its own pause; its last protocol period took {took}"
-            );
-            report.violation(Invariant::NoAccusationAfterOwnPause, sentence);
-        }
+            format!("{member} {accused} right after its own pause; its last protocol period took {took}")
+        });
     }
 
-    /// Checks that `target`, which has acknowledged `member`'s ping, has no earlier job that is stuck.
-    fn check_no_stuck_jobs(
-        &mut self,
-        at: Time,
-        member: ActorId,
-        target: ActorId,
-        report: &mut MonitorReport,
-    ) {
-        let Some((_, asked)) =
-            self.members.get(&member).and_then(|record| record.period_start_local_and_true)
-        else {
-            return;
-        };
+    /// Checks that `target`, which has acknowledged a ping by member `id`, has no earlier job that is stuck.
+    fn check_no_stuck_jobs(&mut self, at: Time, id: ActorId, target: ActorId, report: &mut MonitorReport) {
+        let Some((_, asked)) = self.period_start(id) else { return };
         let Some(record) = Arc::make_mut(&mut self.members).get_mut(&target) else { return };
         if record.first_job_dropped_at.is_some_and(|since| since < asked) {
-            record.pinger_acked_since_drop = Some(member);
+            record.pinger_acked_since_drop = Some(id);
         }
-        let is_stuck =
-            |since: Time| since < asked && at.since(since) > self.settings.effective_ping_timeout() * 2;
-        if let Some(((client, _), since)) = record.unfinished_jobs.iter().find(|(_, since)| is_stuck(**since))
-        {
+        let limit = self.settings.effective_ping_timeout() * 2;
+        let is_stuck = |since: Time| since < asked && at.since(since) > limit;
+        if let Some(((client, _), since)) = record.unfinished_jobs.iter().find(|job| is_stuck(*job.1)) {
             let waits = at.since(*since);
             let sentence = format!(
-                "{target} acknowledged {member}'s ping, although {client}'s job has been stuck there for {waits}"
+                "{target} acknowledged {id}'s ping, although {client}'s job has been stuck there for {waits}"
             );
-            report.violation(Invariant::AckImpliesNoStuckJobs, sentence);
+            report.violation(AckImpliesNoStuckJobs, sentence);
         }
     }
 }

@@ -20,18 +20,15 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let (set, used) = (Settings::read(parameters), Settings::of(parameters));
     let is_changed = |id: &str| {
         // Runs from earlier revisions of the lab have its earlier defaults, which nobody chose.
-        let is_default = |(_, spec): (_, &sim::Parameter)| {
-            [spec.default, spec.default_at_revision(1)]
-                .into_iter()
-                .any(|value| parameters.get(id) == Some(value))
-        };
-        !parameters.find(id).is_ok_and(is_default)
+        let is_set_to = |value| parameters.get(id) == Some(value);
+        !parameters
+            .find(id)
+            .is_ok_and(|(_, it)| is_set_to(it.default) || is_set_to(it.default_at_revision(1)))
     };
     let is_swim = used.detector == FailureDetector::Swim;
     let others = u64::from(used.nodes).saturating_sub(2);
     let detector = if is_swim { "swim" } else { parameters.get_choice("detector") };
-    let ignored =
-        DETECTOR_SPECIFIC_SETTINGS.iter().filter(|(id, reader)| *reader != used.detector && is_changed(id));
+    let ignored = DETECTOR_SPECIFIC_SETTINGS.iter().filter(|(id, by)| *by != used.detector && is_changed(id));
     let ignored: Vec<&str> =
         ignored.map(|(id, _)| DisplayNames::new(NAMES).alias_or_id(NameKind::Setting, id)).collect();
     let notes = [

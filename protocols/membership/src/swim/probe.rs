@@ -3,7 +3,7 @@
 
 use super::member::{DeferredAction, ProbeAttempt};
 use super::message::ProbeId;
-use super::{Context, Fact, FailureDetector, Member, MemberStatus, Message, Timer};
+use super::{Context, Fact, FailureDetector, Member, Message, Timer};
 use sim::prelude::*;
 
 impl Member {
@@ -20,30 +20,22 @@ impl Member {
                     return Some(next);
                 }
             }
-            self.probe_order =
-                self.membership.keys().copied().filter(|target| !self.considers_dead(*target)).collect();
+            self.probe_order = self.live_peers().collect();
             shuffle(&mut self.probe_order, context);
         }
         None
     }
 
-    fn considers_dead(&self, target: ActorId) -> bool {
-        self.membership.get(&target).is_some_and(|belief| belief.word == MemberStatus::Dead)
-    }
-
     /// Starts a protocol period by sending a ping or heartbeats. `interrupted_target` is a target whose probe a local pause interrupted.
     pub(super) fn start_period(&mut self, interrupted_target: Option<ActorId>, context: &mut Context<'_>) {
-        let (period, wait, me) =
-            (context.settings().period, context.settings().effective_ping_timeout(), context.me());
-        self.set_period_timer(period, context);
+        let (settings, me) = (context.settings(), context.me());
+        let wait = settings.effective_ping_timeout();
+        self.set_period_timer(settings.period, context);
         context.report_fact(Fact::Looks { alive: self.live_members(me).len() as u64, phi: self.max_phi() });
-        if let Some(probe_number) = self.pending_incarnation
-            && !self
-                .deferred_actions
-                .iter()
-                .any(|(_, action)| matches!(action, DeferredAction::AdoptIncarnation(_)))
+        if let Some(incarnation) = self.pending_incarnation
+            && !self.deferred_actions.iter().any(|(_, it)| matches!(it, DeferredAction::AdoptIncarnation(_)))
         {
-            self.raise_incarnation(probe_number, context);
+            self.raise_incarnation(incarnation, context);
         }
         if context.settings().detector != FailureDetector::Swim {
             return self.defer_until_synced(DeferredAction::SendHeartbeats, context);
@@ -56,7 +48,7 @@ impl Member {
         let Some(target) = next else { return };
         self.last_probe_number += 1;
         let probe_number = self.last_probe_number;
-        self.current_probe = Some(ProbeAttempt { target, probe_number, is_acknowledged: false });
+        self.current_probe = Some(ProbeAttempt::new(target, probe_number));
         context.report_fact(Fact::Pings { about: target });
         context.rule("probe", || match interrupted_target {
             Some(_) => format!("pings {target} again, because its own pause interrupted the last probe"),
@@ -93,14 +85,9 @@ impl Member {
         if late > context.settings().max_timer_delay() && !context.settings().potholes.judge_after_pause {
             return self.on_local_pause(late, context);
         }
-        let Some(ProbeAttempt { target, probe_number, is_acknowledged: false }) = self.current_probe else {
-            return;
-        };
-        let alive = self
-            .membership
-            .iter()
-            .filter(|(other, belief)| **other != target && belief.word != MemberStatus::Dead);
-        let mut helpers: Vec<ActorId> = alive.map(|(other, _)| *other).collect();
+        let Some(attempt) = self.current_probe.filter(|attempt| !attempt.is_acknowledged) else { return };
+        let (target, probe) = (attempt.target, ProbeId { by: context.me(), number: attempt.probe_number });
+        let mut helpers: Vec<ActorId> = self.live_peers().filter(|other| *other != target).collect();
         shuffle(&mut helpers, context);
         helpers.truncate(usize::try_from(context.settings().helpers).unwrap_or(0));
         if helpers.is_empty() {
@@ -112,7 +99,6 @@ impl Member {
             format!("asks {} to ping {target}, because no ack arrived within {wait}", join_and(&helpers))
         });
         for helper in helpers {
-            let probe = ProbeId { by: context.me(), number: probe_number };
             let news = self.take_piggyback_updates(helper, context);
             context.send(helper, Message::Ask { probe, about: target, news });
         }
@@ -134,7 +120,6 @@ impl Member {
 fn shuffle(members: &mut [ActorId], context: &mut Context<'_>) {
     let mut draw = context.new_rng();
     for last in (1..members.len()).rev() {
-        let other = usize::try_from(draw.random_below(last as u64 + 1)).unwrap_or(0);
-        members.swap(last, other);
+        members.swap(last, usize::try_from(draw.random_below(last as u64 + 1)).unwrap_or(0));
     }
 }

@@ -1,9 +1,10 @@
 //! The end of a protocol period: an unresponsive member becomes suspected, and a member whose suspicion expires is declared
 //! dead.
 
+use super::FailureDetector::{FixedTimeout, PhiAccrual, Swim};
 use super::member::ProbeAttempt;
 use super::member_status::{MembershipEntry, MembershipUpdateEffect};
-use super::{Context, Fact, FailureDetector, Member, MemberStatus, MembershipUpdate, Settings};
+use super::{Context, Fact, Member, MemberStatus, MembershipUpdate, Settings};
 use sim::prelude::*;
 
 /// The maximum number of missed periods that the `judge_after_pause` pothole replays.
@@ -11,28 +12,20 @@ const MAX_MISSED_PERIODS: u64 = 1_000;
 
 impl Member {
     pub(super) fn on_period_timer(&mut self, context: &mut Context<'_>) {
-        let timer_delay = context.monotonic_time().since(self.period_ends_at);
+        let late = context.monotonic_time().since(self.period_ends_at);
         let (slack, period) = (context.settings().max_timer_delay(), context.settings().period);
-        if timer_delay > slack && !context.settings().potholes.judge_after_pause {
-            return self.on_local_pause(timer_delay, context);
+        if late > slack && !context.settings().potholes.judge_after_pause {
+            return self.on_local_pause(late, context);
         }
-        if timer_delay > slack {
+        if late > slack {
             context.rule("pause", || {
-                format!(
-                    "treats the {} for which it was paused as silence from other members",
-                    timer_delay.rounded()
-                )
+                format!("treats the {} for which it was paused as silence from other members", late.rounded())
             });
         }
         self.end_period(context);
-        if timer_delay > slack {
-            for _ in 0..(timer_delay.0 / period.0).min(MAX_MISSED_PERIODS) {
-                let target = self.next_probe_target(context);
-                self.current_probe = target.map(|member| ProbeAttempt {
-                    target: member,
-                    probe_number: 0,
-                    is_acknowledged: false,
-                });
+        if late > slack {
+            for _ in 0..(late.0 / period.0).min(MAX_MISSED_PERIODS) {
+                self.current_probe = self.next_probe_target(context).map(|id| ProbeAttempt::new(id, 0));
                 self.end_period(context);
             }
         }
@@ -41,48 +34,36 @@ impl Member {
 
     /// Handles a timer that fired late because this member was paused or overloaded. Acks may still be queued behind the timer,
     /// so it suspects no member and probes the same target again.
-    pub(super) fn on_local_pause(&mut self, timer_delay: Span, context: &mut Context<'_>) {
-        context.report_fact(Fact::Slept { late: timer_delay });
-        let slack = context.settings().max_timer_delay();
+    pub(super) fn on_local_pause(&mut self, late: Span, context: &mut Context<'_>) {
+        context.report_fact(Fact::Slept { late });
+        let (now, slack) = (context.monotonic_time(), context.settings().max_timer_delay());
         context.rule("pause", || {
-            let timer_delay = timer_delay.rounded();
-            format!(
-                "suspects no member, because its own timer fired {timer_delay} late (the limit is {slack})"
-            )
+            let late = late.rounded();
+            format!("suspects no member, because its own timer fired {late} late (the limit is {slack})")
         });
-        let now = context.monotonic_time();
         self.heartbeat_histories.values_mut().for_each(|heard| heard.reset_silence_timer(now));
-        let again = self.current_probe.map(|attempt| attempt.target);
-        self.start_period(again, context);
+        self.start_period(self.current_probe.map(|attempt| attempt.target), context);
     }
 
     /// Records why `member` is about to be declared dead.
     fn explain_declaring_dead(&self, member: ActorId, context: &mut Context<'_>) {
-        let (Some(belief), Some(heard)) =
-            (self.membership.get(&member), self.heartbeat_histories.get(&member))
-        else {
-            return;
-        };
-        let (now, Settings { detector, silence, phi, .. }) = (context.monotonic_time(), context.settings());
-        let (detector, timeout, threshold) = (*detector, *silence, *phi);
-        let rule = if detector == FailureDetector::Swim { "confirm" } else { "silence" };
+        let Some(belief) = self.membership.get(&member) else { return };
+        let Some(heard) = self.heartbeat_histories.get(&member) else { return };
+        let (now, &Settings { detector, silence, phi, .. }) = (context.monotonic_time(), context.settings());
+        let rule = if detector == Swim { "confirm" } else { "silence" };
         context.rule(rule, || {
             let reason = match detector {
-                FailureDetector::Swim => {
+                Swim => {
                     let (since, accusers) = belief.suspicion_start_and_count();
+                    let accusers = pluralize(accusers, "member");
                     let waited = pluralize(self.completed_periods - since, "period");
-                    format!(
-                        "it has not refuted a suspicion by {} within {waited}",
-                        pluralize(accusers, "member")
-                    )
+                    format!("it has not refuted a suspicion by {accusers} within {waited}")
                 }
-                FailureDetector::FixedTimeout => format!(
-                    "its last heartbeat arrived {} ago (the timeout is {timeout})",
-                    heard.silence_duration(now).rounded()
-                ),
-                FailureDetector::PhiAccrual => {
-                    format!("φ has reached {} (the threshold is {threshold})", heard.phi)
+                FixedTimeout => {
+                    let age = heard.silence_duration(now).rounded();
+                    format!("its last heartbeat arrived {age} ago (the timeout is {silence})")
                 }
+                PhiAccrual => format!("φ has reached {} (the threshold is {phi})", heard.phi),
             };
             format!("declares {member} dead, because {reason}")
         });
@@ -92,33 +73,24 @@ impl Member {
     fn end_period(&mut self, context: &mut Context<'_>) {
         self.completed_periods += 1;
         let (me, now, period) = (context.me(), context.monotonic_time(), self.completed_periods);
-        let silent = self
-            .current_probe
-            .take()
-            .filter(|attempt| !attempt.is_acknowledged)
-            .map(|attempt| attempt.target);
-        if let Some((member, belief)) =
-            silent.and_then(|member| Some((member, self.membership.get_mut(&member)?)))
+        let accuse = |belief: &mut MembershipEntry, about, word| {
+            belief.apply_update(MembershipUpdate { about, word, number: belief.number, by: me }, period)
+        };
+        if let Some(ProbeAttempt { target, is_acknowledged: false, .. }) = self.current_probe.take()
+            && let Some(belief) = self.membership.get_mut(&target)
+            && accuse(belief, target, MemberStatus::Suspect) != MembershipUpdateEffect::Ignored
         {
             let number = belief.number;
-            if belief.apply_update(
-                MembershipUpdate { about: member, word: MemberStatus::Suspect, number, by: me },
-                period,
-            ) != MembershipUpdateEffect::Ignored
-            {
-                context.report_fact(Fact::Suspects { about: member, number });
-                context.rule("suspect", || {
-                    format!(
-                        "suspects {member} (incarnation {number}), because the period ended without an ack"
-                    )
-                });
-                self.queue_gossip(member, context);
-            }
+            context.report_fact(Fact::Suspects { about: target, number });
+            context.rule("suspect", || {
+                format!("suspects {target} (incarnation {number}), because the period ended without an ack")
+            });
+            self.queue_gossip(target, context);
         }
         let (settings, heard) = (context.settings(), &mut self.heartbeat_histories);
         let expired = |(member, belief): (&ActorId, &MembershipEntry)| {
             let is_gone = match settings.detector {
-                FailureDetector::Swim => belief.has_suspicion_expired(period, settings),
+                Swim => belief.has_suspicion_expired(period, settings),
                 _ => heard.get_mut(member).is_some_and(|heard| heard.has_timed_out(now, settings)),
             };
             (is_gone && belief.word != MemberStatus::Dead).then_some((*member, belief.number))
@@ -127,10 +99,7 @@ impl Member {
         for (member, number) in expired {
             self.explain_declaring_dead(member, context);
             if let Some(belief) = self.membership.get_mut(&member) {
-                belief.apply_update(
-                    MembershipUpdate { about: member, word: MemberStatus::Dead, number, by: me },
-                    period,
-                );
+                accuse(belief, member, MemberStatus::Dead);
             }
             context.report_fact(Fact::Buries { about: member, number });
             self.queue_gossip(member, context);

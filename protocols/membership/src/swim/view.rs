@@ -3,7 +3,8 @@
 //! Conditions refer to the fields by ID. A member has `live_members`, `suspects`, `dead`, `number` (its incarnation), `awaited_probe_target` and
 //! `phi`. A client has `asks`, `waits`, `queue` and `live_members`.
 
-use super::{Actor, Durable, Member, MemberStatus, Swim, fact};
+use super::MemberStatus::{self, Alive, Dead, Suspect};
+use super::{Actor, Durable, Member, Swim, fact};
 use sim::kit::inspector::*;
 
 pub(super) fn describe_actor(actor: ActorId, state: Option<&Actor>, durable: &Durable, view: &mut ActorView) {
@@ -11,12 +12,8 @@ pub(super) fn describe_actor(actor: ActorId, state: Option<&Actor>, durable: &Du
         Some(Actor::Member(member)) => describe_member(actor, member, view),
         Some(Actor::Client(client)) => {
             client.fill_view(view, |_| "work".to_owned());
-            view.add_field(
-                "alive",
-                "known live members",
-                join_with(client.memory.live_members.iter(), " "),
-                "answered",
-            );
+            let alive = join_with(client.memory.live_members.iter(), " ");
+            view.add_field("alive", "known live members", alive, "answered");
         }
         None if durable.number > 0 => view.add_field("number", "incarnation on disk", durable.number, ""),
         None => {}
@@ -28,8 +25,7 @@ fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
         let beliefs = member.membership().filter(move |(_, belief)| belief.word == word);
         beliefs.map(|(about, _)| about).collect::<Vec<_>>()
     };
-    let (alive, suspects, dead) =
-        (member.live_members(actor), with_status(MemberStatus::Suspect), with_status(MemberStatus::Dead));
+    let (alive, suspects, dead) = (member.live_members(actor), with_status(Suspect), with_status(Dead));
     view.role = Some(fact::member_role(member.incarnation()));
     view.badge = format!("{} alive", alive.len());
     view.headline = match &alive[..] {
@@ -40,9 +36,7 @@ fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
         ([], []) => "Suspects no other member".to_owned(),
         ([], dead) => format!("Considers {} dead", join_and(dead)),
         (suspects, []) => format!("Suspects {}", join_and(suspects)),
-        (suspects, dead) => {
-            format!("Suspects {}; considers {} dead", join_and(suspects), join_and(dead))
-        }
+        _ => format!("Suspects {}; considers {} dead", join_and(&suspects), join_and(&dead)),
     };
     view.add_field("alive", "live members", join_with(&alive, " "), "returns");
     if !suspects.is_empty() {
@@ -53,11 +47,8 @@ fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
     }
     view.add_field("number", "incarnation", member.incarnation(), "refutes");
     view.add_field_if_some("pinged", "waiting for an ack from", member.awaited_probe_target(), "pings");
-    let phis: Vec<String> = member
-        .phi_by_member()
-        .filter(|(_, phi)| *phi > 0)
-        .map(|(about, phi)| format!("{about} {phi}"))
-        .collect();
+    let rising = member.phi_by_member().filter(|(_, phi)| *phi > 0);
+    let phis: Vec<String> = rising.map(|(about, phi)| format!("{about} {phi}")).collect();
     if !phis.is_empty() {
         view.add_field("phi", "φ at the last check", phis.join(", "), "looks");
     }
@@ -66,29 +57,25 @@ fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
 /// A table with one row for each member's list and one column for each member listed.
 pub(super) fn state_strips(cluster: &Cluster<'_, Swim>) -> Vec<StatePanel> {
     let all: Vec<ActorId> = cluster.settings.member_ids().collect();
-    let status_of =
-        |actor: ActorId, about: ActorId| Some(cluster.actor_state(actor)?.member()?.status_of(about));
+    let status_of = |actor, about| Some(cluster.actor_state(actor)?.member()?.status_of(about));
     // The most common status for each member. A tie goes to the healthier status.
     let majority = |about: &ActorId| {
         let statuses = all.iter().filter_map(|actor| status_of(*actor, *about));
         let count = |word| statuses.clone().filter(|(status, _)| *status == word).count();
-        [MemberStatus::Dead, MemberStatus::Suspect, MemberStatus::Alive]
-            .into_iter()
-            .max_by_key(|word| count(*word))
+        [Dead, Suspect, Alive].into_iter().max_by_key(|word| count(*word))
     };
     let majority: Vec<Option<MemberStatus>> = all.iter().map(majority).collect();
     let entry = |actor: ActorId, about: ActorId, majority: Option<MemberStatus>| {
         let Some((word, number)) = status_of(actor, about) else { return TableEntry::default() };
         let tone = match word {
             _ if Some(word) != majority => Emphasis::Divergent,
-            MemberStatus::Alive => Emphasis::Plain,
-            MemberStatus::Suspect => Emphasis::InTransition,
-            MemberStatus::Dead => Emphasis::Faint,
+            Alive => Emphasis::Plain,
+            Suspect => Emphasis::InTransition,
+            Dead => Emphasis::Faint,
         };
         let subject = if actor == about { "itself".to_owned() } else { about.to_string() };
-        TableEntry::new(format!("{word} {number}"))
-            .emphasised(tone)
-            .with_tooltip(format!("{actor} lists {subject} as {word}, with incarnation {number}"))
+        let tooltip = format!("{actor} lists {subject} as {word}, with incarnation {number}");
+        TableEntry::new(format!("{word} {number}")).emphasised(tone).with_tooltip(tooltip)
     };
     let rows = all.iter().map(|actor| {
         let entries = all.iter().zip(&majority).map(|(about, majority)| entry(*actor, *about, *majority));

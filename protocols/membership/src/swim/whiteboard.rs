@@ -1,6 +1,7 @@
 //! The lab's picture: a matrix of who believes what, beside the probes or the verdicts that led to it.
 
-use super::{Actor, Fact, FailureDetector, Invariant, MemberStatus, Swim};
+use super::{Actor, Fact, FailureDetector, Invariant, MemberStatus, Settings, Swim};
+use ItemStyle::{Down, Faint, InTransition, Plain, Violation};
 use sim::prelude::drawing::*;
 use sim::timeline_data::TimelineState;
 
@@ -11,18 +12,11 @@ const ALIVE_STYLE: ItemStyle = ItemStyle::SeriesColour(3);
 
 pub(super) fn draw(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Whiteboard {
     let (lanes, note) = suspicion_timeline(cluster, past);
-    let is_stuck = |lane: &Lane| {
-        lane.bars.iter().any(|bar| bar.item.style == ItemStyle::Violation && bar.to == past.now())
-    };
-    let stuck = cluster
-        .settings
-        .member_ids()
-        .zip(&lanes.lanes)
-        .find(|(_, lane)| is_stuck(lane))
-        .map(|(member, _)| member);
-    let mut beliefs = status_matrix_panel(cluster, past, stuck);
+    let is_stuck = |lane: &Lane| lane.bars.iter().any(|it| it.item.style == Violation && it.to == past.now());
+    let stuck = cluster.settings.member_ids().zip(&lanes.lanes).find(|(_, lane)| is_stuck(lane));
+    let mut beliefs = status_matrix_panel(cluster, past, stuck.map(|(member, _)| member));
     if let Some(note) = note {
-        beliefs.notes = vec![DiagramItem::new(&note, ItemStyle::Violation)];
+        beliefs.notes = vec![DiagramItem::new(&note, Violation)];
     }
     let history = if lanes.lanes.iter().all(|lane| lane.points.is_empty() && lane.bars.is_empty()) {
         probes_panel(cluster, past)
@@ -37,45 +31,38 @@ fn is_showing_violation_of(past: &TraceSoFar<'_>, invariant: Invariant) -> bool 
     past.shown_violation().is_some_and(|violation| violation.id == invariant.name())
 }
 
-/// A row for each member's list, below a row with the truth. `stuck_member` is a member that suffers a gray failure.
-fn status_matrix_panel(
-    cluster: &Cluster<'_, Swim>,
-    past: &TraceSoFar<'_>,
-    stuck_member: Option<ActorId>,
-) -> Panel {
+/// A row for each member's list, below a row with the truth. `stuck` is a member that suffers a gray failure.
+fn status_matrix_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>, stuck: Option<ActorId>) -> Panel {
     let members = cluster.settings.member_ids();
     let actual = |member| match cluster.actor_state(member) {
         None => "crashed",
         Some(_) if past.is_paused(member) => "paused",
-        Some(_) if stuck_member == Some(member) => "stuck",
+        Some(_) if stuck == Some(member) => "stuck",
         Some(_) => "running",
     };
     let truth: Vec<&str> = members.clone().map(actual).collect();
-    let state_style = |state: &str| if state == "running" { ItemStyle::Plain } else { ItemStyle::Down };
+    let state_style = |state: &str| if state == "running" { Plain } else { Down };
     let mut grid = Grid::with_columns("belief about", members.clone());
-    grid.push_row(
-        DiagramItem::new("actual state", ItemStyle::Plain),
-        truth.iter().map(|it| DiagramItem::new(it, state_style(it))),
-    );
+    let actual_states = truth.iter().map(|it| DiagramItem::new(it, state_style(it)));
+    grid.push_row(DiagramItem::new("actual state", Plain), actual_states);
     let mut mistake = None;
     let crash_is_overdue = is_showing_violation_of(past, Invariant::CrashesEventuallyDetected);
     for (member, own_state) in members.clone().zip(&truth) {
-        let mut row = GridRow::new(
-            DiagramItem::new(&format!("member {member}"), state_style(own_state)).selecting(member),
-        );
+        let heading = DiagramItem::new(&format!("member {member}"), state_style(own_state));
+        let mut row = GridRow::new(heading.selecting(member));
         for (about, actual) in members.clone().zip(&truth) {
             let Some(state) = cluster.actor_state(member).and_then(Actor::member) else { break };
             let (word, incarnation) = state.status_of(about);
             let style = match (word, *actual) {
-                (MemberStatus::Dead, "running") => ItemStyle::Violation,
-                (MemberStatus::Dead, _) => ItemStyle::Down,
-                (_, "crashed") if crash_is_overdue => ItemStyle::Violation,
-                (MemberStatus::Alive, "stuck") => ItemStyle::Violation,
-                (MemberStatus::Suspect, _) => ItemStyle::InTransition,
+                (MemberStatus::Dead, "running") => Violation,
+                (MemberStatus::Dead, _) => Down,
+                (_, "crashed") if crash_is_overdue => Violation,
+                (MemberStatus::Alive, "stuck") => Violation,
+                (MemberStatus::Suspect, _) => InTransition,
                 (MemberStatus::Alive, _) => ALIVE_STYLE,
             };
             let detail = format!("{member} lists {about} as {word} at incarnation {incarnation}");
-            if style == ItemStyle::Violation && mistake.is_none() {
+            if style == Violation && mistake.is_none() {
                 mistake = Some(format!("{detail}, but {about} is {actual}."));
             }
             row.cells.push(Some(DiagramItem::new(&format!("{word} {incarnation}"), style).tooltip(&detail)));
@@ -84,20 +71,17 @@ fn status_matrix_panel(
     }
     let (note, style) = match mistake {
         Some(mistake) if is_showing_violation_of(past, Invariant::HealthyMembersRejoin) => {
-            (format!("Long after all faults healed, {mistake}"), ItemStyle::Violation)
+            (format!("Long after all faults healed, {mistake}"), Violation)
         }
-        Some(mistake) => (format!("False belief: {mistake}"), ItemStyle::Violation),
-        None => ("Each row is one member's list. The numbers are incarnations.".to_owned(), ItemStyle::Faint),
+        Some(mistake) => (format!("False belief: {mistake}"), Violation),
+        None => ("Each row is one member's list. The numbers are incarnations.".to_owned(), Faint),
     };
     Panel::new("Membership lists: who believes what", Diagram::Grid(grid)).with_note(&note, style)
 }
 
-fn member_lanes(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>, period: (Time, Time)) -> Swimlanes {
-    let lanes = cluster
-        .settings
-        .member_ids()
-        .map(|member| past.lane_with_downtime(&format!("member {member}"), member, period));
-    Swimlanes { lanes: lanes.collect(), ..Swimlanes::new(period) }
+fn member_lanes(settings: &Settings, past: &TraceSoFar<'_>, period: (Time, Time)) -> Swimlanes {
+    let lane = |member| past.lane_with_downtime(&format!("member {member}"), member, period);
+    Swimlanes { lanes: settings.member_ids().map(lane).collect(), ..Swimlanes::new(period) }
 }
 
 fn lane_index(member: ActorId) -> usize {
@@ -107,16 +91,16 @@ fn lane_index(member: ActorId) -> usize {
 /// The messages of the last protocol period, as in figure 1 of the paper.
 fn probes_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Panel {
     let period = past.time_window(cluster.settings.period);
-    let mut lanes = member_lanes(cluster, past, period);
+    let mut lanes = member_lanes(cluster.settings, past, period);
     for (message, kind) in past.messages(period) {
         let (label, style) = match kind {
             "ping" => ("ping", ItemStyle::SeriesColour(0)),
             "ack" | "reached" => ("ack", ALIVE_STYLE),
-            "ask" => ("ping-req", ItemStyle::InTransition),
+            "ask" => ("ping-req", InTransition),
             "beat" => ("", ItemStyle::SeriesColour(0)),
             _ => continue,
         };
-        let style = if message.end.is_lost() { ItemStyle::Down } else { style };
+        let style = if message.end.is_lost() { Down } else { style };
         let (from, to) = ((lane_index(message.from), message.sent), (lane_index(message.to), message.ended));
         if message.ended <= past.now() {
             lanes.arrows.push(LaneArrow { from, to, item: DiagramItem::new(label, style) });
@@ -129,17 +113,16 @@ fn probes_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Panel {
 /// The timeline of suspicions, failure verdicts and refutations, with a description of any violation among those events.
 fn suspicion_timeline(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> (Swimlanes, Option<String>) {
     let period = past.time_window(cluster.settings.period * SHOWN_PROTOCOL_PERIODS);
-    let mut lanes = member_lanes(cluster, past, period);
+    let mut lanes = member_lanes(cluster.settings, past, period);
     let mut note = None;
-    let facts = past.facts::<Fact>(period);
-    for (at, member, fact) in facts.clone() {
+    for (at, member, fact) in past.facts::<Fact>(period) {
+        use Fact::*;
         let Some(lane) = lanes.lanes.get_mut(lane_index(member)) else { continue };
-        let blames_others =
-            at == past.focus_time() && is_showing_violation_of(past, Invariant::NoAccusationAfterOwnPause);
-        let revives =
-            at == past.focus_time() && is_showing_violation_of(past, Invariant::NoRevivalByStaleGossip);
+        let violates = |invariant| at == past.focus_time() && is_showing_violation_of(past, invariant);
         let (text, style) = match fact {
-            Fact::Suspects { about, .. } | Fact::Buries { about, .. } if blames_others => {
+            Suspects { about, .. } | Buries { about, .. }
+                if violates(Invariant::NoAccusationAfterOwnPause) =>
+            {
                 if note.is_some() {
                     continue;
                 }
@@ -150,32 +133,30 @@ fn suspicion_timeline(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> (Sw
                 };
                 note =
                     Some(format!("{member} mistook its own pause for silence from others, and {verdict}."));
-                (label, ItemStyle::Violation)
+                (label, Violation)
             }
-            Fact::Returns { about, number }
-            | Fact::Renews { about, number }
-            | Fact::HearsSuspect { about, number }
-                if revives && note.is_none() =>
+            Returns { about, number } | Renews { about, number } | HearsSuspect { about, number }
+                if violates(Invariant::NoRevivalByStaleGossip) && note.is_none() =>
             {
                 note = Some(format!(
                     "Stale gossip with incarnation {number} made {member} revive {about}, which it knew to be dead."
                 ));
-                (format!("revives {about}"), ItemStyle::Violation)
+                (format!("revives {about}"), Violation)
             }
-            Fact::Suspects { about, .. } => (format!("suspects {about}"), ItemStyle::InTransition),
-            Fact::Buries { about, .. } => (format!("declares {about} dead"), ItemStyle::Plain),
-            Fact::Refutes { .. } => ("refutes".to_owned(), ALIVE_STYLE),
-            Fact::Begins { number } if at > Time::ZERO => {
+            Suspects { about, .. } => (format!("suspects {about}"), InTransition),
+            Buries { about, .. } => (format!("declares {about} dead"), Plain),
+            Refutes { .. } => ("refutes".to_owned(), ALIVE_STYLE),
+            Begins { number } if at > Time::ZERO => {
                 (format!("restarts at incarnation {number}"), ALIVE_STYLE)
             }
             _ => continue,
         };
         // The verdicts of one instant would be drawn on top of each other.
-        if style == ItemStyle::Violation || lane.points.last().is_none_or(|(last, _)| *last != at) {
+        if style == Violation || lane.points.last().is_none_or(|(last, _)| *last != at) {
             lane.points.push((at, DiagramItem::new(&text, style)));
         }
     }
-    note = add_disk_stall_bars(cluster, past, &mut lanes).or(note);
+    note = add_disk_stall_bars(cluster.settings, past, &mut lanes).or(note);
     lanes.lanes.iter_mut().for_each(|lane| truncate_to_latest_markers(&mut lane.points));
     (lanes, note)
 }
@@ -188,10 +169,10 @@ fn with_partition_lane(past: &TraceSoFar<'_>, mut lanes: Swimlanes) -> Swimlanes
     let duration = |lane: &Lane| lane.bars.iter().map(|bar| bar.to.since(bar.from).0).sum::<u64>();
     if let Some(mut lane) = blocked.lanes.into_iter().max_by_key(duration).filter(|it| !it.bars.is_empty()) {
         for bar in &mut lane.bars {
-            bar.item = DiagramItem::new("partition", ItemStyle::Down)
+            bar.item = DiagramItem::new("partition", Down)
                 .tooltip(&format!("{} is {}", lane.heading.text, bar.item.text));
         }
-        lanes.lanes.push(Lane { heading: DiagramItem::new("network", ItemStyle::Plain), ..lane });
+        lanes.lanes.push(Lane { heading: DiagramItem::new("network", Plain), ..lane });
     }
     lanes
 }
@@ -200,7 +181,7 @@ fn with_partition_lane(past: &TraceSoFar<'_>, mut lanes: Swimlanes) -> Swimlanes
 fn truncate_to_latest_markers(points: &mut Vec<(Time, DiagramItem)>) {
     const MAX_LANE_MARKERS: usize = 24;
     let oldest = points.len().checked_sub(MAX_LANE_MARKERS).map_or(Time::ZERO, |index| points[index].0);
-    points.retain(|(at, item)| *at >= oldest || item.style == ItemStyle::Violation);
+    points.retain(|(at, item)| *at >= oldest || item.style == Violation);
 }
 
 /// The members that `member` declared dead at the moment of the violation.
@@ -209,23 +190,17 @@ fn members_declared_dead_by(past: &TraceSoFar<'_>, member: ActorId) -> Vec<Actor
         Fact::Buries { about, .. } if actor == member => Some(*about),
         _ => None,
     };
-    let mut dead: Vec<ActorId> =
-        past.facts((past.focus_time(), past.focus_time())).filter_map(verdict).collect();
+    let mut dead: Vec<_> = past.facts((past.focus_time(), past.focus_time())).filter_map(verdict).collect();
     dead.sort_unstable();
     dead
 }
 
 /// Adds a bar wherever a member's jobs are stuck on its disk. Describes the gray failure, if pings hid one.
-fn add_disk_stall_bars(
-    cluster: &Cluster<'_, Swim>,
-    past: &TraceSoFar<'_>,
-    lanes: &mut Swimlanes,
-) -> Option<String> {
-    let period = (lanes.start_time, lanes.end_time);
-    let facts = past.facts::<Fact>(period);
+fn add_disk_stall_bars(settings: &Settings, past: &TraceSoFar<'_>, lanes: &mut Swimlanes) -> Option<String> {
+    let facts = past.facts::<Fact>((lanes.start_time, lanes.end_time));
     // Each stall's member and start, and its end unless it continues.
     let mut stalls: Vec<(ActorId, Time, Option<Time>)> = Vec::new();
-    let is_long = |from: Time, to: Time| to.since(from) > cluster.settings.effective_ping_timeout() * 2;
+    let is_long = |from: Time, to: Time| to.since(from) > settings.effective_ping_timeout() * 2;
     for (at, member, fact) in facts.clone() {
         let open = || stalls.iter().position(|(who, _, end)| *who == member && end.is_none());
         match fact {
@@ -242,21 +217,20 @@ fn add_disk_stall_bars(
     for (member, from, end) in stalls {
         let to = end.unwrap_or(past.now());
         let states = past.actor_states(member, (from, to));
-        let stopped =
-            states.iter().find(|(.., state)| matches!(state, TimelineState::Down | TimelineState::Paused));
+        let stopped = states.iter().find(|it| matches!(it.2, TimelineState::Down | TimelineState::Paused));
         let to = stopped.map_or(to, |(since, ..)| *since);
         let is_gray = is_showing_violation_of(past, Invariant::AckImpliesNoStuckJobs)
             && (from..=to).contains(&past.focus_time());
         let lane = lanes.lanes.get_mut(lane_index(member))?;
         if is_gray || is_long(from, to) {
-            let style = if is_gray { ItemStyle::Violation } else { ItemStyle::Down };
-            lane.add_bar(from, to, DiagramItem::new("jobs stuck on disk", style));
+            lane.add_bar(
+                from,
+                to,
+                DiagramItem::new("jobs stuck on disk", if is_gray { Violation } else { Down }),
+            );
         }
-        let acks = facts.clone().filter(|(at, _, fact)| {
-            is_gray
-                && (from..=to).contains(at)
-                && matches!(fact, Fact::Reaches { about, .. } if *about == member)
-        });
+        let is_ack = |fact: &Fact| matches!(fact, Fact::Reaches { about, .. } if *about == member);
+        let acks = facts.clone().filter(|(at, _, fact)| is_gray && (from..=to).contains(at) && is_ack(fact));
         let acks: Vec<Time> = acks.map(|(at, ..)| at).collect();
         if let Some(last) = acks.last() {
             let label = |at| DiagramItem::new(if at == last { "acks pings" } else { "" }, ALIVE_STYLE);
