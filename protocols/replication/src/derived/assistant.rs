@@ -1,10 +1,8 @@
 //! The AI assistant. It finds the document that matches a question by vector search, quotes it, and caches the answer.
 
-use super::document::subject_embedding;
-use super::{
-    Context, DiskRecord, DocumentId, DurableState, Event, Fact, Message, SearchIndex, ServiceKind, Timer,
-    VersionedRow, lab,
-};
+use super::document::{DocumentId, VersionedRow, subject_embedding};
+use super::store::{DiskRecord, DurableState};
+use super::{Context, Event, Fact, Message, SearchIndex, ServiceKind, Timer, lab};
 use sim::prelude::*;
 
 /// A vector index: each document's embedding under one model.
@@ -44,12 +42,8 @@ pub struct RetrievalAugmentedAssistant {
 impl RetrievalAugmentedAssistant {
     pub fn start(stored: &DurableState, context: &mut Context<'_>) -> Self {
         let vectors = EmbeddingIndex { model: stored.model.max(1), of: SortedMap::new() };
-        Self {
-            index: SearchIndex::start(ServiceKind::Assistant, context),
-            vectors,
-            next: None,
-            given: Vec::new(),
-        }
+        let index = SearchIndex::start(ServiceKind::Assistant, context);
+        Self { index, vectors, next: None, given: Vec::new() }
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
@@ -60,20 +54,7 @@ impl RetrievalAugmentedAssistant {
                     context.send(from, Message::Found { number, source, row });
                 }
             }
-            Event::Verb { verb, .. } if &*verb == lab::UPGRADE_MODEL_COMMAND => {
-                if let Some(next) = &self.next {
-                    let reason = format!("the upgrade to model {} is still in progress", next.model);
-                    context.report_fact(Fact::RedundantCommandIgnored(reason.into()));
-                } else {
-                    let model = self.vectors.model + 1;
-                    context.report_fact(Fact::Embeds { model });
-                    context.rule("upgrade", || {
-                        format!("starts building a second vector index with model {model}")
-                    });
-                    self.next = Some(EmbeddingIndex { model, of: SortedMap::new() });
-                    context.set_timer(Timer::EmbedNextDocument, context.settings().embed);
-                }
-            }
+            Event::Verb { verb, .. } if &*verb == lab::UPGRADE_MODEL_COMMAND => self.start_upgrade(context),
             Event::Timer(Timer::EmbedNextDocument) => self.reembed_next_document(context),
             event => {
                 self.index.handle(event, context);
@@ -86,11 +67,22 @@ impl RetrievalAugmentedAssistant {
         }
     }
 
+    fn start_upgrade(&mut self, context: &mut Context<'_>) {
+        if let Some(next) = &self.next {
+            let reason = format!("the upgrade to model {} is still in progress", next.model);
+            return context.report_fact(Fact::RedundantCommandIgnored(reason.into()));
+        }
+        let model = self.vectors.model + 1;
+        context.report_fact(Fact::Embeds { model });
+        context.rule("upgrade", || format!("starts building a second vector index with model {model}"));
+        self.next = Some(EmbeddingIndex { model, of: SortedMap::new() });
+        context.set_timer(Timer::EmbedNextDocument, context.settings().embed);
+    }
+
     /// Embeds one more document with the new model. When none is left, switches queries and vectors to that model together.
     fn reembed_next_document(&mut self, context: &mut Context<'_>) {
         let Some(next) = &mut self.next else { return };
-        let left = self.index.document_ids().find(|document| !next.of.contains_key(document));
-        if let Some(document) = left {
+        if let Some(document) = self.index.document_ids().find(|document| !next.of.contains_key(document)) {
             next.of.insert(document, subject_embedding(next.model, document.subject));
             return context.set_timer(Timer::EmbedNextDocument, context.settings().embed);
         }
@@ -105,48 +97,37 @@ impl RetrievalAugmentedAssistant {
         }
     }
 
-    /// Answers a question about the subject of `asked_document`, from the answer cache or by vector search. Returns the quoted document
+    /// Answers a question about the subject of `asked`, from the answer cache or by vector search. Returns the quoted document
     /// and its contents.
     fn answer_question(
         &mut self,
         client: ActorId,
-        asked_document: DocumentId,
+        asked: DocumentId,
         context: &mut Context<'_>,
     ) -> (DocumentId, VersionedRow) {
-        let potholes = context.settings().potholes;
-        let query_index = self.next.as_ref().filter(|_| potholes.mixed_models).unwrap_or(&self.vectors);
-        let (model, query_embedding) =
-            (query_index.model, subject_embedding(query_index.model, asked_document.subject));
+        let (potholes, customer) = (context.settings().potholes, asked.customer);
+        let model = self.next.as_ref().filter(|_| potholes.mixed_models).unwrap_or(&self.vectors).model;
+        let query_embedding = subject_embedding(model, asked.subject);
         let is_reusable = |cached: &&CachedAnswer| {
-            cached.query_embedding == query_embedding
-                && cached.model == model
-                && (cached.customer == asked_document.customer || potholes.no_customer)
+            (cached.query_embedding, cached.model) == (query_embedding, model)
+                && (cached.customer == customer || potholes.no_customer)
                 && self.index.row_or_default(cached.source).version == cached.said.version
         };
         if let Some(CachedAnswer { source, said, .. }) = self.given.iter().find(is_reusable).cloned() {
             context.report_fact(Fact::Reuses { client, document: source });
-            context.rule("answer", || format!("answers {client} of the tenant “{}” with a cached answer based on version {} of {source}", asked_document.tenant_name(), said.version));
+            context.rule("answer", || format!("answers {client} of the tenant “{}” with a cached answer based on version {} of {source}", asked.tenant_name(), said.version));
             return (source, said);
         }
         context.simulate_processing_time(context.settings().compose);
-        let mut own =
-            self.vectors.of.iter().filter(|(document, _)| document.customer == asked_document.customer);
-        let Some((source, _)) = own.find(|(_, direction)| **direction == query_embedding) else {
+        let mut own = self.vectors.of.iter().filter(|(document, _)| document.customer == customer);
+        let Some((&source, _)) = own.find(|(_, direction)| **direction == query_embedding) else {
             context.rule("answer", || format!("finds no document that matches {client}'s question"));
-            return (asked_document, VersionedRow::default());
+            return (asked, VersionedRow::default());
         };
-        let (source, row) = (*source, self.index.row_or_default(*source));
-        context.rule("answer", || format!("quotes {source}, whose vector (model {}) matches that of the question about {asked_document} (model {model})", self.vectors.model));
-        self.given.retain(|cached| {
-            (cached.customer, cached.query_embedding) != (asked_document.customer, query_embedding)
-        });
-        self.given.push(CachedAnswer {
-            customer: asked_document.customer,
-            model,
-            query_embedding,
-            source,
-            said: row.clone(),
-        });
+        let row = self.index.row_or_default(source);
+        context.rule("answer", || format!("quotes {source}, whose vector (model {}) matches that of the question about {asked} (model {model})", self.vectors.model));
+        self.given.retain(|cached| (cached.customer, cached.query_embedding) != (customer, query_embedding));
+        self.given.push(CachedAnswer { customer, model, query_embedding, source, said: row.clone() });
         (source, row)
     }
 }

@@ -22,13 +22,8 @@ impl Cache {
     pub fn start(recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         let follower = ChangeLogFollower::start(ServiceKind::Cache, context);
         let (cached_row_by_document, fill_leases, newest_version_by_document) = Default::default();
-        Self {
-            follower,
-            cached_row_by_document,
-            fill_leases,
-            last_lease_id: recovery.first_request_number(),
-            newest_version_by_document,
-        }
+        let last_lease_id = recovery.first_request_number();
+        Self { follower, cached_row_by_document, fill_leases, last_lease_id, newest_version_by_document }
     }
 
     pub fn cached_row(&self, document: DocumentId) -> Option<&VersionedRow> {
@@ -44,16 +39,13 @@ impl Cache {
         match event {
             Event::Timer(Timer::PollStoreForChanges) => self.follower.poll_store_for_changes(context),
             Event::Message { from, message } => match message {
-                Message::Look { number: request_id, document } => {
-                    self.on_lookup(from, request_id, document, context)
-                }
-                Message::Keep { document, row, lease } => self.on_cache_fill(document, row, lease, context),
+                Message::Look { number, document } => self.on_lookup(from, number, document, context),
+                Message::Keep { document, row, lease } => self.on_fill(document, row, lease, context),
                 Message::Publish { document, row } => self.invalidate(document, &row, context),
-                Message::Changes { asked, after, upto, rows } => {
-                    let follows = self.follower.try_advance(asked, after, upto, context);
-                    if follows {
-                        rows.iter().for_each(|(document, row)| self.invalidate(*document, row, context));
-                    }
+                Message::Changes { asked, after, upto, rows }
+                    if self.follower.try_advance(asked, after, upto, context) =>
+                {
+                    rows.iter().for_each(|(document, row)| self.invalidate(*document, row, context));
                 }
                 _ => {}
             },
@@ -61,22 +53,14 @@ impl Cache {
         }
     }
 
-    fn on_lookup(
-        &mut self,
-        client: ActorId,
-        request_id: u64,
-        document: DocumentId,
-        context: &mut Context<'_>,
-    ) {
-        if !self.follower.admit_read(client, request_id, context) {
+    fn on_lookup(&mut self, client: ActorId, number: u64, document: DocumentId, context: &mut Context<'_>) {
+        if !self.follower.admit_read(client, number, context) {
             return;
         }
-        if let Some(row) = self.cached_row_by_document.get(&document) {
-            context.rule("lookup", || {
-                format!("serves {client} the cached version {} of {document}", row.version)
-            });
-            return context
-                .send(client, Message::Found { number: request_id, source: document, row: row.clone() });
+        if let Some(row) = self.cached_row(document).cloned() {
+            let version = row.version;
+            context.rule("lookup", || format!("serves {client} the cached version {version} of {document}"));
+            return context.send(client, Message::Found { number, source: document, row });
         }
         let (now, settings) = (context.monotonic_time(), context.settings());
         let held = self.fill_leases.get(&document).filter(|(_, since)| now.since(*since) < settings.lease);
@@ -84,7 +68,7 @@ impl Cache {
             context.rule("lookup", || {
                 format!("tells {client} to wait, because a lease on {document} is still outstanding")
             });
-            return context.send(client, Message::Wait { number: request_id });
+            return context.send(client, Message::Wait { number });
         }
         self.last_lease_id += 1;
         self.fill_leases.insert(document, (self.last_lease_id, now));
@@ -93,17 +77,11 @@ impl Cache {
             let lease = strip_incarnation(self.last_lease_id);
             format!("gives {client} lease {lease} to fetch {document}, which is not cached")
         });
-        context.send(client, Message::Missing { number: request_id, lease: self.last_lease_id });
+        context.send(client, Message::Missing { number, lease: self.last_lease_id });
     }
 
-    fn on_cache_fill(
-        &mut self,
-        document: DocumentId,
-        row: VersionedRow,
-        lease_id: u64,
-        context: &mut Context<'_>,
-    ) {
-        if self.cached_row_by_document.get(&document) == Some(&row) {
+    fn on_fill(&mut self, document: DocumentId, row: VersionedRow, lease: u64, context: &mut Context<'_>) {
+        if self.cached_row(document) == Some(&row) {
             return context.rule("fill", || format!("already has this version of document {document}"));
         }
         let potholes = context.settings().potholes;
@@ -111,17 +89,17 @@ impl Cache {
         let is_accepted = if potholes.drop_if_older {
             row.version >= newest_version
         } else {
-            potholes.no_lease || self.fill_leases.get(&document).is_some_and(|(held, _)| *held == lease_id)
+            potholes.no_lease || self.fill_leases.get(&document).is_some_and(|(held, _)| *held == lease)
         };
         context.rule("fill", || {
-            let (decision, validity) =
-                if is_accepted { ("caches", "still") } else { ("refuses to cache", "no longer") };
+            let decision = if is_accepted { "caches" } else { "refuses to cache" };
             let reason = if potholes.drop_if_older {
                 format!("because the newest version that it has heard of is {newest_version}")
             } else if potholes.no_lease {
                 "without checking the client's lease".to_owned()
             } else {
-                format!("because lease {} is {validity} valid", strip_incarnation(lease_id))
+                let validity = if is_accepted { "still" } else { "no longer" };
+                format!("because lease {} is {validity} valid", strip_incarnation(lease))
             };
             format!("{decision} version {} of {document} ({row}), {reason}", row.version)
         });
@@ -136,21 +114,16 @@ impl Cache {
 
     /// Evicts a changed document and revokes its lease, because a fetch in progress may have read the old version.
     fn invalidate(&mut self, document: DocumentId, changed_row: &VersionedRow, context: &mut Context<'_>) {
-        let newest_versions = self.newest_version_by_document.entry(document).or_default();
-        *newest_versions = changed_row.version.max(*newest_versions);
+        let (version, newest) =
+            (changed_row.version, self.newest_version_by_document.entry(document).or_default());
+        *newest = version.max(*newest);
         if context.settings().potholes.drop_if_older
-            && self
-                .cached_row_by_document
-                .get(&document)
-                .is_some_and(|row| row.version >= changed_row.version)
+            && self.cached_row(document).is_some_and(|row| row.version >= version)
         {
             return context.rule("invalidate", || format!("skips invalidating document {document}, because the cached version number is already up to date"));
         }
         context.rule("invalidate", || {
-            format!(
-                "discards any entry and lease for {document}, which changed in version {}",
-                changed_row.version
-            )
+            format!("discards any entry and lease for {document}, which changed in version {version}")
         });
         self.fill_leases.remove(&document);
         if self.cached_row_by_document.remove(&document).is_some() {

@@ -1,12 +1,12 @@
 //! The client workload. Clients write and delete documents at the store, and read them through the cache, the search index or the
 //! assistant. They fall back to the store if a copy does not respond or is too stale.
 
-use super::document::{parse_subject_index, subject_name};
-use super::fact::StoreReadReason;
+use super::ServiceKind::{self, Assistant, Cache, PrimaryStore, SearchIndex};
+use super::document::{DocumentId, VersionedRow, parse_subject_index, subject_name};
+use super::fact::StoreReadReason::{self, *};
 use super::settings::{CACHE_RETRY_INTERVAL, MAX_LOOKUP_RETRIES, node_id_of};
-use super::{
-    Context, DerivedDataLab, DocumentId, Fact, Freshness, Message, ServiceKind, Settings, Timer, VersionedRow,
-};
+use super::{Context, DerivedDataLab, Fact, Freshness, Message, Settings, Timer};
+use ClientOperation::{Delete, Put, Read};
 use sim::client::{excerpt, unique_value};
 use sim::prelude::*;
 use std::sync::Arc;
@@ -15,6 +15,9 @@ use std::sync::Arc;
 const MAX_DOCUMENT_TEXT_BYTES: usize = 200;
 /// The prefix of the value that a deletion writes in the history. A unique number follows it.
 const DELETION_VALUE_PREFIX: &str = "deleted";
+
+type DocumentClient = Client<ClientState>;
+type Open = OpenRequest<DocumentRequest>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum ClientOperation {
@@ -35,11 +38,11 @@ impl DocumentRequest {
     pub fn short_label(&self) -> String {
         let subject = subject_name(self.subject_index);
         match &self.operation {
-            ClientOperation::Put(text) => format!("{subject}={text}"),
-            ClientOperation::Delete => format!("delete {subject}"),
-            ClientOperation::Read(ServiceKind::SearchIndex) => format!("find {subject}"),
-            ClientOperation::Read(ServiceKind::Assistant) => format!("ask {subject}"),
-            ClientOperation::Read(_) => format!("get {subject}"),
+            Put(text) => format!("{subject}={text}"),
+            Delete => format!("delete {subject}"),
+            Read(SearchIndex) => format!("find {subject}"),
+            Read(Assistant) => format!("ask {subject}"),
+            Read(_) => format!("get {subject}"),
         }
     }
 
@@ -85,9 +88,8 @@ impl ClientState {
 
     /// Returns a number for the next request that is unique across all clients.
     fn next_unique_write_number(&self, context: &Context<'_>) -> u64 {
-        self.issued_request_count * u64::from(context.settings().clients.max(1))
-            + u64::from(context.me().number())
-            - 1
+        let (clients, me) = (u64::from(context.settings().clients.max(1)), u64::from(context.me().number()));
+        self.issued_request_count * clients + me - 1
     }
 }
 
@@ -103,7 +105,7 @@ impl Requests for ClientState {
 
     /// Parses a command's arguments: `menu=milk` for `put`, otherwise `menu`.
     fn read(verb: &str, arguments: &[Arc<str>]) -> Result<DocumentRequest, String> {
-        let operation = match (verb, arguments) {
+        let (name, operation) = match (verb, arguments) {
             ("put", [pair]) => {
                 let (name, text) =
                     pair.split_once('=').ok_or("expected DOCUMENT=TEXT, as in “put c1 menu=milk”")?;
@@ -119,34 +121,28 @@ impl Requests for ClientState {
                         excerpt(text)
                     ));
                 }
-                return Ok(DocumentRequest {
-                    subject_index: parse_subject_index(name)?,
-                    operation: ClientOperation::Put(text.into()),
-                });
+                (name, Put(text.into()))
             }
             ("put", _) => return Err("expected one DOCUMENT=TEXT, as in “put c1 menu=milk”".to_owned()),
-            ("delete", _) => ClientOperation::Delete,
-            ("find", _) => ClientOperation::Read(ServiceKind::SearchIndex),
-            ("ask", _) => ClientOperation::Read(ServiceKind::Assistant),
-            _ => ClientOperation::Read(ServiceKind::Cache),
+            ("delete", [name]) => (&**name, Delete),
+            ("find", [name]) => (&**name, Read(SearchIndex)),
+            ("ask", [name]) => (&**name, Read(Assistant)),
+            (_, [name]) => (&**name, Read(Cache)),
+            _ => return Err(format!("expected one document, as in “{verb} c1 menu”")),
         };
-        match arguments {
-            [name] => Ok(DocumentRequest { subject_index: parse_subject_index(name)?, operation }),
-            _ => Err(format!("expected one document, as in “{verb} c1 menu”")),
-        }
+        Ok(DocumentRequest { subject_index: parse_subject_index(name)?, operation })
     }
 
     /// Picks a random request. Every write has a unique text, which makes histories easy to check.
     fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<DocumentRequest> {
-        let mut draw = context.new_rng();
-        let settings = context.settings();
+        let (mut draw, settings) = (context.new_rng(), context.settings());
         let subject_index = draw.random_range(0..settings.documents.max(1));
         let operation = match (draw.random_range(0..100) < settings.reads_share, draw.random_range(0..4)) {
-            (true, 0) => ClientOperation::Read(ServiceKind::SearchIndex),
-            (true, 1) => ClientOperation::Read(ServiceKind::Assistant),
-            (true, _) => ClientOperation::Read(ServiceKind::Cache),
-            (false, 0) => ClientOperation::Delete,
-            (false, _) => ClientOperation::Put(unique_value(client.memory.next_unique_write_number(context))),
+            (true, 0) => Read(SearchIndex),
+            (true, 1) => Read(Assistant),
+            (true, _) => Read(Cache),
+            (false, 0) => Delete,
+            (false, _) => Put(unique_value(client.memory.next_unique_write_number(context))),
         };
         Some(DocumentRequest { subject_index, operation })
     }
@@ -157,15 +153,15 @@ impl Requests for ClientState {
         (self.read_target, self.cache_wait_response_count, self.earlier_store_read) = Default::default();
         context.cancel_timer(Timer::RetryCacheLookup);
         let (function, node) = match &request.operation {
-            ClientOperation::Put(text) => {
+            Put(text) => {
                 self.pending_write_text = Arc::clone(text);
-                ("put", ServiceKind::PrimaryStore)
+                ("put", PrimaryStore)
             }
-            ClientOperation::Delete => {
+            Delete => {
                 self.pending_write_text = format!("{DELETION_VALUE_PREFIX}{number}").into();
-                ("write", ServiceKind::PrimaryStore)
+                ("write", PrimaryStore)
             }
-            ClientOperation::Read(kind) => ("get", *kind),
+            Read(kind) => ("get", *kind),
         };
         let input = (function != "get").then(|| self.pending_write_text.to_value());
         let key = requested_document(request, context).to_string();
@@ -175,40 +171,30 @@ impl Requests for ClientState {
     }
 
     /// Sends the pending request. After a timeout, the retry always goes to the store.
-    fn send(
-        &mut self,
-        pending: &mut OpenRequest<DocumentRequest>,
-        is_retry: bool,
-        context: &mut Context<'_>,
-    ) -> Option<Span> {
+    fn send(&mut self, pending: &mut Open, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let (number, document) = (pending.number, requested_document(&pending.request, context));
         if is_retry {
             (self.read_target, self.earlier_store_read) = (ReadTarget::PrimaryStore, None);
         }
         let message = match (&pending.request.operation, self.read_target) {
-            (ClientOperation::Read(_), ReadTarget::DerivedCopy) => Message::Look { number, document },
-            (ClientOperation::Read(_), _) => Message::Read { number, document },
-            (ask, _) => Message::Put {
-                number,
-                document,
-                text: Arc::clone(&self.pending_write_text),
-                gone: *ask == ClientOperation::Delete,
-            },
+            (Read(_), ReadTarget::DerivedCopy) => Message::Look { number, document },
+            (Read(_), _) => Message::Read { number, document },
+            (ask, _) => {
+                Message::Put { number, document, text: self.pending_write_text.clone(), gone: *ask == Delete }
+            }
         };
         if !matches!(message, Message::Look { .. }) {
-            pending.node = node_id_of(ServiceKind::PrimaryStore);
+            pending.node = node_id_of(PrimaryStore);
         }
         if is_retry {
-            context.report_fact(Fact::Retried {
-                text: pending.request.short_label().into(),
-                node: pending.node,
-            });
+            let text = pending.request.short_label().into();
+            context.report_fact(Fact::Retried { text, node: pending.node });
         }
         context.send(pending.node, message);
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, pending: &OpenRequest<DocumentRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &Open, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.short_label().into() });
     }
 
@@ -219,52 +205,26 @@ impl Requests for ClientState {
         let waits_for_copy = client.memory.read_target == ReadTarget::DerivedCopy;
         match message {
             Message::Done { version: None, known, .. } => {
-                let Some(pending) = client.take_request_if_current(number, context) else { return };
+                let Some(open) = client.take_request_if_current(number, context) else { return };
                 // The client now knows of another client's deletion, so it must not read an older version from a copy.
                 client.memory.record_seen_version(document, known);
-                let (text, answer) =
-                    (pending.request.short_label().into(), "there is nothing to delete".into());
+                let (text, answer) = (open.request.short_label().into(), "there is nothing to delete".into());
                 context.report_fact(Fact::Answered { text, answer, node: from, document, source: document });
                 // The request got a response, but it wrote nothing.
-                client.complete_request(
-                    pending.id,
-                    OperationOutcome::Failed,
-                    Some(Value::Nil),
-                    from,
-                    context,
-                );
+                client.complete_request(open.id, OperationOutcome::Failed, Some(Value::Nil), from, context);
             }
-            Message::Done { version: Some(version), .. } => complete_request(
-                client,
-                from,
-                document,
-                VersionedRow { version, ..VersionedRow::default() },
-                context,
-            ),
+            Message::Done { version: Some(version), .. } => {
+                let row = VersionedRow { version, ..VersionedRow::default() };
+                complete_request(client, from, document, row, context);
+            }
             Message::Found { source, row, .. } => on_read_response(client, from, source, row, context),
-            Message::Behind { .. } if waits_for_copy => read_from_store(
-                client,
-                ReadTarget::PrimaryStore,
-                StoreReadReason::DerivedCopyTooStale,
-                context,
-            ),
-            Message::Missing { lease, .. } if waits_for_copy => {
-                read_from_store(
-                    client,
-                    ReadTarget::StoreWithLease(lease),
-                    StoreReadReason::CacheMiss,
-                    context,
-                );
-            }
-            Message::Wait { .. } if waits_for_copy => {
+            _ if !waits_for_copy => {}
+            Message::Behind { .. } => read_from_store(client, None, DerivedCopyTooStale, context),
+            Message::Missing { lease, .. } => read_from_store(client, Some(lease), CacheMiss, context),
+            Message::Wait { .. } => {
                 client.memory.cache_wait_response_count += 1;
                 if client.memory.cache_wait_response_count > MAX_LOOKUP_RETRIES {
-                    read_from_store(
-                        client,
-                        ReadTarget::PrimaryStore,
-                        StoreReadReason::FillWaitTimedOut,
-                        context,
-                    );
+                    read_from_store(client, None, FillWaitTimedOut, context);
                 } else {
                     context.set_timer(Timer::RetryCacheLookup, CACHE_RETRY_INTERVAL);
                 }
@@ -275,52 +235,47 @@ impl Requests for ClientState {
 }
 
 /// Retries the cache lookup, since the lease holder may have filled the cache by now.
-pub(super) fn retry_cache_lookup(client: &mut Client<ClientState>, context: &mut Context<'_>) {
+pub(super) fn retry_cache_lookup(client: &mut DocumentClient, context: &mut Context<'_>) {
     if client.memory.read_target == ReadTarget::DerivedCopy {
         client.send_open_request(false, context);
     }
 }
 
+/// Redirects the open read to the store. With a `lease`, the client then fills the cache.
 fn read_from_store(
-    client: &mut Client<ClientState>,
-    read_target: ReadTarget,
-    reason: StoreReadReason,
+    client: &mut DocumentClient,
+    lease: Option<u64>,
+    why: StoreReadReason,
     context: &mut Context<'_>,
 ) {
-    let Some(document) = client.open_request().map(|open| requested_document(&open.request, context)) else {
-        return;
-    };
-    context.report_fact(Fact::Fetches { document, why: reason });
-    context.rule("read", || format!("reads {document} from the store, because {}", reason.explanation()));
-    client.memory.read_target = read_target;
+    let Some(open) = client.open_request() else { return };
+    let document = requested_document(&open.request, context);
+    context.report_fact(Fact::Fetches { document, why });
+    context.rule("read", || format!("reads {document} from the store, because {}", why.explanation()));
+    client.memory.read_target = lease.map_or(ReadTarget::PrimaryStore, ReadTarget::StoreWithLease);
     client.send_open_request(false, context);
 }
 
 /// Handles a read response from a copy or the store: enforces session guarantees and fills the cache if the client holds a lease.
 fn on_read_response(
-    client: &mut Client<ClientState>,
+    client: &mut DocumentClient,
     from: ActorId,
     source: DocumentId,
     mut row: VersionedRow,
     context: &mut Context<'_>,
 ) {
-    let Some(document) = client.open_request().map(|pending| requested_document(&pending.request, context))
-    else {
-        return;
-    };
-    let settings = context.settings();
-    let (fresh, reads_separately) = (settings.fresh, settings.potholes.drop_if_older);
-    let (is_store, read_target) = (from == node_id_of(ServiceKind::PrimaryStore), client.memory.read_target);
+    let Some(open) = client.open_request() else { return };
+    let document = requested_document(&open.request, context);
+    let (fresh, reads_separately) = (context.settings().fresh, context.settings().potholes.drop_if_older);
+    let (is_store, read_target) = (from == node_id_of(PrimaryStore), client.memory.read_target);
     let known = client.memory.newest_seen_versions.get(&document).copied().unwrap_or_default();
     if !is_store && fresh == Freshness::BoundedWithSession && row.version < known {
         if read_target == ReadTarget::DerivedCopy {
-            read_from_store(client, ReadTarget::PrimaryStore, StoreReadReason::CopyOlderThanSeen, context);
+            read_from_store(client, None, CopyOlderThanSeen, context);
         }
         return;
     }
-    if let ReadTarget::StoreWithLease(lease) = read_target
-        && is_store
-    {
+    if is_store && let ReadTarget::StoreWithLease(lease) = read_target {
         if reads_separately {
             let Some(first) = client.memory.earlier_store_read.take() else {
                 client.memory.earlier_store_read = Some(row);
@@ -332,13 +287,13 @@ fn on_read_response(
             let how = if reads_separately { ", having read the text and the version separately" } else { "" };
             format!("sends “{row}” to the cache as version {} of {document}{how}", row.version)
         });
-        context.send(node_id_of(ServiceKind::Cache), Message::Keep { document, row: row.clone(), lease });
+        context.send(node_id_of(Cache), Message::Keep { document, row: row.clone(), lease });
     }
     complete_request(client, from, source, row, context);
 }
 
 fn complete_request(
-    client: &mut Client<ClientState>,
+    client: &mut DocumentClient,
     from: ActorId,
     source: DocumentId,
     row: VersionedRow,
@@ -346,7 +301,7 @@ fn complete_request(
 ) {
     let Some(pending) = client.take_open_request() else { return };
     let document = requested_document(&pending.request, context);
-    let reads = matches!(pending.request.operation, ClientOperation::Read(_));
+    let reads = matches!(pending.request.operation, Read(_));
     if source == document {
         client.memory.record_seen_version(document, row.version);
     }

@@ -26,8 +26,8 @@ impl ServiceKind {
         }
     }
 
-    pub const ALL: [ServiceKind; 4] =
-        [ServiceKind::PrimaryStore, ServiceKind::Cache, ServiceKind::SearchIndex, ServiceKind::Assistant];
+    pub const ALL: [ServiceKind; 4] = [Self::PrimaryStore, Self::Cache, Self::SearchIndex, Self::Assistant];
+    pub(super) const DERIVED_COPIES: [ServiceKind; 3] = [Self::Cache, Self::SearchIndex, Self::Assistant];
 
     pub fn of_node(node: ActorId) -> Option<ServiceKind> {
         Self::ALL.into_iter().find(|kind| node_id_of(*kind) == node)
@@ -43,8 +43,7 @@ impl ServiceKind {
     }
 
     pub fn display_role(self) -> Role {
-        let rank =
-            if self == ServiceKind::PrimaryStore { RoleCategory::Leader } else { RoleCategory::Follower };
+        let rank = if self == Self::PrimaryStore { RoleCategory::Leader } else { RoleCategory::Follower };
         Role { rank, label: self.id(), version: 0 }
     }
 }
@@ -152,22 +151,17 @@ impl StoreReadReason {
     /// Returns the reason as a clause that can follow “because”.
     pub(super) fn explanation(self) -> &'static str {
         match self {
-            StoreReadReason::CacheMiss => "it is not in the cache",
-            StoreReadReason::DerivedCopyTooStale => "the derived copy may be too stale",
-            StoreReadReason::CopyOlderThanSeen => {
-                "the derived copy is older than a version that the client has seen"
-            }
-            StoreReadReason::FillWaitTimedOut => "another client is taking too long to fill the cache",
+            Self::CacheMiss => "it is not in the cache",
+            Self::DerivedCopyTooStale => "the derived copy may be too stale",
+            Self::CopyOlderThanSeen => "the derived copy is older than a version that the client has seen",
+            Self::FillWaitTimedOut => "another client is taking too long to fill the cache",
         }
     }
 }
 
 fn describe_node_start(me: ActorId, kind: ServiceKind) -> String {
-    let role = kind.display_name();
-    match kind {
-        ServiceKind::PrimaryStore => format!("{me} starts as the {role}"),
-        _ => format!("{me} starts as the {role}, with no data yet"),
-    }
+    let data = if kind == ServiceKind::PrimaryStore { "" } else { ", with no data yet" };
+    format!("{me} starts as the {}{data}", kind.display_name())
 }
 
 /// Describes a document's content, given the text of its row.

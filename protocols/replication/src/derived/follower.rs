@@ -30,50 +30,37 @@ impl ChangeLogFollower {
 
     /// Returns the copy's estimate of its staleness at local time `now`, or `None` if it has never synced.
     pub fn estimated_staleness(self, now: Time, settings: &Settings) -> Option<Span> {
-        let age =
-            |synced_at| if settings.potholes.silence_is_fresh { Span::ZERO } else { now.since(synced_at) };
-        self.last_answered_poll_sent_at.map(age)
+        let synced_at = self.last_answered_poll_sent_at?;
+        Some(if settings.potholes.silence_is_fresh { Span::ZERO } else { now.since(synced_at) })
     }
 
     pub fn poll_store_for_changes(self, context: &mut Context<'_>) {
-        let message =
-            Message::Since { place: self.applied_change_log_position, asked: context.monotonic_time() };
-        context.send(node_id_of(ServiceKind::PrimaryStore), message);
+        let (place, asked) = (self.applied_change_log_position, context.monotonic_time());
+        context.send(node_id_of(ServiceKind::PrimaryStore), Message::Since { place, asked });
         context.set_timer(Timer::PollStoreForChanges, context.settings().poll);
     }
 
-    /// Handles the response to the poll sent at `poll_sent_at`, which covers log positions `after_position` (exclusive) to `end_position`. Returns true
+    /// Handles the response to the poll sent at `asked`, which covers log positions `after` (exclusive) to `upto`. Returns true
     /// if the caller should apply the changes, and false if that would leave a gap.
-    pub fn try_advance(
-        &mut self,
-        poll_sent_at: Time,
-        after_position: u64,
-        end_position: u64,
-        context: &mut Context<'_>,
-    ) -> bool {
-        if after_position > self.applied_change_log_position {
+    pub fn try_advance(&mut self, asked: Time, after: u64, upto: u64, context: &mut Context<'_>) -> bool {
+        let applied = self.applied_change_log_position;
+        if after > applied {
             context.rule("follow", || {
-                format!(
-                    "ignores the changes after position {after_position}, because it has only reached position {}",
-                    self.applied_change_log_position
-                )
+                format!("ignores the changes after position {after}, because it has only reached position {applied}")
             });
             return false;
         }
         if self.last_answered_poll_sent_at.is_none() {
-            context.report_fact(Fact::CaughtUp { place: end_position });
+            context.report_fact(Fact::CaughtUp { place: upto });
         }
-        if end_position > self.applied_change_log_position {
+        if upto > applied {
             context.rule("follow", || {
-                format!(
-                    "advances from position {} to position {end_position} of the change log",
-                    self.applied_change_log_position
-                )
+                format!("advances from position {applied} to position {upto} of the change log")
             });
         }
-        self.applied_change_log_position = self.applied_change_log_position.max(end_position);
+        self.applied_change_log_position = applied.max(upto);
         // Responses can be reordered.
-        self.last_answered_poll_sent_at = self.last_answered_poll_sent_at.max(Some(poll_sent_at));
+        self.last_answered_poll_sent_at = self.last_answered_poll_sent_at.max(Some(asked));
         true
     }
 
@@ -81,23 +68,19 @@ impl ChangeLogFollower {
     pub fn admit_read(self, client: ActorId, request_id: u64, context: &mut Context<'_>) -> bool {
         let settings = context.settings();
         let age = self.estimated_staleness(context.monotonic_time(), settings);
-        let is_fresh =
-            age.is_some_and(|age| settings.fresh == Freshness::UnboundedStaleness || age <= settings.max_age);
-        let (bound, assumes) = (
-            (settings.fresh != Freshness::UnboundedStaleness).then_some(settings.max_age),
-            settings.potholes.silence_is_fresh,
-        );
+        let bound = (settings.fresh != Freshness::UnboundedStaleness).then_some(settings.max_age);
+        let is_fresh = age.is_some_and(|age| bound.is_none_or(|bound| age <= bound));
+        let assumes = settings.potholes.silence_is_fresh;
         context.rule("freshness", || {
             let decision = if is_fresh { "accepts" } else { "rejects" };
-            let reason = match (age, bound) {
-                (None, _) => "it has not synced with the store yet".to_owned(),
-                (_, None) => "staleness is not bounded".to_owned(),
+            let reason = match (age.map(Span::rounded), bound) {
+                (None, _) => "it has not synced with the store yet",
+                (_, None) => "staleness is not bounded",
                 _ if assumes => {
                     "it assumes that it is up to date, without checking when it last heard from the store"
-                        .to_owned()
                 }
                 (Some(age), Some(bound)) => {
-                    format!("it was last known to be up to date {} ago (the limit is {bound})", age.rounded())
+                    &format!("it was last known to be up to date {age} ago (the limit is {bound})")
                 }
             };
             format!("{decision} {client}'s read, because {reason}")

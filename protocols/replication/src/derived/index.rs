@@ -28,24 +28,20 @@ impl SearchIndex {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Timer(Timer::PollStoreForChanges) => self.follower.poll_store_for_changes(context),
-            Event::Message { from, message: Message::Look { number, document } } => {
-                let is_fresh = self.follower.admit_read(from, number, context);
-                if is_fresh {
-                    context.send(
-                        from,
-                        Message::Found { number, source: document, row: self.row_or_default(document) },
-                    );
+            Event::Message { from, message } => match message {
+                Message::Look { number, document: source }
+                    if self.follower.admit_read(from, number, context) =>
+                {
+                    context.send(from, Message::Found { number, source, row: self.row_or_default(source) });
                 }
-            }
-            Event::Message { message: Message::Publish { document, row }, .. } => {
-                self.apply_change(document, &row, context);
-            }
-            Event::Message { message: Message::Changes { asked, after, upto, rows }, .. } => {
-                let follows = self.follower.try_advance(asked, after, upto, context);
-                if follows {
+                Message::Publish { document, row } => self.apply_change(document, &row, context),
+                Message::Changes { asked, after, upto, rows }
+                    if self.follower.try_advance(asked, after, upto, context) =>
+                {
                     rows.iter().for_each(|(document, row)| self.apply_change(*document, row, context));
                 }
-            }
+                _ => {}
+            },
             _ => {}
         }
     }

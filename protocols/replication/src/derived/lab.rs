@@ -53,12 +53,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let always = |guarantee| GuaranteeClaim::always(guarantee, faults);
     let mut claims = Vec::new();
     if settings.fresh != Freshness::UnboundedStaleness {
-        claims.push(GuaranteeClaim::time_bounded(
-            "bounded-staleness",
-            settings.real_staleness_bound(),
-            faults,
-        ));
-        claims.push(GuaranteeClaim::time_bounded("convergent", settings.real_staleness_bound(), faults));
+        let bounded = |name| GuaranteeClaim::time_bounded(name, settings.real_staleness_bound(), faults);
+        claims.extend(["bounded-staleness", "convergent"].map(bounded));
     }
     if settings.fresh == Freshness::BoundedWithSession {
         claims.extend(["read-your-writes", "monotonic-reads"].map(always));
@@ -66,11 +62,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     claims.extend([Invariant::TenantIsolation.name(), Invariant::ResponseMatchesRequest.name()].map(always));
     if settings.can_guarantee_progress() {
         // A client that has just given up waits for its think time before the next request.
-        claims.push(GuaranteeClaim::liveness(
-            settings.max_recovery_time() + settings.think * 2,
-            false,
-            faults,
-        ));
+        let bound = settings.max_recovery_time() + settings.think * 2;
+        claims.push(GuaranteeClaim::liveness(bound, false, faults));
     }
     claims
 }
@@ -90,33 +83,24 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 
 /// Lays out three columns in the direction of requests: clients, derived copies, store.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
-    let copies =
-        [ServiceKind::Cache, ServiceKind::SearchIndex, ServiceKind::Assistant].map(node_id_of).to_vec();
-    ClusterLayout::Columns(vec![
-        client_ids(settings.clients),
-        copies,
-        vec![node_id_of(ServiceKind::PrimaryStore)],
-    ])
+    let (store, copies) =
+        (node_id_of(ServiceKind::PrimaryStore), ServiceKind::DERIVED_COPIES.map(node_id_of));
+    ClusterLayout::Columns(vec![client_ids(settings.clients), copies.to_vec(), vec![store]])
 }
 
 pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
     let mut notes = SettingNotes::new(parameters, super::names::NAMES);
     let Potholes { no_lease, silence_is_fresh, .. } = settings.potholes;
-    if settings.fresh == Freshness::UnboundedStaleness {
+    let is_bounded = settings.fresh != Freshness::UnboundedStaleness;
+    if !is_bounded {
         notes.note_if_overridden("max_age", "fresh", "derived copies serve reads however stale they are");
     }
     if no_lease {
-        notes.note_if_overridden(
-            "lease",
-            "no_lease",
-            "every client that misses the cache fetches the document",
-        );
+        let behaviour = "every client that misses the cache fetches the document";
+        notes.note_if_overridden("lease", "no_lease", behaviour);
     }
-    if settings.fresh != Freshness::UnboundedStaleness
-        && !silence_is_fresh
-        && settings.poll > settings.max_age
-    {
+    if is_bounded && !silence_is_fresh && settings.poll > settings.max_age {
         notes.add_note(
             "{poll} is longer than {max_age}, so derived copies become too stale between two polls and \
              clients fall back to the store.",

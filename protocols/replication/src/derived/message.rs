@@ -63,7 +63,7 @@ pub enum Message {
     #[routine]
     Since { place: u64, asked: Time },
     /// The response to a poll: the latest version of each document that changed after position `after`, up to `upto`.
-    #[says("{}", if rows.is_empty() { "no changes".to_owned() } else { summarize_document_changes(rows) })]
+    #[says("{}", summarize_document_changes(rows))]
     #[detail("{}", if rows.is_empty() { format!("no changes after position {after}") } else { format!("the changes from position {after} to position {upto}: {}", format_all_document_changes(rows)) })]
     #[routine(rows.is_empty())]
     Changes { asked: Time, after: u64, upto: u64, rows: Arc<[(DocumentId, VersionedRow)]> },
@@ -76,12 +76,9 @@ pub enum Message {
 impl Message {
     /// Returns the ID of the request that this message responds to, if it is a response.
     pub fn answered_request_id(&self) -> Option<u64> {
-        match self {
-            Message::Done { number, .. }
-            | Message::Found { number, .. }
-            | Message::Behind { number }
-            | Message::Missing { number, .. }
-            | Message::Wait { number } => Some(*number),
+        match *self {
+            Self::Done { number, .. } | Self::Found { number, .. } | Self::Behind { number } => Some(number),
+            Self::Missing { number, .. } | Self::Wait { number } => Some(number),
             _ => None,
         }
     }
@@ -89,16 +86,15 @@ impl Message {
 
 fn describe_write(document: DocumentId, text: &str, is_deletion: bool) -> String {
     if is_deletion {
-        format!("delete document {document}")
-    } else {
-        format!("write {text} to document {document}")
+        return format!("delete document {document}");
     }
+    format!("write {text} to document {document}")
 }
 
 /// Summarises a batch of changes, as in `milk` or `milk and 2 more`.
 fn summarize_document_changes(rows: &[(DocumentId, VersionedRow)]) -> String {
     match rows {
-        [] => String::new(),
+        [] => "no changes".to_owned(),
         [(_, row)] => row.to_string(),
         [(_, row), others @ ..] => format!("{row} and {} more", others.len()),
     }
@@ -111,14 +107,10 @@ fn format_all_document_changes(rows: &[(DocumentId, VersionedRow)]) -> String {
 
 /// Describes one version of a document.
 pub(super) fn describe_document_version(document: DocumentId, row: &VersionedRow) -> String {
-    match row {
-        VersionedRow { version: 0, .. } => format!("document {document} does not exist"),
-        VersionedRow { gone: true, version, .. } => {
-            format!("document {document} was deleted in version {version}")
-        }
-        VersionedRow { text, version, .. } => {
-            format!("document {document} contains {text} (version {version})")
-        }
+    match row.version {
+        0 => format!("document {document} does not exist"),
+        version if row.gone => format!("document {document} was deleted in version {version}"),
+        version => format!("document {document} contains {} (version {version})", row.text),
     }
 }
 

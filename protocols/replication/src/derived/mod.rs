@@ -116,8 +116,8 @@ impl Protocol for DerivedDataLab {
             None => Actor::Client(Box::new(Client::start(ClientState::default(), context))),
             Some(ServiceKind::PrimaryStore) => Actor::Store(Box::new(PrimaryStore::start(stored, context))),
             Some(ServiceKind::Cache) => Actor::Cache(Box::new(Cache::start(recovery, context))),
-            Some(ServiceKind::SearchIndex) => {
-                Actor::Index(Box::new(SearchIndex::start(ServiceKind::SearchIndex, context)))
+            Some(kind @ ServiceKind::SearchIndex) => {
+                Actor::Index(Box::new(SearchIndex::start(kind, context)))
             }
             Some(ServiceKind::Assistant) => {
                 Actor::Assistant(Box::new(RetrievalAugmentedAssistant::start(stored, context)))

@@ -1,6 +1,6 @@
 //! Checks the invariants during a run, using only reported facts.
 
-use super::{Actor, DerivedDataLab, DocumentId, Fact, Invariant, Settings};
+use super::{Actor, DerivedDataLab, Fact, Invariant, Settings};
 use sim::prelude::*;
 
 #[derive(Clone, Debug)]
@@ -11,42 +11,23 @@ impl sim::Monitor<DerivedDataLab> for Monitor {
         Self
     }
 
-    fn on_fact(
-        &mut self,
-        _: Time,
-        actor: ActorId,
-        fact: &Fact,
-        _: Option<&Actor>,
-        report: &mut MonitorReport,
-    ) {
+    /// Checks that a client received the document that it requested. One response can violate both invariants.
+    fn on_fact(&mut self, _: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
-        if let Fact::Answered { document, source, .. } = fact {
-            check_requested_document(actor, *document, *source, report);
-        }
+        let Fact::Answered { document, source, .. } = fact else { return };
+        report.violation_if(source.customer != document.customer, Invariant::TenantIsolation, || {
+            let own = document.tenant_name();
+            format!("{id} belongs to the tenant “{own}”, but received the contents of another tenant's document, {source}")
+        });
+        report.violation_if(source.subject != document.subject, Invariant::ResponseMatchesRequest, || {
+            format!("{id} asked for document {document}, but received the contents of {source}")
+        });
     }
-}
-
-/// Checks the response to a client that requested `requested` and received `returned`. One response can violate both invariants.
-fn check_requested_document(
-    client: ActorId,
-    requested: DocumentId,
-    returned: DocumentId,
-    report: &mut MonitorReport,
-) {
-    if returned.customer != requested.customer {
-        let own = requested.tenant_name();
-        let sentence = format!(
-            "{client} belongs to the tenant “{own}”, but received the contents of another tenant's document, {returned}"
-        );
-        report.violation(Invariant::TenantIsolation, sentence);
-    }
-    report.violation_if(returned.subject != requested.subject, Invariant::ResponseMatchesRequest, || {
-        format!("{client} asked for document {requested}, but received the contents of {returned}")
-    });
 }
 
 #[cfg(test)]
 mod tests {
+    use super::super::DocumentId;
     use super::*;
     use sim::Monitor as _;
     use sim::protocol::MonitorEvent;

@@ -1,6 +1,6 @@
 //! The lab's settings and potholes (injected bugs), and the time bounds derived from them.
 
-use super::Invariant;
+use super::Invariant::{ResponseMatchesRequest, TenantIsolation};
 use sim::{ActorId, Span};
 
 pub use super::fact::node_id_of;
@@ -100,15 +100,10 @@ pub struct Potholes {
     pub last_arrival_wins: bool,
     /// The assistant compares queries embedded by the new model with documents embedded by the old model. The vectors
     /// have the same length but belong to different spaces.
-    #[breaks("Mixed embedding models", Invariant::ResponseMatchesRequest, "bounded-staleness", "convergent")]
+    #[breaks("Mixed embedding models", ResponseMatchesRequest, "bounded-staleness", "convergent")]
     pub mixed_models: bool,
     /// The assistant reuses a cached answer for any similar question, regardless of which tenant asks it.
-    #[breaks(
-        "Answer cache shared across tenants",
-        Invariant::TenantIsolation,
-        "bounded-staleness",
-        "convergent"
-    )]
+    #[breaks("Answer cache shared across tenants", TenantIsolation, "bounded-staleness", "convergent")]
     pub no_customer: bool,
 }
 

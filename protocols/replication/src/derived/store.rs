@@ -21,17 +21,11 @@ pub struct DurableState {
 /// A disk write of the store or of the assistant.
 #[derive(Clone, Debug, Serialize)]
 pub enum DiskRecord {
-    Change {
-        client: ActorId,
-        number: u64,
-        document: DocumentId,
-        row: VersionedRow,
-    },
+    /// Stores a new version of a document, and the request that created it.
+    Change { client: ActorId, number: u64, document: DocumentId, row: VersionedRow },
     /// Records that a delete found nothing, so that a retry gets the same response.
-    Nothing {
-        client: ActorId,
-        number: u64,
-    },
+    Nothing { client: ActorId, number: u64 },
+    /// Records the embedding model that the assistant has switched to.
     Model(u64),
 }
 
@@ -44,7 +38,7 @@ impl DurableState {
                 self.latest_row_by_document.insert(*document, row.clone());
             }
             DiskRecord::Nothing { client, number } => {
-                self.last_write_by_client.insert(*client, (*number, None));
+                _ = self.last_write_by_client.insert(*client, (*number, None))
             }
             DiskRecord::Model(model) => self.model = *model,
         }
@@ -104,8 +98,14 @@ impl PrimaryStore {
                     self.apply_and_persist(DiskRecord::Nothing { client: from, number }, context);
                     None
                 } else {
-                    let row = VersionedRow { version: self.working_state.last_position + 1, text, gone };
-                    Some(self.commit_change(from, number, document, row, context))
+                    let version = self.working_state.last_position + 1;
+                    self.commit_change(
+                        (from, number),
+                        document,
+                        VersionedRow { version, text, gone },
+                        context,
+                    );
+                    Some(version)
                 };
                 Message::Done { number, version, known: self.working_state.row_or_default(document).version }
             }
@@ -113,15 +113,14 @@ impl PrimaryStore {
                 Message::Found { number, source: document, row: self.working_state.row_or_default(document) }
             }
             Message::Since { place, asked } => {
+                let (state, upto) = (&self.working_state, self.working_state.last_position);
                 let is_sent = context.settings().potholes.dual_write && place > 0;
-                let rows: Arc<[_]> =
-                    if is_sent { [].into() } else { self.working_state.changes_after(place) };
+                let rows: Arc<[_]> = if is_sent { [].into() } else { state.changes_after(place) };
                 context.rule("poll", || {
-                    let (changes, head) =
-                        (pluralize(rows.len() as u64, "change"), self.working_state.last_position);
-                    format!("sends {from} {changes} after position {place}; its log ends at position {head}")
+                    let changes = pluralize(rows.len() as u64, "change");
+                    format!("sends {from} {changes} after position {place}; its log ends at position {upto}")
                 });
-                Message::Changes { asked, after: place, upto: self.working_state.last_position, rows }
+                Message::Changes { asked, after: place, upto, rows }
             }
             _ => return,
         };
@@ -134,21 +133,17 @@ impl PrimaryStore {
         self.unsynced_writes.write_and_sync(write, context);
     }
 
-    /// Stores `row` as the latest change to `document` and returns its version.
+    /// Stores `row` as the latest change to `document`, made by a client's request with this number.
     fn commit_change(
         &mut self,
-        client: ActorId,
-        request_id: u64,
+        (client, number): (ActorId, u64),
         document: DocumentId,
         row: VersionedRow,
         context: &mut Context<'_>,
-    ) -> u64 {
+    ) {
         let version = row.version;
         context.report_fact(Fact::Writes { document, text: row.to_string().into(), version });
-        self.apply_and_persist(
-            DiskRecord::Change { client, number: request_id, document, row: row.clone() },
-            context,
-        );
+        self.apply_and_persist(DiskRecord::Change { client, number, document, row: row.clone() }, context);
         let notifies = context.settings().potholes.dual_write;
         context.rule("write", || match notifies {
             true => format!("stores {document} as version {version}, then notifies each derived copy once"),
@@ -157,16 +152,11 @@ impl PrimaryStore {
             ),
         });
         if notifies {
-            for copy in [ServiceKind::Cache, ServiceKind::SearchIndex, ServiceKind::Assistant].map(node_id_of)
-            {
-                self.unsynced_writes.send_after_sync(
-                    copy,
-                    Message::Publish { document, row: row.clone() },
-                    context,
-                );
+            for copy in ServiceKind::DERIVED_COPIES.map(node_id_of) {
+                let change = Message::Publish { document, row: row.clone() };
+                self.unsynced_writes.send_after_sync(copy, change, context);
             }
         }
-        version
     }
 }
 

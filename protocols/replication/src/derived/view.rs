@@ -4,13 +4,13 @@
 //! Conditions can refer to these fields: `applied_change_log_position` on the store and the copies; `model` and `next` on the assistant; `asks`,
 //! `waits` and `queue` on a client.
 
-use super::document::SUBJECT_NAMES;
-use super::settings::node_id_of;
-use super::{
-    Actor, DerivedDataLab, DocumentId, DurableState, RetrievalAugmentedAssistant, ServiceKind, Settings,
-    VersionedRow,
-};
+use super::ServiceKind::{self, PrimaryStore};
+use super::assistant::{CachedAnswer, RetrievalAugmentedAssistant};
+use super::document::{DocumentId, SUBJECT_NAMES, VersionedRow};
+use super::{Actor, DerivedDataLab, DurableState, Settings, node_id_of};
 use sim::kit::inspector::*;
+
+pub(super) type Nodes<'a> = Cluster<'a, DerivedDataLab>;
 
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &DurableState, view: &mut ActorView) {
     let kind = ServiceKind::of_node(view.id);
@@ -48,15 +48,13 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &Durable
             }
             return;
         }
-        None if kind == Some(ServiceKind::PrimaryStore) => stored.last_position(),
+        None if kind == Some(PrimaryStore) => stored.last_position(),
         None => return,
     };
 
     if view.subline.is_empty() {
         view.subline = match kind {
-            Some(ServiceKind::PrimaryStore) => {
-                format!("Has {} in its change log", pluralize(position, "change"))
-            }
+            Some(PrimaryStore) => format!("Has {} in its change log", pluralize(position, "change")),
             _ => format!("At position {position} of the change log"),
         };
     }
@@ -65,7 +63,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &Durable
 
 /// Returns a node's version of `document`, or `None` if the node is a crashed copy or the document is not cached.
 pub(super) fn row_on_node(
-    cluster: &Cluster<'_, DerivedDataLab>,
+    cluster: &Nodes<'_>,
     kind: ServiceKind,
     document: DocumentId,
 ) -> Option<VersionedRow> {
@@ -74,57 +72,50 @@ pub(super) fn row_on_node(
         Some(Actor::Cache(cache)) => cache.cached_row(document).cloned(),
         Some(Actor::Index(index)) => Some(index.row_or_default(document)),
         Some(Actor::Assistant(assistant)) => Some(assistant.index.row_or_default(document)),
-        None if kind == ServiceKind::PrimaryStore => {
-            Some(cluster.disk(node_id_of(kind))?.row_or_default(document))
-        }
+        None if kind == PrimaryStore => Some(cluster.disk(node_id_of(kind))?.row_or_default(document)),
         _ => None,
     }
 }
 
+/// Returns the primary store's version of `document`.
+pub(super) fn true_row(cluster: &Nodes<'_>, document: DocumentId) -> VersionedRow {
+    row_on_node(cluster, PrimaryStore, document).unwrap_or_default()
+}
+
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, DerivedDataLab>) -> Vec<StatePanel> {
+pub(super) fn state_strips(cluster: &Nodes<'_>) -> Vec<StatePanel> {
     let assistant = cluster.actor_state(node_id_of(ServiceKind::Assistant)).and_then(Actor::assistant);
     vec![documents_strip(cluster), cached_answers_strip(assistant)]
 }
 
 /// Returns the documents to display: those in the automatic workload, plus any that were written manually.
-pub(super) fn shown_documents(
-    settings: &Settings,
-    is_written: impl Fn(DocumentId) -> bool,
-) -> Vec<DocumentId> {
+pub(super) fn shown_documents(settings: &Settings, written: impl Fn(DocumentId) -> bool) -> Vec<DocumentId> {
     let of = |customer| (0..SUBJECT_NAMES.len() as u8).map(move |subject| DocumentId { customer, subject });
-    let is_shown = |document: &DocumentId| document.subject < settings.documents || is_written(*document);
+    let is_shown = |document: &DocumentId| document.subject < settings.documents || written(*document);
     (0..settings.customers).flat_map(of).filter(is_shown).collect()
 }
 
 /// Builds the table of documents, one row per node. Entries that differ from the store are outlined.
-fn documents_strip(cluster: &Cluster<'_, DerivedDataLab>) -> StatePanel {
-    let is_written = |document| {
-        row_on_node(cluster, ServiceKind::PrimaryStore, document).is_some_and(|row| row.version > 0)
-    };
-    let all = shown_documents(cluster.settings, is_written);
+fn documents_strip(cluster: &Nodes<'_>) -> StatePanel {
+    let all = shown_documents(cluster.settings, |document| true_row(cluster, document).version > 0);
     let row = |kind: ServiceKind| {
         let node = node_id_of(kind);
+        let cache = cluster.actor_state(node).and_then(Actor::cache);
         let entry = |document: DocumentId| {
             let Some(row) = row_on_node(cluster, kind, document) else {
-                let is_fetched = matches!(cluster.actor_state(node), Some(Actor::Cache(cache)) if cache.has_outstanding_lease(document));
-                let (text, tone) = if is_fetched {
-                    ("fetching…", Emphasis::InTransition)
-                } else {
-                    ("–", Emphasis::Faint)
+                return match cache.is_some_and(|cache| cache.has_outstanding_lease(document)) {
+                    true => TableEntry::new("fetching…").emphasised(Emphasis::InTransition),
+                    false => TableEntry::new("–").emphasised(Emphasis::Faint),
                 };
-                return TableEntry::new(text).emphasised(tone);
             };
-            let truth = row_on_node(cluster, ServiceKind::PrimaryStore, document).unwrap_or_default();
-            let tone = match () {
-                () if row.text != truth.text => Emphasis::Divergent,
-                () if row.gone || row.version == 0 => Emphasis::Faint,
-                () => Emphasis::Plain,
+            let tone = match row.text == true_row(cluster, document).text {
+                false => Emphasis::Divergent,
+                true if row.is_absent_or_deleted() => Emphasis::Faint,
+                true => Emphasis::Plain,
             };
-            TableEntry::new(row.to_string())
-                .emphasised(tone)
-                .with_tooltip(super::message::describe_document_version(document, &row))
+            let tooltip = super::message::describe_document_version(document, &row);
+            TableEntry::new(row.to_string()).emphasised(tone).with_tooltip(tooltip)
         };
         let mut entries: Vec<TableEntry> = all.iter().copied().map(entry).collect();
         entries.push(TableEntry::new(staleness_label(cluster, kind)));
@@ -137,7 +128,7 @@ fn documents_strip(cluster: &Cluster<'_, DerivedDataLab>) -> StatePanel {
 }
 
 /// Formats a copy's estimate of its own staleness, as in `0.2 s old`.
-pub(super) fn staleness_label(cluster: &Cluster<'_, DerivedDataLab>, kind: ServiceKind) -> String {
+pub(super) fn staleness_label(cluster: &Nodes<'_>, kind: ServiceKind) -> String {
     let node = node_id_of(kind);
     let follower = match cluster.actor_state(node) {
         Some(Actor::Cache(cache)) => cache.follower,
@@ -146,18 +137,16 @@ pub(super) fn staleness_label(cluster: &Cluster<'_, DerivedDataLab>, kind: Servi
         Some(_) => return String::new(),
         None => return "down".to_owned(),
     };
-    let age = cluster
-        .monotonic_and_wall_time(node)
-        .and_then(|(now, _)| follower.estimated_staleness(now, cluster.settings));
+    let clocks = cluster.monotonic_and_wall_time(node);
+    let age = clocks.and_then(|(now, _)| follower.estimated_staleness(now, cluster.settings));
     age.map_or_else(|| "not synced".to_owned(), |age| format!("{:.1} s old", age.seconds()))
 }
 
 /// Builds the table of the assistant's cached answers.
 fn cached_answers_strip(assistant: Option<&RetrievalAugmentedAssistant>) -> StatePanel {
     let given = assistant.map_or(&[][..], |assistant| &assistant.given);
-    let row = |given: &super::assistant::CachedAnswer| {
-        let says =
-            assistant.map(|assistant| assistant.index.row_or_default(given.source)).unwrap_or_default();
+    let row = |given: &CachedAnswer| {
+        let says = assistant.map(|it| it.index.row_or_default(given.source)).unwrap_or_default();
         let is_over = says.version != given.said.version;
         let tone = if is_over { Emphasis::Faint } else { Emphasis::Plain };
         let customer = DocumentId { customer: given.customer, subject: 0 }.tenant_name();

@@ -1,7 +1,9 @@
 //! The lab's whiteboard: the primary store above its derived copies, next to the history of one document.
 
-use super::settings::node_id_of;
-use super::{Actor, DerivedDataLab, DocumentId, Fact, ServiceKind, view};
+use super::ServiceKind::{self, PrimaryStore};
+use super::view::{self, Nodes};
+use super::{Actor, DocumentId, Fact, node_id_of};
+use ItemStyle::{Down, Faint, InTransition, Leader, Plain, Violation};
 use sim::prelude::drawing::*;
 
 /// How much of the run the history covers.
@@ -13,24 +15,24 @@ const MAX_SHOWN_READS: usize = 3;
 
 /// A response to a client's read.
 #[derive(Clone, Copy)]
-struct ObservedRead<'a> {
+struct Read<'a> {
     received_at: Time,
     client: ActorId,
-    serving_node: ActorId,
+    /// The node that served the read.
+    node: ActorId,
     /// The document that the client asked for.
-    requested_id: DocumentId,
+    requested: DocumentId,
     /// The document that the response came from.
-    returned_id: DocumentId,
+    source: DocumentId,
     content: &'a str,
 }
 
 /// A period in which a node held a value, from this time until the next. `None` is no value at all.
 type TimedValue = (Time, Option<String>);
 
-pub(super) fn draw(cluster: &Cluster<'_, DerivedDataLab>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let period = past.time_window(TIMELINE_SPAN);
-    let reads: Vec<ObservedRead<'_>> = past.facts::<Fact>(period).filter_map(parse_read_response).collect();
-    let violating_read = find_violating_read(past, &reads);
+pub(super) fn draw(cluster: &Nodes<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
+    let reads: Vec<_> = past.facts(past.time_window(TIMELINE_SPAN)).filter_map(parse_read_response).collect();
+    let bad_read = find_violating_read(past, &reads);
     let latest = past.facts::<Fact>((Time::ZERO, past.now())).rev().find_map(|(.., fact)| match fact {
         Fact::Writes { document, .. } | Fact::Answered { document, .. } => Some(*document),
         _ => None,
@@ -38,37 +40,26 @@ pub(super) fn draw(cluster: &Cluster<'_, DerivedDataLab>, past: &TraceSoFar<'_>)
     // Under load, following the latest request would switch documents too fast to read.
     let latest = latest.filter(|_| !cluster.settings.load);
     let document =
-        violating_read.map(|it| it.requested_id).or(latest).unwrap_or(DocumentId { customer: 0, subject: 0 });
-    let history = draw_value_history_panel(cluster, past, document, &reads, violating_read);
-    Whiteboard { panels: vec![draw_derived_copies_panel(cluster, document, violating_read), history] }
+        bad_read.map(|it| it.requested).or(latest).unwrap_or(DocumentId { customer: 0, subject: 0 });
+    let history = draw_value_history_panel(cluster, past, document, &reads, bad_read);
+    Whiteboard { panels: vec![draw_copies_panel(cluster, document, bad_read), history] }
 }
 
-fn parse_read_response((received_at, client, fact): (Time, ActorId, &Fact)) -> Option<ObservedRead<'_>> {
-    let Fact::Answered { text, answer, node, document, source } = fact else { return None };
+fn parse_read_response((received_at, client, fact): (Time, ActorId, &Fact)) -> Option<Read<'_>> {
+    let Fact::Answered { ref text, ref answer, node, document, source } = *fact else { return None };
     let is_read = !text.contains('=') && !text.starts_with("delete");
-    is_read.then_some(ObservedRead {
-        received_at,
-        client,
-        serving_node: *node,
-        requested_id: *document,
-        returned_id: *source,
-        content: answer,
-    })
+    is_read.then_some(Read { received_at, client, node, requested: document, source, content: answer })
 }
 
 /// Returns the read that caused a recent violation, if any.
-fn find_violating_read<'a>(past: &TraceSoFar<'_>, reads: &[ObservedRead<'a>]) -> Option<ObservedRead<'a>> {
+fn find_violating_read<'a>(past: &TraceSoFar<'_>, reads: &[Read<'a>]) -> Option<Read<'a>> {
     let violation = past.shown_violation()?;
     let proof = past.counterexample_operations();
-    let is_proof = |read: &&ObservedRead<'_>| {
+    let is_proof = |read: &&Read<'_>| {
         proof.iter().any(|it| (it.client, it.completed) == (read.client, Some(read.received_at)))
     };
-    let misdirected =
-        reads.iter().find(|read| read.received_at == violation.at && read.returned_id != read.requested_id);
-    let from_copy = reads
-        .iter()
-        .filter(is_proof)
-        .rfind(|read| read.serving_node != node_id_of(ServiceKind::PrimaryStore));
+    let misdirected = reads.iter().find(|it| it.received_at == violation.at && it.source != it.requested);
+    let from_copy = reads.iter().filter(is_proof).rfind(|read| read.node != node_id_of(PrimaryStore));
     misdirected.or(from_copy).or_else(|| reads.iter().rfind(is_proof)).copied()
 }
 
@@ -77,59 +68,41 @@ fn node_label(kind: ServiceKind) -> String {
 }
 
 /// Draws what each node holds at the displayed time.
-fn draw_derived_copies_panel(
-    cluster: &Cluster<'_, DerivedDataLab>,
-    focus: DocumentId,
-    violating_read: Option<ObservedRead<'_>>,
-) -> Panel {
-    let truth =
-        |document| view::row_on_node(cluster, ServiceKind::PrimaryStore, document).unwrap_or_default();
-    let mut documents = view::shown_documents(cluster.settings, |document| truth(document).version > 0);
-    let first =
-        documents.iter().position(|it| *it == focus).unwrap_or(0).saturating_sub(MAX_DOCUMENTS_PER_CARD - 1);
-    documents = documents.into_iter().skip(first).take(MAX_DOCUMENTS_PER_CARD).collect();
+fn draw_copies_panel(cluster: &Nodes<'_>, focus: DocumentId, bad_read: Option<Read<'_>>) -> Panel {
+    let truth = |document| view::true_row(cluster, document);
+    let documents = view::shown_documents(cluster.settings, |document| truth(document).version > 0);
+    let focus_index = documents.iter().position(|it| *it == focus).unwrap_or(0);
+    let first = focus_index.saturating_sub(MAX_DOCUMENTS_PER_CARD - 1);
     let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
     for (index, kind) in (0..).zip(ServiceKind::ALL) {
-        let (node, state) = (node_id_of(kind), cluster.actor_state(node_id_of(kind)));
-        let (status, style) = match (state, kind) {
-            (None, _) => ("down".to_owned(), ItemStyle::Down),
-            (_, ServiceKind::PrimaryStore) => ("source of truth".to_owned(), ItemStyle::Leader),
-            (Some(Actor::Assistant(assistant)), _) if assistant.next.is_some() => {
-                ("upgrading its embedding model".to_owned(), ItemStyle::Plain)
-            }
-            _ => (format!("reports: {}", view::staleness_label(cluster, kind)), ItemStyle::Plain),
+        let node = node_id_of(kind);
+        let (status, style) = match cluster.actor_state(node) {
+            None => ("down", Down),
+            _ if kind == PrimaryStore => ("source of truth", Leader),
+            Some(Actor::Assistant(it)) if it.next.is_some() => ("upgrading its embedding model", Plain),
+            _ => (&*format!("reports: {}", view::staleness_label(cluster, kind)), Plain),
         };
-        let mut card = GraphCard::new(
-            DiagramItem::new(&format!("{}\n{status}", node_label(kind)), style).selecting(node),
-        );
-        let violating_read = violating_read.filter(|it| it.serving_node == node);
-        for document in &documents {
-            let (text, style) = match view::row_on_node(cluster, kind, *document) {
-                None => ("–".to_owned(), ItemStyle::Faint),
-                Some(row) if row.text == truth(*document).text => (
-                    row.to_string(),
-                    if row.is_absent_or_deleted() { ItemStyle::Faint } else { ItemStyle::Plain },
-                ),
-                Some(row)
-                    if violating_read
-                        .is_some_and(|it| it.returned_id == *document && it.content == row.to_string()) =>
-                {
-                    (row.to_string(), ItemStyle::Violation)
-                }
-                Some(row) => (row.to_string(), ItemStyle::InTransition),
+        let heading = DiagramItem::new(&format!("{}\n{status}", node_label(kind)), style);
+        let mut card = GraphCard::new(heading.selecting(node));
+        let bad_read = bad_read.filter(|it| it.node == node);
+        for &document in documents.iter().skip(first).take(MAX_DOCUMENTS_PER_CARD) {
+            let row = view::row_on_node(cluster, kind, document);
+            let text = row.as_ref().map_or_else(|| "–".to_owned(), ToString::to_string);
+            let style = match row {
+                None => Faint,
+                Some(row) if row.text == truth(document).text && row.is_absent_or_deleted() => Faint,
+                Some(row) if row.text == truth(document).text => Plain,
+                _ if bad_read.is_some_and(|it| it.source == document && it.content == text) => Violation,
+                _ => InTransition,
             };
-            let is_stale = matches!(style, ItemStyle::Violation | ItemStyle::InTransition);
-            let detail = is_stale.then(|| format!("Stale: the primary store has “{}”.", truth(*document)));
-            card.lines.push(
-                DiagramItem::new(&format!("{document}: {text}"), style).tooltip(&detail.unwrap_or_default()),
-            );
+            let is_stale = matches!(style, Violation | InTransition);
+            let detail = is_stale.then(|| format!("Stale: the primary store has “{}”.", truth(document)));
+            let line = DiagramItem::new(&format!("{document}: {text}"), style);
+            card.lines.push(line.tooltip(&detail.unwrap_or_default()));
         }
-        if let Some(read) = violating_read.filter(|it| it.returned_id != it.requested_id) {
+        if let Some(read) = bad_read.filter(|it| it.source != it.requested) {
             card.lines.truncate(MAX_DOCUMENTS_PER_CARD - 1);
-            card.lines.push(DiagramItem::new(
-                &format!("told {}: {}", read.client, read.content),
-                ItemStyle::Violation,
-            ));
+            card.lines.push(DiagramItem::new(&format!("told {}: {}", read.client, read.content), Violation));
         }
         graph.cards.push(if index == 0 { card.placed_at(1, 0) } else { card.placed_at(index - 1, 1) });
         if index > 0 {
@@ -141,29 +114,26 @@ fn draw_derived_copies_panel(
 }
 
 /// The values that a node has held for a document since shortly before the displayed period, oldest first.
-fn document_value_history(
-    cluster: &Cluster<'_, DerivedDataLab>,
+fn value_history(
+    cluster: &Nodes<'_>,
     past: &TraceSoFar<'_>,
     kind: ServiceKind,
-    document: DocumentId,
+    id: DocumentId,
 ) -> Vec<TimedValue> {
+    use Fact::{Drops, Keeps, Starts, Takes, Writes};
     let from = Time(past.time_window(TIMELINE_SPAN).0.0.saturating_sub(TIMELINE_SPAN.0 * 2));
     let own = past.facts::<Fact>((from, past.now())).filter(|(_, node, _)| *node == node_id_of(kind));
     let change = |(at, _, fact): (Time, ActorId, &Fact)| match fact {
-        Fact::Writes { document: it, text, .. }
-        | Fact::Takes { document: it, text, .. }
-        | Fact::Keeps { document: it, text }
-            if *it == document =>
-        {
-            Some((at, Some(text.to_string())))
+        Writes { document, text, .. } | Takes { document, text, .. } | Keeps { document, text } => {
+            (*document == id).then(|| (at, Some(text.to_string())))
         }
-        Fact::Drops { document: it } if *it == document => Some((at, None)),
-        Fact::Starts { kind } if *kind != ServiceKind::PrimaryStore => Some((at, None)),
+        Drops { document } if *document == id => Some((at, None)),
+        Starts { kind } if *kind != PrimaryStore => Some((at, None)),
         _ => None,
     };
     let mut values: Vec<TimedValue> = own.filter_map(change).collect();
     if values.is_empty() {
-        let row = view::row_on_node(cluster, kind, document).filter(|row| row.version > 0);
+        let row = view::row_on_node(cluster, kind, id).filter(|row| row.version > 0);
         values.push((from, row.map(|row| row.to_string())));
     }
     values
@@ -171,37 +141,28 @@ fn document_value_history(
 
 /// Draws one document's value on each node over time, and the clients' reads of it.
 fn draw_value_history_panel(
-    cluster: &Cluster<'_, DerivedDataLab>,
+    cluster: &Nodes<'_>,
     past: &TraceSoFar<'_>,
     document: DocumentId,
-    reads: &[ObservedRead<'_>],
-    violating_read: Option<ObservedRead<'_>>,
+    reads: &[Read<'_>],
+    bad_read: Option<Read<'_>>,
 ) -> Panel {
     let period = past.time_window(TIMELINE_SPAN);
     let mut lanes = Swimlanes::new(period);
-    let store_history = document_value_history(cluster, past, ServiceKind::PrimaryStore, document);
+    let store_history = value_history(cluster, past, PrimaryStore, document);
     for kind in ServiceKind::ALL {
-        let node = node_id_of(kind);
-        let (mut lane, held) = (
-            past.lane_with_downtime(&node_label(kind), node, period),
-            document_value_history(cluster, past, kind, document),
-        );
+        let (node, held) = (node_id_of(kind), value_history(cluster, past, kind, document));
+        let mut lane = past.lane_with_downtime(&node_label(kind), node, period);
         for (index, (from, text)) in held.iter().enumerate().rev().take(40) {
             let to = held.get(index + 1).map_or(past.now(), |(next, _)| *next);
             let Some(value) = text.as_ref().filter(|_| to >= period.0) else { continue };
-            let is_stale = violating_read.is_some_and(|it| {
-                it.serving_node == node
-                    && it.returned_id == document
-                    && it.content == value
-                    && *from <= it.received_at
-                    && it.received_at <= to + cluster.settings.latency_max
+            let is_stale = bad_read.is_some_and(|it| {
+                (it.node, it.source, it.content) == (node, document, value)
+                    && (*from..=to + cluster.settings.latency_max).contains(&it.received_at)
             });
             // The same value has the same colour on every node.
-            let colour = if value == "deleted" {
-                ItemStyle::Plain
-            } else {
-                ItemStyle::series_colour_for(value.bytes().map(u64::from).sum())
-            };
+            let hash = value.bytes().map(u64::from).sum();
+            let colour = if value == "deleted" { Plain } else { ItemStyle::series_colour_for(hash) };
             let split = if is_stale {
                 find_superseding_write(&store_history, value, to).map_or(*from, |(at, _)| *at.max(from))
             } else {
@@ -211,43 +172,32 @@ fn draw_value_history_panel(
                 lane.add_bar(*from, split, DiagramItem::new(value, colour));
             }
             if split < to {
-                lane.add_bar(split, to, DiagramItem::new(&format!("{value} (stale)"), ItemStyle::Violation));
+                lane.add_bar(split, to, DiagramItem::new(&format!("{value} (stale)"), Violation));
             }
         }
         lanes.lanes.push(lane);
     }
     past.add_partition_bars(&mut lanes);
-    add_reads_lane(&mut lanes, document, reads, violating_read);
+    add_reads_lane(&mut lanes, document, reads, bad_read);
     let panel = Panel::new(&format!("History of {document}"), Diagram::Lanes(lanes));
     let legend = "Each copy lags behind the store. Its box highlights the documents that are stale.";
-    match violating_read {
-        Some(read) => panel.with_note(&describe_violating_read(&read, &store_history), ItemStyle::Violation),
-        None => panel.with_note(legend, ItemStyle::Faint),
+    match bad_read {
+        Some(read) => panel.with_note(&describe_violating_read(&read, &store_history), Violation),
+        None => panel.with_note(legend, Faint),
     }
 }
 
 /// Adds a lane with the latest reads of a document, each with an arrow from the node that served it.
-fn add_reads_lane(
-    lanes: &mut Swimlanes,
-    document: DocumentId,
-    reads: &[ObservedRead<'_>],
-    violating_read: Option<ObservedRead<'_>>,
-) {
-    let mut readers =
-        Lane::new(DiagramItem::new(&format!("clients of {}", document.tenant_name()), ItemStyle::Plain));
-    let is_other = |read: &&ObservedRead<'_>| {
-        read.requested_id == document && violating_read.is_none_or(|it| read.received_at < it.received_at)
-    };
-    let others =
-        reads.iter().rev().filter(is_other).take(MAX_SHOWN_READS).map(|read| (read, ItemStyle::Faint));
-    for (read, style) in others.chain(violating_read.as_ref().map(|read| (read, ItemStyle::Violation))) {
+fn add_reads_lane(lanes: &mut Swimlanes, id: DocumentId, reads: &[Read<'_>], bad_read: Option<Read<'_>>) {
+    let mut readers = Lane::new(DiagramItem::new(&format!("clients of {}", id.tenant_name()), Plain));
+    let is_earlier = |read: &Read<'_>| bad_read.is_none_or(|bad| read.received_at < bad.received_at);
+    let others = reads.iter().rev().filter(|it| it.requested == id && is_earlier(it)).take(MAX_SHOWN_READS);
+    for (read, style) in others.map(|read| (*read, Faint)).chain(bad_read.map(|read| (read, Violation))) {
         let text = if read.content.is_empty() { "an empty text" } else { read.content };
-        let point_style = if style == ItemStyle::Violation { style } else { ItemStyle::Plain };
-        readers.points.push((
-            read.received_at,
-            DiagramItem::new(&format!("{} reads {text}", read.client), point_style),
-        ));
-        if let Some(kind) = ServiceKind::of_node(read.serving_node) {
+        let point_style = if style == Violation { style } else { Plain };
+        let point = DiagramItem::new(&format!("{} reads {text}", read.client), point_style);
+        readers.points.push((read.received_at, point));
+        if let Some(kind) = ServiceKind::of_node(read.node) {
             let (from, to) = ((kind as usize, read.received_at), (ServiceKind::ALL.len(), read.received_at));
             lanes.arrows.push(LaneArrow { from, to, item: DiagramItem::new("", style) });
         }
@@ -256,34 +206,30 @@ fn add_reads_lane(
 }
 
 /// The write that replaced a value in the store before `time`.
-fn find_superseding_write<'a>(
-    store_history: &'a [TimedValue],
-    value: &str,
-    time: Time,
-) -> Option<&'a TimedValue> {
-    let earlier = &store_history[..store_history.partition_point(|(at, _)| *at <= time)];
+fn find_superseding_write<'a>(history: &'a [TimedValue], value: &str, time: Time) -> Option<&'a TimedValue> {
+    let earlier = &history[..history.partition_point(|(at, _)| *at <= time)];
     let (_, older) = earlier.split_last()?;
-    earlier
-        .get(older.iter().rposition(|(_, text)| text.as_deref() == Some(value)).map_or(0, |index| index + 1))
+    let last_held = older.iter().rposition(|(_, text)| text.as_deref() == Some(value));
+    earlier.get(last_held.map_or(0, |index| index + 1))
 }
 
 /// Says what is wrong with a read.
-fn describe_violating_read(read: &ObservedRead<'_>, store_history: &[TimedValue]) -> String {
-    let ObservedRead { received_at, client, serving_node, requested_id, returned_id, content } = *read;
-    let server = ServiceKind::of_node(serving_node).map_or("node", ServiceKind::display_name);
-    if returned_id != requested_id {
-        let kind = if returned_id.customer == requested_id.customer {
+fn describe_violating_read(read: &Read<'_>, store_history: &[TimedValue]) -> String {
+    let Read { received_at, client, node, requested, source, content } = *read;
+    let server = ServiceKind::of_node(node).map_or("node", ServiceKind::display_name);
+    if source != requested {
+        let kind = if source.customer == requested.customer {
             "Wrong document"
         } else {
             "Data leak between tenants"
         };
         return format!(
-            "{kind}: {client} asked about {requested_id}, but the {server} answered “{content}” from {returned_id}."
+            "{kind}: {client} asked about {requested}, but the {server} answered “{content}” from {source}."
         );
     }
     if content.is_empty() {
         return format!(
-            "Torn read: {client} read the text and the version of {requested_id} separately, and paired the old text with the new version."
+            "Torn read: {client} read the text and the version of {requested} separately, and paired the old text with the new version."
         );
     }
     let ago = |since: &Time| format!("{:.1} s earlier", received_at.since(*since).seconds());
@@ -294,5 +240,5 @@ fn describe_violating_read(read: &ObservedRead<'_>, store_history: &[TimedValue]
         Some((since, Some(value))) => format!("had changed to “{value}” in the primary store {}", ago(since)),
         _ => "had already changed in the primary store".to_owned(),
     };
-    format!("Stale read: the {server} gave {client} “{content}”, although {requested_id} {change}.")
+    format!("Stale read: the {server} gave {client} “{content}”, although {requested} {change}.")
 }
