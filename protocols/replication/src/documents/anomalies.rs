@@ -2,6 +2,7 @@
 
 use super::change::MAX_DEVICES;
 use super::{Change, ChangeId, DocumentsLab, Edit, Fact, Invariant, Replica, view};
+use AnomalyLocation::{AtListItem, SeparateLine};
 use sim::prelude::*;
 use sim::whiteboard::TraceSoFar;
 
@@ -31,7 +32,7 @@ pub(super) struct Anomaly {
 
 impl Anomaly {
     fn on_own_line(device: ActorId, change_id: ChangeId, label: String, explanation: String) -> Self {
-        Self { device, location: AnomalyLocation::SeparateLine, change_id, label, explanation }
+        Self { device, location: SeparateLine, change_id, label, explanation }
     }
 }
 
@@ -39,8 +40,7 @@ impl Anomaly {
 pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSoFar<'_>) -> Vec<Anomaly> {
     let Some(violation) = past.violation() else { return Vec::new() };
     let (changes, mut found) = (recent_changes(past), Vec::new());
-    let violates =
-        |invariant: Invariant| violation.id == invariant.name() && violation.at == past.focus_time();
+    let violates = |it: Invariant| violation.id == it.name() && violation.at == past.focus_time();
     let early = past.facts::<Fact>((violation.at, violation.at)).find_map(|(_, device, fact)| match fact {
         Fact::Takes { change, .. } if violates(Invariant::CausalDelivery) => Some((device, change)),
         _ => None,
@@ -54,7 +54,7 @@ pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSo
     }
     for (device, replica) in view::device_replicas(cluster) {
         for change in changes.iter().filter(|change| replica.have.contains(change.id)) {
-            found.extend(find_invisible_change(device, replica, change, &changes));
+            found.extend(find_invisible(device, replica, change, &changes));
         }
         let list = &replica.document.list;
         if let Some([before, intruder, after]) = list.find_interleaving()
@@ -64,31 +64,24 @@ pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSo
                 "Interleaving: one user added “{before}” and “{after}” next to each other, but the merge put “{intruder}” between them."
             );
             let label = format!("{intruder} (interleaved)");
-            found.push(Anomaly {
-                device,
-                location: AnomalyLocation::AtListItem(id),
-                change_id: id,
-                label,
-                explanation,
-            });
+            found.push(Anomaly { device, location: AtListItem(id), change_id: id, label, explanation });
         }
-        let undelivered = changes.iter().rfind(|change| !replica.have.contains(change.id));
-        if let Some(change) = undelivered
-            .filter(|it| violates(Invariant::EventualDelivery) && should_have_arrived(past, it, violation.at))
+        if violates(Invariant::EventualDelivery)
+            && let Some(change) = changes.iter().rfind(|change| !replica.have.contains(change.id))
+            && should_have_arrived(past, change, violation.at)
         {
-            let edit = change.edit.label();
+            let (edit, author) = (change.edit.label(), change.id.device());
             let explanation = format!(
-                "{}'s edit “{edit}” has still not reached {device}, long after all faults healed.",
-                change.id.device()
+                "{author}'s edit “{edit}” has still not reached {device}, long after all faults healed."
             );
             found.push(Anomaly::on_own_line(device, change.id, format!("missing: {edit}"), explanation));
         }
-        let twin = view::device_replicas(cluster).find(|(_, other)| {
-            violates(Invariant::StrongConvergence)
-                && other.have == replica.have
-                && other.document.format_contents() != replica.document.format_contents()
-        });
-        if let Some((other, _)) = twin {
+        let is_divergent = |it: &Replica| {
+            it.have == replica.have && it.document.format_contents() != replica.document.format_contents()
+        };
+        if violates(Invariant::StrongConvergence)
+            && let Some((other, _)) = view::device_replicas(cluster).find(|(_, it)| is_divergent(it))
+        {
             let explanation = format!(
                 "{device} and {other} have applied the same change IDs, but they show different documents."
             );
@@ -119,74 +112,66 @@ fn recent_changes<'a>(past: &TraceSoFar<'a>) -> Vec<&'a Change> {
 }
 
 /// Describes how a device's document fails to reflect a change that the device has applied, if it does.
-fn find_invisible_change(
+fn find_invisible(
     device: ActorId,
     replica: &Replica,
     change: &Change,
-    latest_changes: &[&Change],
+    recent: &[&Change],
 ) -> Option<Anomaly> {
-    let (document, author) = (&replica.document, change.id.device());
+    use Edit::*;
+    let (document, id, author) = (&replica.document, change.id, change.id.device());
     let shown = |id: ChangeId| document.list.get(id).and_then(|item| item.visible_text());
+    let lost_because =
+        |text: &str, reason| Anomaly::on_own_line(device, id, format!("{text} (lost)"), reason);
     let lost = |text: &str| {
-        let explanation = format!(
-            "Lost edit: “{}”, made on {author}, is missing from {device}'s document, although no user undid it.",
-            change.edit.label()
-        );
-        Some(Anomaly::on_own_line(device, change.id, format!("{text} (lost)"), explanation))
+        let edit = change.edit.label();
+        lost_because(
+            text,
+            format!(
+                "Lost edit: “{edit}”, made on {author}, is missing from {device}'s document, although no user undid it."
+            ),
+        )
     };
-    let is_deleted =
-        || latest_changes.iter().any(|it| matches!(it.edit, Edit::Delete { item, .. } if item == change.id));
-    let is_untagged = || {
-        latest_changes
-            .iter()
-            .any(|it| matches!(&it.edit, Edit::Untag { marks, .. } if marks.contains(&change.id)))
-    };
+    let edits = || recent.iter().map(|it| &it.edit);
+    let is_deleted = || edits().any(|edit| matches!(edit, Delete { item, .. } if *item == id));
+    let is_untagged = || edits().any(|edit| matches!(edit, Untag { marks, .. } if marks.contains(&id)));
     let increments = || {
-        let applied = latest_changes.iter().filter(|it| replica.have.contains(it.id));
-        applied.map(|it| if let Edit::Count { by } = it.edit { by } else { 0 }).sum::<u64>()
+        let applied = recent.iter().filter(|it| replica.have.contains(it.id));
+        applied.map(|it| if let Count { by } = it.edit { by } else { 0 }).sum::<u64>()
     };
     let revived = |location, text: &str| {
         let explanation = format!(
             "“{text}” was deleted on {author}, but {device} shows it even after applying that deletion."
         );
-        Some(Anomaly {
-            device,
-            location,
-            change_id: change.id,
-            label: format!("{text} (was deleted)"),
-            explanation,
-        })
+        Anomaly { device, location, change_id: id, label: format!("{text} (was deleted)"), explanation }
     };
-    match &change.edit {
-        Edit::Insert { text, .. } if shown(change.id) != Some(text) && !is_deleted() => lost(text),
-        Edit::Delete { item, text } if shown(*item).is_some() => {
-            revived(AnomalyLocation::AtListItem(*item), text)
-        }
-        Edit::Tag { tag } if document.tag_addition_ids(tag).is_empty() && !is_untagged() => {
+    Some(match &change.edit {
+        Insert { text, .. } if shown(id) != Some(text) && !is_deleted() => lost(text),
+        Delete { item, text } if shown(*item).is_some() => revived(AtListItem(*item), text),
+        Tag { tag } if document.tag_addition_ids(tag).is_empty() && !is_untagged() => {
             lost(&format!("tag {tag}"))
         }
-        Edit::Untag { tag, marks } if document.tag_addition_ids(tag).iter().any(|id| marks.contains(id)) => {
-            revived(AnomalyLocation::SeparateLine, tag)
+        Untag { tag, marks } if document.tag_addition_ids(tag).iter().any(|id| marks.contains(id)) => {
+            revived(SeparateLine, tag)
         }
-        Edit::Count { .. } if document.counter_value() < increments() => {
-            let explanation = format!(
-                "Lost edit: {device}'s counter shows {}, but the increments that it has applied add up to at least {}.",
-                document.counter_value(),
-                increments()
+        Count { .. } if document.counter_value() < increments() => {
+            let (shown, total) = (document.counter_value(), increments());
+            let reason = format!(
+                "Lost edit: {device}'s counter shows {shown}, but the increments that it has applied add up to at least {total}."
             );
-            Some(Anomaly::on_own_line(device, change.id, "increment (lost)".to_owned(), explanation))
+            lost_because("increment", reason)
         }
-        Edit::Put { key, value, .. } => match document.map.get(key) {
+        Put { key, value, .. } => match document.map.get(key) {
             None => lost(&format!("{key} = {value}")),
             Some(old) if change.seen.contains(old.id) => {
-                let explanation = format!(
+                let reason = format!(
                     "{author} saw {key} = {} and overwrote it with {value}, but {device} still shows the older value.",
                     old.value
                 );
-                Some(Anomaly::on_own_line(device, change.id, format!("{key} = {value} (lost)"), explanation))
+                lost_because(&format!("{key} = {value}"), reason)
             }
-            Some(_) => None,
+            Some(_) => return None,
         },
-        _ => None,
-    }
+        _ => return None,
+    })
 }

@@ -103,33 +103,17 @@ pub struct TreePosition {
 pub enum Edit {
     /// Inserts a list item. `goes_on` is true if it continues a run, being adjacent to the item that its author had just
     /// inserted.
-    Insert {
-        text: Arc<str>,
-        spot: TreePosition,
-        goes_on: bool,
-    },
-    Delete {
-        item: ChangeId,
-        text: Arc<str>,
-    },
+    Insert { text: Arc<str>, spot: TreePosition, goes_on: bool },
+    /// Turns the item that the change `item` inserted into a tombstone.
+    Delete { item: ChangeId, text: Arc<str> },
     /// Sets a last-write-wins register. The value with the greatest `stamp` wins.
-    Put {
-        key: Arc<str>,
-        value: Arc<str>,
-        stamp: u64,
-    },
+    Put { key: Arc<str>, value: Arc<str>, stamp: u64 },
     /// Adds a tag. The change's ID uniquely identifies this addition.
-    Tag {
-        tag: Arc<str>,
-    },
+    Tag { tag: Arc<str> },
     /// Removes a tag. `marks` holds the IDs of the additions that the author had observed.
-    Untag {
-        tag: Arc<str>,
-        marks: Arc<[ChangeId]>,
-    },
-    Count {
-        by: u64,
-    },
+    Untag { tag: Arc<str>, marks: Arc<[ChangeId]> },
+    /// Increments the author's entry in the counter.
+    Count { by: u64 },
 }
 
 impl Edit {

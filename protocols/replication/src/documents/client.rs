@@ -1,6 +1,7 @@
 //! The client workload. Each client is a user who edits the document on their own device.
 
-use super::message::{InsertPosition, UserRequest};
+use super::message::InsertPosition::{After, End, Start};
+use super::message::UserRequest::{self, Add, Count, Delete, Put, ReadList, Tag, Untag};
 use super::{Context, DeviceResponse, DocumentsLab, Fact, Message, Settings, Timer};
 use sim::client::{UniqueValues, excerpt};
 use sim::prelude::*;
@@ -11,6 +12,8 @@ const MAX_WORD_BYTES: usize = 60;
 /// The list length above which users delete items instead of adding them.
 const WORKLOAD_TARGET_LIST_LEN: usize = 8;
 const WORKLOAD_TAGS: [&str; 3] = ["party", "soon", "cheap"];
+
+type Open = OpenRequest<UserRequest>;
 
 /// What a user remembers between requests.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -40,28 +43,21 @@ impl Requests for UserState {
     fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<UserRequest> {
         let (mut draw, person) = (context.new_rng(), &mut client.memory);
         if draw.random_range(0..100) < context.settings().reads_share {
-            return Some(UserRequest::ReadList);
+            return Some(ReadList);
         }
-        let tag = || WORKLOAD_TAGS[0].into();
         Some(match draw.random_range(0..20) {
-            0 | 1 => UserRequest::Put { key: "shop".into(), value: person.unique_text(context) },
-            2 => UserRequest::Tag { tag: WORKLOAD_TAGS[draw.random_range(0..WORKLOAD_TAGS.len())].into() },
-            3 => UserRequest::Tag { tag: tag() },
-            4 => UserRequest::Untag { tag: tag() },
-            5 => UserRequest::Count { by: 1 },
+            0 | 1 => Put { key: "shop".into(), value: person.unique_text(context) },
+            2 => Tag { tag: WORKLOAD_TAGS[draw.random_range(0..WORKLOAD_TAGS.len())].into() },
+            3 => Tag { tag: WORKLOAD_TAGS[0].into() },
+            4 => Untag { tag: WORKLOAD_TAGS[0].into() },
+            5 => Count { by: 1 },
             kind => {
-                let is_long = person.last_seen_list.len() > WORKLOAD_TARGET_LIST_LEN;
-                let item = draw.random_range(0..person.last_seen_list.len().max(1));
-                match person.last_seen_list.get(item) {
-                    Some(text) if is_long || kind < 9 => UserRequest::Delete { text: Arc::clone(text) },
-                    Some(text) if kind < 11 => UserRequest::Add {
-                        at: InsertPosition::After(Arc::clone(text)),
-                        text: person.unique_text(context),
-                    },
-                    _ if kind < 16 => {
-                        UserRequest::Add { text: person.unique_text(context), at: InsertPosition::Start }
-                    }
-                    _ => UserRequest::Add { text: person.unique_text(context), at: InsertPosition::End },
+                let list = &person.last_seen_list;
+                let is_long = list.len() > WORKLOAD_TARGET_LIST_LEN;
+                match list.get(draw.random_range(0..list.len().max(1))).cloned() {
+                    Some(text) if is_long || kind < 9 => Delete { text },
+                    Some(text) if kind < 11 => Add { at: After(text), text: person.unique_text(context) },
+                    _ => Add { text: person.unique_text(context), at: if kind < 16 { Start } else { End } },
                 }
             }
         })
@@ -69,26 +65,19 @@ impl Requests for UserState {
 
     fn begin(&mut self, ask: &UserRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let (function, key, input): (_, &str, Option<Value>) = match ask {
-            UserRequest::ReadList => ("read", "list", None),
-            UserRequest::Add { text, .. } => ("add", "list", Some(text.to_value())),
-            UserRequest::Delete { text } => ("delete", "list", Some(text.to_value())),
-            UserRequest::Put { key, value } => ("put", key, Some(value.to_value())),
-            UserRequest::Tag { tag } => ("tag", "tags", Some(tag.to_value())),
-            UserRequest::Untag { tag } => ("untag", "tags", Some(tag.to_value())),
-            UserRequest::Count { by } => ("count", "count", Some(by.to_value())),
+            ReadList => ("read", "list", None),
+            Add { text, .. } => ("add", "list", Some(text.to_value())),
+            Delete { text } => ("delete", "list", Some(text.to_value())),
+            Put { key, value } => ("put", key, Some(value.to_value())),
+            Tag { tag } => ("tag", "tags", Some(tag.to_value())),
+            Untag { tag } => ("untag", "tags", Some(tag.to_value())),
+            Count { by } => ("count", "count", Some(by.to_value())),
         };
-        (
-            context.invoke_operation(function, key, input, ask.display_label()),
-            ActorId::node(context.me().number()),
-        )
+        let id = context.invoke_operation(function, key, input, ask.display_label());
+        (id, ActorId::node(context.me().number()))
     }
 
-    fn send(
-        &mut self,
-        pending: &mut OpenRequest<UserRequest>,
-        is_retry: bool,
-        context: &mut Context<'_>,
-    ) -> Option<Span> {
+    fn send(&mut self, pending: &mut Open, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let (text, node) = (pending.request.label().into(), pending.node);
         context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
         context.rule("request", || {
@@ -99,7 +88,7 @@ impl Requests for UserState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, pending: &OpenRequest<UserRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &Open, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.label().into() });
     }
 
@@ -108,12 +97,10 @@ impl Requests for UserState {
         let Some(pending) = client.take_request_if_current(number, context) else { return };
         client.memory.last_seen_list = Arc::clone(answer.list_items());
         let (text, answer_label): (_, Arc<str>) = (pending.request.label().into(), answer.label().into());
-        let output =
-            matches!(answer, DeviceResponse::Shows { .. }).then(|| answer.list_items().as_ref().to_value());
-        let outcome = if matches!(answer, DeviceResponse::Full { .. }) {
-            OperationOutcome::Failed
-        } else {
-            OperationOutcome::Ok
+        let (outcome, output) = match answer {
+            DeviceResponse::Done { .. } => (OperationOutcome::Ok, None),
+            DeviceResponse::Shows { list } => (OperationOutcome::Ok, Some(list.as_ref().to_value())),
+            DeviceResponse::Full { .. } => (OperationOutcome::Failed, None),
         };
         context.report_fact(Fact::Answered { text, answer: answer_label, node: from });
         client.complete_request(pending.id, outcome, output, from, context);
@@ -123,32 +110,30 @@ impl Requests for UserState {
 /// Parses the arguments that follow the client's name in a command such as `add c1 milk`.
 fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<UserRequest, String> {
     if let Some(long) = arguments.iter().find(|word| word.len() > MAX_WORD_BYTES) {
-        return Err(format!(
-            "“{}…” is too long; a word can have at most {MAX_WORD_BYTES} characters",
-            excerpt(long)
-        ));
+        let start = excerpt(long);
+        return Err(format!("“{start}…” is too long; a word can have at most {MAX_WORD_BYTES} characters"));
     }
     let arguments: Vec<&str> = arguments.iter().map(|word| &**word).collect();
     Ok(match (verb, &arguments[..]) {
-        ("look", []) => UserRequest::ReadList,
+        ("look", []) => ReadList,
         ("look", _) => return Err("expected nothing after the client's name, as in “read c1”".to_owned()),
-        ("add", [text] | [text, "end"]) => UserRequest::Add { text: require_non_empty(text)?, at: InsertPosition::End },
-        ("add", [text, "top"]) => UserRequest::Add { text: require_non_empty(text)?, at: InsertPosition::Start },
-        ("add", [text, "after", other]) => UserRequest::Add { text: require_non_empty(text)?, at: InsertPosition::After(require_non_empty(other)?) },
+        ("add", [text] | [text, "end"]) => Add { text: require_non_empty(text)?, at: End },
+        ("add", [text, "top"]) => Add { text: require_non_empty(text)?, at: Start },
+        ("add", [text, "after", other]) => Add { text: require_non_empty(text)?, at: After(require_non_empty(other)?) },
         ("add", _) => return Err("expected an item and an optional position, as in “add c1 milk”, “add c1 milk top” or “add c1 milk \
              after tea”".to_owned()),
-        ("delete", [text]) => UserRequest::Delete { text: require_non_empty(text)? },
+        ("delete", [text]) => Delete { text: require_non_empty(text)? },
         ("delete", _) => return Err("expected one item, as in “delete c1 milk”".to_owned()),
         ("put", [pair]) => {
             let (key, value) = pair.split_once('=').ok_or("expected KEY=VALUE, as in “put c1 shop=corner”")?;
-            UserRequest::Put { key: require_non_empty(key)?, value: require_non_empty(value)? }
+            Put { key: require_non_empty(key)?, value: require_non_empty(value)? }
         }
-        ("tag", [tag]) => UserRequest::Tag { tag: require_non_empty(tag)? },
-        ("untag", [tag]) => UserRequest::Untag { tag: require_non_empty(tag)? },
+        ("tag", [tag]) => Tag { tag: require_non_empty(tag)? },
+        ("untag", [tag]) => Untag { tag: require_non_empty(tag)? },
         ("tag" | "untag", _) => return Err(format!("expected one tag, as in “{verb} c1 party”")),
-        ("count", []) => UserRequest::Count { by: 1 },
+        ("count", []) => Count { by: 1 },
         ("count", [by]) => match by.parse() {
-            Ok(by @ 1..=1_000) => UserRequest::Count { by },
+            Ok(by @ 1..=1_000) => Count { by },
             _ => return Err("expected a number from 1 to 1000, as in “count c1 2”".to_owned()),
         },
         ("count", _) => return Err("expected at most one number, as in “count c1 2”".to_owned()),
@@ -183,7 +168,7 @@ mod tests {
 
     #[test]
     fn manual_requests_are_parsed() {
-        let (text, at) = ("milk".into(), InsertPosition::After("tea".into()));
+        let (text, at) = ("milk".into(), After("tea".into()));
         assert_eq!(parse("add", "milk after tea"), Ok(UserRequest::Add { text, at }));
         assert_eq!(parse("count", ""), Ok(UserRequest::Count { by: 1 }));
         assert_eq!(parse("put", "a=b"), Ok(UserRequest::Put { key: "a".into(), value: "b".into() }));

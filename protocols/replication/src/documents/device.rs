@@ -1,11 +1,10 @@
 //! A device. It applies its user's edits immediately, even while offline, and syncs with the other devices when it can.
 
-use super::message::{InsertPosition, UserRequest};
-use super::replica::{DocumentSnapshot, MergeStrategy};
-use super::{
-    Change, ChangeId, ChildSide, Context, DeviceResponse, DiskRecord, Edit, Event, Fact, Message, Replica,
-    Settings, Timer, TreePosition, VersionVector, explain,
-};
+use super::change::{Change, ChangeId, ChildSide, Edit, TreePosition, VersionVector};
+use super::message::{DeviceResponse, InsertPosition, Message, UserRequest};
+use super::replica::MergeStrategy::{LastModifiedWins, UnionIgnoringDeletes, UnionRespectingDeletes};
+use super::replica::{DiskRecord, DocumentSnapshot, Replica};
+use super::{Context, Event, Fact, Settings, Timer, explain};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -38,8 +37,7 @@ impl Device {
         let peers = context.settings().device_ids().filter(|other| *other != context.me());
         let peers = peers.map(|other| (other, PeerState::default())).collect();
         context.set_timer(Timer::AntiEntropy, context.settings().beat);
-        let tombstone_age_marks =
-            (VersionVector::default(), context.monotonic_time(), VersionVector::default());
+        let tombstone_age_marks = (Default::default(), context.monotonic_time(), Default::default());
         Self { replica: durable.clone(), peers, tombstone_age_marks, ..Self::default() }
     }
 
@@ -49,9 +47,8 @@ impl Device {
 
     /// Returns how many of this device's changes no other device is known to have.
     pub fn unreplicated_change_count(&self) -> u64 {
-        let elsewhere =
-            self.peers.values().fold(VersionVector::default(), |all, peer| all.union(&peer.applied_changes));
-        self.replica.have.count_missing_from(&elsewhere)
+        let elsewhere = self.peers.values().map(|peer| &peer.applied_changes);
+        self.replica.have.count_missing_from(&elsewhere.fold(VersionVector::default(), VersionVector::union))
     }
 
     pub fn buffered_change_count(&self) -> u64 {
@@ -61,23 +58,17 @@ impl Device {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message } => match message {
-                Message::Request { number: request_id, ask } => {
-                    self.on_request(from, request_id, &ask, context)
-                }
+                Message::Request { number, ask } => self.on_request(from, number, &ask, context),
                 Message::Changes { changes } => self.on_changes(from, &changes, context),
-                Message::Have { have, closed, wants: wants_reply } => {
+                Message::Have { have, closed, wants } => {
                     let peer = self.peers.entry(from).or_default();
-                    *peer = PeerState {
-                        applied_changes: peer.applied_changes.union(&have),
-                        stable_changes: peer.stable_changes.union(&closed),
-                    };
-                    if wants_reply {
+                    peer.applied_changes = peer.applied_changes.union(&have);
+                    peer.stable_changes = peer.stable_changes.union(&closed);
+                    if wants {
                         self.send_missing_changes(from, &have, context);
                     }
                 }
-                Message::File { file, wants: wants_reply } => {
-                    self.on_snapshot(from, &file, wants_reply, context)
-                }
+                Message::File { file, wants } => self.on_snapshot(from, file, wants, context),
                 Message::Reply { .. } => {}
             },
             Event::Timer(Timer::AntiEntropy) => {
@@ -109,21 +100,18 @@ impl Device {
 
     /// Executes a request at most once. A request that changes nothing is recorded too. Otherwise a retry could delete an item
     /// added in the meantime, or add an item after the user was told that the list is full.
-    fn execute_once(&mut self, request_id: u64, ask: &UserRequest, context: &mut Context<'_>) {
-        if request_id <= self.replica.request {
+    fn execute_once(&mut self, request: u64, ask: &UserRequest, context: &mut Context<'_>) {
+        let (latest, list) = (self.replica.request, &self.replica.document.list);
+        if request <= latest {
             context.rule("edit", || {
-                format!(
-                    "does not execute request {request_id} again, because it has already executed request {}",
-                    self.replica.request
-                )
+                format!("does not execute request {request} again, because it has already executed request {latest}")
             });
-            return context.report_fact(Fact::Recognised { number: request_id });
+            return context.report_fact(Fact::Recognised { number: request });
         }
-        let full =
-            matches!(ask, UserRequest::Add { .. }) && self.replica.document.list.len() >= MAX_LIST_ITEMS;
+        let full = matches!(ask, UserRequest::Add { .. }) && list.len() >= MAX_LIST_ITEMS;
         match self.edit_for_request(ask, context).filter(|_| !full) {
-            Some(edit) => self.make_local_change(edit, request_id, context),
-            None => self.apply_and_persist(DiskRecord::Heard { request: request_id, full }, context),
+            Some(edit) => self.make_local_change(edit, request, context),
+            None => self.apply_and_persist(DiskRecord::Heard { request, full }, context),
         }
     }
 
@@ -134,8 +122,7 @@ impl Device {
             UserRequest::ReadList => None,
             UserRequest::Add { text, at } => Some(self.insert_edit(text, at, context)),
             UserRequest::Delete { text } => {
-                let shown = document.list.visible_items();
-                let (item, _) = shown.into_iter().find(|(_, item)| item.text == *text)?;
+                let (item, _) = document.list.visible_items().into_iter().find(|(_, it)| it.text == *text)?;
                 Some(Edit::Delete { item, text: Arc::clone(text) })
             }
             UserRequest::Put { key, value } => {
@@ -155,13 +142,11 @@ impl Device {
     fn insert_edit(&self, text: &Arc<str>, position: &InsertPosition, context: &mut Context<'_>) -> Edit {
         let list = &self.replica.document.list;
         let shown = list.visible_items();
+        let index_of = |text: &Arc<str>| shown.iter().position(|(_, item)| item.text == *text);
         let index = match position {
             InsertPosition::Start => 0,
             InsertPosition::End => shown.len(),
-            InsertPosition::After(text) => shown
-                .iter()
-                .position(|(_, item)| item.text == *text)
-                .map_or(shown.len(), |position| position + 1),
+            InsertPosition::After(text) => index_of(text).map_or(shown.len(), |index| index + 1),
         };
         let behind = index.checked_sub(1).and_then(|position| shown.get(position)).map(|(id, _)| *id);
         let before = shown.get(index).map(|(id, _)| *id);
@@ -176,11 +161,10 @@ impl Device {
     }
 
     /// Creates a local change: assigns its ID, writes it to disk, and sends it to the other devices.
-    fn make_local_change(&mut self, edit: Edit, request_id: u64, context: &mut Context<'_>) {
+    fn make_local_change(&mut self, edit: Edit, request: u64, context: &mut Context<'_>) {
         let (me, seen) = (context.me(), self.replica.have);
         let (id, time) = (ChangeId::new(me, seen.sequence_of(me) + 1), self.replica.time + 1);
-        let change =
-            Arc::new(Change { id, seen, time, wall: context.wall_time(), request: request_id, edit });
+        let change = Arc::new(Change { id, seen, time, wall: context.wall_time(), request, edit });
         let sends_before_fsync = context.settings().potholes.send_before_durable;
         context.rule("edit", || {
             let when = if sends_before_fsync { "before" } else { "once" };
@@ -216,11 +200,10 @@ impl Device {
             return;
         }
         let by_file = context.settings().potholes.newest_file_wins;
-        let message =
-            match self.replica.changes_missing_from(peer_version, MAX_BATCH_CHANGES).filter(|_| !by_file) {
-                Some(changes) => Message::Changes { changes },
-                None => Message::File { file: self.replica.snapshot().into(), wants: !by_file },
-            };
+        let message = match self.replica.changes_missing_from(peer_version, MAX_BATCH_CHANGES) {
+            Some(changes) if !by_file => Message::Changes { changes },
+            _ => Message::File { file: self.replica.snapshot().into(), wants: !by_file },
+        };
         context.rule("send-missing", || match &message {
             Message::Changes { changes } => {
                 format!("sends {to} {} that it may lack", pluralize(changes.len() as u64, "change"))
@@ -241,22 +224,19 @@ impl Device {
         let already_buffered: Vec<ChangeId> = self.buffered_changes.iter().map(|change| change.id).collect();
         self.buffered_changes.extend(changes.iter().cloned());
         loop {
-            let (waiting, before) = (std::mem::take(&mut self.buffered_changes), self.replica.have);
-            for change in waiting {
-                let have = &self.replica.have;
+            let before = self.replica.have;
+            for change in std::mem::take(&mut self.buffered_changes) {
+                let (have, buffer) = (&self.replica.have, &mut self.buffered_changes);
                 if have.contains(change.id) {
                     continue;
                 }
-                let is_next = have.contains(change.id.previous());
-                if is_next && (at_once || have.dominates(&change.seen)) {
+                if have.contains(change.id.previous()) && (at_once || have.dominates(&change.seen)) {
                     explain::explain_delivery(have, &change, true, context);
                     explain::explain_merge(&self.replica.document, &change, context);
                     self.apply_and_persist(DiskRecord::Take(Arc::clone(&change)), context);
                     context.report_fact(Fact::Takes { change, has: self.replica.have.change_count() });
-                } else if self.buffered_changes.len() < MAX_BATCH_CHANGES
-                    && !self.buffered_changes.contains(&change)
-                {
-                    self.buffered_changes.push(change);
+                } else if buffer.len() < MAX_BATCH_CHANGES && !buffer.contains(&change) {
+                    buffer.push(change);
                 }
             }
             if self.replica.have == before {
@@ -270,43 +250,37 @@ impl Device {
         self.send_version_vector(from, changes.len() == MAX_BATCH_CHANGES, context);
     }
 
+    /// Merges another device's full document. If that device `wants` it, sends the result back.
     fn on_snapshot(
         &mut self,
         from: ActorId,
-        file: &Arc<DocumentSnapshot>,
-        wants_reply: bool,
+        file: Arc<DocumentSnapshot>,
+        wants: bool,
         context: &mut Context<'_>,
     ) {
-        let potholes = context.settings().potholes;
-        let how = match (potholes.newest_file_wins, potholes.forget_deletes_by_age) {
-            (true, _) => MergeStrategy::LastModifiedWins,
-            (_, true) => MergeStrategy::UnionIgnoringDeletes,
-            _ => MergeStrategy::UnionRespectingDeletes,
-        };
-        let replica = &self.replica;
-        let is_needed = match how {
-            MergeStrategy::LastModifiedWins => !replica.have.dominates(&file.have),
-            MergeStrategy::UnionIgnoringDeletes => true,
-            // Otherwise the missing changes are still available individually.
-            MergeStrategy::UnionRespectingDeletes => !replica.have.dominates(&file.gone),
+        let (potholes, replica) = (context.settings().potholes, &self.replica);
+        let (how, is_needed) = match (potholes.newest_file_wins, potholes.forget_deletes_by_age) {
+            (true, _) => (LastModifiedWins, !replica.have.dominates(&file.have)),
+            (_, true) => (UnionIgnoringDeletes, true),
+            // The snapshot is not needed while the missing changes are still available individually.
+            _ => (UnionRespectingDeletes, !replica.have.dominates(&file.gone)),
         };
         if !is_needed {
             return;
         }
-        let replaced =
-            how == MergeStrategy::LastModifiedWins && file.document.edited > replica.document.edited;
+        let replaced = how == LastModifiedWins && file.document.edited > replica.document.edited;
         context.rule("full-document", || match how {
-MergeStrategy::LastModifiedWins => {
-let (theirs, own) = (file.document.edited.0, replica.document.edited.0);
-let decision = if replaced { "overwrites its own copy with" } else { "keeps its own copy and discards" };
-format!("{decision} {from}'s, comparing only their modification times (its own: {own}; {from}'s: {theirs})")
-}
-MergeStrategy::UnionIgnoringDeletes => format!("merges {from}'s copy, and restores any item for which it has no tombstone"),
-MergeStrategy::UnionRespectingDeletes => format!("merges {from}'s copy, because the changes that it lacks are no longer in {from}'s log"),
-});
-        self.apply_and_persist(DiskRecord::Merge(Arc::clone(file), how), context);
+            LastModifiedWins => {
+                let (theirs, own) = (file.document.edited.0, replica.document.edited.0);
+                let decision = if replaced { "overwrites its own copy with" } else { "keeps its own copy and discards" };
+                format!("{decision} {from}'s, comparing only their modification times (its own: {own}; {from}'s: {theirs})")
+            }
+            UnionIgnoringDeletes => format!("merges {from}'s copy, and restores any item for which it has no tombstone"),
+            UnionRespectingDeletes => format!("merges {from}'s copy, because the changes that it lacks are no longer in {from}'s log"),
+        });
+        self.apply_and_persist(DiskRecord::Merge(file, how), context);
         context.report_fact(Fact::Copied { from, replaced });
-        if wants_reply {
+        if wants {
             let file = self.replica.snapshot().into();
             self.send_after_sync(from, Message::File { file, wants: false }, context);
         } else {
@@ -324,14 +298,12 @@ MergeStrategy::UnionRespectingDeletes => format!("merges {from}'s copy, because 
             let old = self.poll_expired_changes(context.settings(), context.monotonic_time());
             (old, old)
         } else {
-            let others = self.peers.values();
-            let all =
-                others.clone().fold(self.replica.have, |all, peer| all.intersection(&peer.applied_changes));
+            let (Replica { have, closed, .. }, peers) = (&self.replica, || self.peers.values());
+            let all = peers().fold(*have, |all, peer| all.intersection(&peer.applied_changes));
             // Any child that a device attached to the tombstone before reporting it stable must have arrived here.
-            let is_here = others.clone().all(|peer| self.replica.have.dominates(&peer.applied_changes));
-            let stable_everywhere =
-                others.fold(self.replica.closed, |all, peer| all.intersection(&peer.stable_changes));
-            (all, if is_here { stable_everywhere } else { VersionVector::default() })
+            let is_here = peers().all(|peer| have.dominates(&peer.applied_changes));
+            let stable = peers().fold(*closed, |all, peer| all.intersection(&peer.stable_changes));
+            (all, if is_here { stable } else { VersionVector::default() })
         };
         if !self.replica.closed.dominates(&closed) {
             self.apply_and_persist(DiskRecord::Close(closed), context);
@@ -341,13 +313,13 @@ MergeStrategy::UnionRespectingDeletes => format!("merges {from}'s copy, because 
             self.apply_and_persist(DiskRecord::Drop(stable_everywhere), context);
             let count = before - self.replica.document.list.len();
             context.report_fact(Fact::Forgets { count, early });
-            let tombstones = || pluralize(count, "tombstone");
-            context.rule("collect", || match early {
-                true => format!("discards {}, based on age alone", tombstones()),
-                false => format!(
-                    "discards {}, because every device has confirmed that the deletion is stable",
-                    tombstones()
-                ),
+            context.rule("collect", || {
+                let reason = if early {
+                    "based on age alone"
+                } else {
+                    "because every device has confirmed that the deletion is stable"
+                };
+                format!("discards {}, {reason}", pluralize(count, "tombstone"))
             });
         }
     }

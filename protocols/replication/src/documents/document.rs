@@ -55,8 +55,7 @@ impl Document {
     }
 
     fn put_if_newer(&mut self, key: &Arc<str>, entry: &RegisterEntry) {
-        let stands = self.map.get(key).is_some_and(|it| (it.stamp, it.id) > (entry.stamp, entry.id));
-        if !stands {
+        if self.map.get(key).is_none_or(|it| (it.stamp, it.id) <= (entry.stamp, entry.id)) {
             self.map.insert(Arc::clone(key), entry.clone());
         }
     }
@@ -70,8 +69,7 @@ impl Document {
         }
         for (tag, marks) in other.addition_ids_by_tag.iter() {
             let mine = self.addition_ids_by_tag.entry(Arc::clone(tag)).or_default();
-            let new = marks.iter().filter(|mark| !own_version.contains(**mark)).copied();
-            mine.extend(new);
+            mine.extend(marks.iter().filter(|mark| !own_version.contains(**mark)));
         }
         self.addition_ids_by_tag.retain(|_, marks| !marks.is_empty());
         for (device, count) in other.counter_by_device.iter() {

@@ -2,7 +2,7 @@
 //!
 //! This is a specification in terms of what each author had seen. It does not use the document's merge rules.
 
-use super::{Change, ChangeId, Document, Edit, Invariant, VersionVector};
+use super::{Change, ChangeId, Edit, Invariant, Replica, VersionVector};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -28,9 +28,7 @@ impl<T: Clone> ChangesByAuthor<T> {
 
     /// Each author's latest change among those in `applied`. It supersedes that author's earlier ones.
     fn latest_per_author(&self, applied: VersionVector) -> impl Iterator<Item = &(ChangeId, T)> {
-        self.0
-            .values()
-            .filter_map(move |changes| changes.get(count_applied_changes(changes, &applied).checked_sub(1)?))
+        self.0.values().filter_map(move |all| all.get(count_applied_changes(all, &applied).checked_sub(1)?))
     }
 
     fn roll_back(&mut self, author: ActorId, applied: &VersionVector) {
@@ -65,10 +63,10 @@ impl ExpectedDocumentContents {
             }
             Edit::Tag { tag } => self.tags.entry(Arc::clone(tag)).or_default().additions.push(id, ()),
             Edit::Untag { tag, .. } => {
-                self.tags.entry(Arc::clone(tag)).or_default().removals.push(id, change.seen)
+                self.tags.entry(tag.clone()).or_default().removals.push(id, change.seen)
             }
             Edit::Put { key, .. } => {
-                self.puts_by_key.entry(Arc::clone(key)).or_default().push(id, Arc::clone(change))
+                self.puts_by_key.entry(key.clone()).or_default().push(id, change.clone())
             }
             Edit::Insert { .. } | Edit::Delete { .. } => {}
         }
@@ -84,49 +82,29 @@ impl ExpectedDocumentContents {
         self.puts_by_key.values_mut().for_each(|puts| puts.roll_back(device, applied));
     }
 
-    /// Compares a device's document with the changes that it has received.
-    pub fn check_document(
-        &self,
-        device: ActorId,
-        document: &Document,
-        applied: VersionVector,
-        report: &mut MonitorReport,
-    ) {
-        let (shown, counted) = (
-            document.counter_value(),
-            self.counter_totals_by_author.latest_per_author(applied).map(|(_, total)| total).sum::<u64>(),
-        );
+    /// Compares the document of `device` with the changes that it has received.
+    pub fn check_document(&self, device: ActorId, replica: &Replica, report: &mut MonitorReport) {
+        let shown = replica.document.counter_value();
+        let counted: u64 = self.counter_totals_by_author.latest_per_author(replica.have).map(|it| it.1).sum();
         report.violation_if(shown < counted, Invariant::NoLostEdits, || {
-format!(
-                "{device} shows a count of {shown}, but the increments that it has received add up to {counted}"
-            )
+            format!("{device} shows a count of {shown}, but the increments that it has received add up to {counted}")
         });
-        self.check_tags(device, document, applied, report);
-        self.check_registers(device, document, applied, report);
+        self.check_tags(device, replica, report);
+        self.check_registers(device, replica, report);
     }
 
     /// Checks that a tag is shown exactly if it has an addition that no removal had observed.
-    fn check_tags(
-        &self,
-        device: ActorId,
-        document: &Document,
-        applied: VersionVector,
-        report: &mut MonitorReport,
-    ) {
+    fn check_tags(&self, device: ActorId, replica: &Replica, report: &mut MonitorReport) {
         for (name, tag) in self.tags.iter() {
-            let is_removed =
-                |id: ChangeId| tag.removals.latest_per_author(applied).any(|(_, seen)| seen.contains(id));
-            let added = tag.additions.latest_per_author(applied).find(|(id, ())| !is_removed(*id));
-            let is_shown = document.tags().any(|shown| shown == name);
-            match (added, tag.removals.latest_per_author(applied).next()) {
-                (Some((id, ())), _) if !is_shown => {
-                    let sentence = format!(
-                        "{device} does not show the tag “{name}”, although {} added it and no device has \
-                         removed it since",
-                        id.device()
-                    );
-                    report.violation(Invariant::NoLostEdits, sentence);
-                }
+            let removals = || tag.removals.latest_per_author(replica.have);
+            let is_removed = |id: ChangeId| removals().any(|(_, seen)| seen.contains(id));
+            let added = tag.additions.latest_per_author(replica.have).find(|(id, ())| !is_removed(*id));
+            let is_shown = replica.document.tags().any(|shown| shown == name);
+            match (added, removals().next()) {
+                (Some((id, ())), _) => report.violation_if(!is_shown, Invariant::NoLostEdits, || {
+                    let author = id.device();
+                    format!("{device} does not show the tag “{name}”, although {author} added it and no device has removed it since")
+                }),
                 (None, Some((id, _))) if is_shown => {
                     let removal = match id.device() {
                         remover if remover == device => "it removed that tag itself".to_owned(),
@@ -141,32 +119,17 @@ format!(
     }
 
     /// Checks that every key that was set has a value, and never one that a causally later write replaced.
-    fn check_registers(
-        &self,
-        device: ActorId,
-        document: &Document,
-        applied: VersionVector,
-        report: &mut MonitorReport,
-    ) {
-        for (id, put) in self.puts_by_key.values().flat_map(|puts| puts.latest_per_author(applied)) {
+    fn check_registers(&self, device: ActorId, replica: &Replica, report: &mut MonitorReport) {
+        for (id, put) in self.puts_by_key.values().flat_map(|puts| puts.latest_per_author(replica.have)) {
             let Edit::Put { key, value, .. } = &put.edit else { continue };
-            let author = id.device();
-            match document.map.get(key) {
-                None => {
-                    let sentence = format!(
-                        "{device} has no value for the key “{key}”, although {author} set it to {value}"
-                    );
-                    report.violation(Invariant::NoLostEdits, sentence);
-                }
-                Some(shown) if put.seen.contains(shown.id) => {
-                    let sentence = format!(
-                        "{device} shows {key}={}, although {author} had seen that value and replaced it with {value}",
-                        shown.value
-                    );
-                    report.violation(Invariant::LaterWriteWins, sentence);
-                }
-                Some(_) => {}
-            }
+            let (author, entry) = (id.device(), replica.document.map.get(key));
+            report.violation_if(entry.is_none(), Invariant::NoLostEdits, || {
+                format!("{device} has no value for the key “{key}”, although {author} set it to {value}")
+            });
+            let Some(shown) = entry else { continue };
+            report.violation_if(put.seen.contains(shown.id), Invariant::LaterWriteWins, || {
+                format!("{device} shows {key}={}, although {author} had seen that value and replaced it with {value}", shown.value)
+            });
         }
     }
 }

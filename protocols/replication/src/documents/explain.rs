@@ -3,23 +3,21 @@
 use super::{Change, ChildSide, Context, Document, Edit, VersionVector};
 use sim::kit::pluralize;
 
-/// Explains why a device that has the changes in `applied` applies another device's change, or buffers it.
+/// Explains why a device that has the changes in `have` applies another device's change, or buffers it.
 pub(super) fn explain_delivery(
-    applied: &VersionVector,
+    have: &VersionVector,
     change: &Change,
-    is_applied: bool,
+    applies: bool,
     context: &mut Context<'_>,
 ) {
     context.rule("deliver", || {
-        let (id, label) = (change.id, change.edit.label());
-        let missing = change.seen.count_missing_from(applied);
+        let missing = change.seen.count_missing_from(have);
+        let change = format!("change {} (“{}”)", change.id, change.edit.label());
         let lacks = format!("it lacks {} that the author had seen", pluralize(missing, "change"));
-        match (is_applied, missing) {
-            (true, 0) => format!(
-                "applies change {id} (“{label}”), because it has every change that the author had seen"
-            ),
-            (true, _) => format!("applies change {id} (“{label}”), although {lacks}"),
-            (false, _) => format!("buffers change {id} (“{label}”), because {lacks}"),
+        match (applies, missing) {
+            (true, 0) => format!("applies {change}, because it has every change that the author had seen"),
+            (true, _) => format!("applies {change}, although {lacks}"),
+            (false, _) => format!("buffers {change}, because {lacks}"),
         }
     });
 }

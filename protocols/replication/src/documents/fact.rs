@@ -44,18 +44,11 @@ pub enum Fact {
 }
 
 fn describe_snapshot_merge(me: ActorId, from: ActorId, replaced: bool) -> String {
-    if replaced {
-        format!("{me} replaces its copy of the document with {from}'s copy")
-    } else {
-        format!("{me} merges its copy of the document with {from}'s copy")
-    }
+    let verb = if replaced { "replaces" } else { "merges" };
+    format!("{me} {verb} its copy of the document with {from}'s copy")
 }
 
 fn describe_tombstone_gc(me: ActorId, count: u64, by_age_alone: bool) -> String {
-    let tombstones = sim::kit::pluralize(count, "tombstone");
-    if by_age_alone {
-        format!("{me} garbage-collects {tombstones} based on age alone")
-    } else {
-        format!("{me} garbage-collects {tombstones} that every device has received")
-    }
+    let reason = if by_age_alone { "based on age alone" } else { "that every device has received" };
+    format!("{me} garbage-collects {} {reason}", pluralize(count, "tombstone"))
 }

@@ -1,9 +1,7 @@
 //! The lab's metadata: its description, commands, cast and claimed guarantees.
 
-use super::invariants::Invariant::{
-    CausalDelivery, DeletedStaysDeleted, LaterWriteWins, NoInterleaving, NoLostEdits, StrongConvergence,
-};
-use super::{Invariant, Settings};
+use super::Invariant::{self, *};
+use super::Settings;
 use crate::notes::SettingNotes;
 use sim::prelude::*;
 
@@ -54,24 +52,19 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 /// Devices sync with each other, and each user works on one device.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (devices, users) = (node_ids(1, settings.nodes), client_ids(settings.nodes));
-    let cast = Roster::default().with_kind("device", ActorIcon::MobileDevice, &devices).with_kind(
-        "user",
-        ActorIcon::Client,
-        &users,
-    );
-    let cast = cast.with_connections(&devices, &devices);
+    let cast = Roster::default().with_kind("device", ActorIcon::MobileDevice, &devices);
+    let cast = cast.with_kind("user", ActorIcon::Client, &users).with_connections(&devices, &devices);
     users.iter().zip(&devices).fold(cast, |cast, (user, device)| cast.with_connections(&[*user], &[*device]))
 }
 
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);
-    let mut claims = Vec::from(
-        [StrongConvergence, CausalDelivery, NoLostEdits, LaterWriteWins, NoInterleaving, DeletedStaysDeleted]
-            .map(always),
-    );
+    let safety =
+        [StrongConvergence, CausalDelivery, NoLostEdits, LaterWriteWins, NoInterleaving, DeletedStaysDeleted];
+    let mut claims = Vec::from(safety.map(always));
     if settings.can_guarantee_progress() {
-        claims.push(always(Invariant::EventualDelivery));
+        claims.push(always(EventualDelivery));
         claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, faults));
     }
     claims

@@ -48,11 +48,9 @@ impl ListItem {
         continues_run: bool,
     ) -> Self {
         let device = u64::from(id.device().number());
-        let sibling_sort_key = if spot.newest_first {
-            (u64::MAX - lamport_time, u64::MAX - device, id)
-        } else {
-            (0, device, id)
-        };
+        let (age, rank) =
+            if spot.newest_first { (u64::MAX - lamport_time, u64::MAX - device) } else { (0, device) };
+        let sibling_sort_key = (age, rank, id);
         Self { text, spot, sibling_sort_key, seen, goes_on: continues_run, deleted_by: Vec::new() }
     }
 
@@ -127,31 +125,28 @@ impl ListCrdt {
     /// Returns the items in order: an item's left children, the item, then its right children. An item whose parent is missing is
     /// treated as a child of the root.
     fn traverse_in_order(&self) -> Vec<(ChangeId, Arc<ListItem>)> {
+        use TraversalStep::{EmitItem, ExpandSubtree};
         let edge = |(id, item): (&ChangeId, &Arc<ListItem>)| {
             let parent = item.spot.parent.filter(|parent| self.items.contains_key(parent));
             let side = if parent.is_some() { item.spot.side } else { ChildSide::Right };
             ((parent, side), item.sibling_sort_key, *id)
         };
-        let mut edges: Vec<((Option<ChangeId>, ChildSide), SiblingSortKey, ChangeId)> =
-            self.items.iter().map(edge).collect();
+        let mut edges: Vec<_> = self.items.iter().map(edge).collect();
         edges.sort_unstable();
         let children = |ancestor: Option<ChangeId>, side: ChildSide| {
             let first = edges.partition_point(|(place, ..)| *place < (ancestor, side));
             let last = edges.partition_point(|(place, ..)| *place <= (ancestor, side));
-            edges[first..last].iter().rev().map(|(.., id)| TraversalStep::ExpandSubtree(Some(*id)))
+            edges[first..last].iter().rev().map(|(.., id)| ExpandSubtree(Some(*id)))
         };
-        let (mut order, mut left) =
-            (Vec::with_capacity(edges.len()), vec![TraversalStep::ExpandSubtree(None)]);
-        while let Some(step) = left.pop() {
+        let (mut order, mut stack) = (Vec::with_capacity(edges.len()), vec![ExpandSubtree(None)]);
+        while let Some(step) = stack.pop() {
             match step {
-                TraversalStep::ExpandSubtree(ancestor) => {
-                    left.extend(children(ancestor, ChildSide::Right));
-                    left.extend(ancestor.map(TraversalStep::EmitItem));
-                    left.extend(children(ancestor, ChildSide::Left));
+                ExpandSubtree(ancestor) => {
+                    stack.extend(children(ancestor, ChildSide::Right));
+                    stack.extend(ancestor.map(EmitItem));
+                    stack.extend(children(ancestor, ChildSide::Left));
                 }
-                TraversalStep::EmitItem(id) => {
-                    order.extend(self.items.get_key_value(&id).map(|(id, it)| (*id, Arc::clone(it))))
-                }
+                EmitItem(id) => order.extend(self.items.get(&id).map(|item| (id, Arc::clone(item)))),
             }
         }
         order
@@ -177,15 +172,9 @@ impl ListCrdt {
     /// Returns the tree position for a new item that follows `predecessor`, or comes first if that is `None`. It never picks a
     /// tombstone whose deletion is stable according to `stable`.
     pub fn position_after(&self, predecessor: Option<ChangeId>, stable: &VersionVector) -> TreePosition {
-        let after = self
-            .ordered_items
-            .iter()
-            .position(|(id, _)| Some(*id) == predecessor)
-            .map_or(0, |index| index + 1);
-        let next = self.ordered_items[after..]
-            .iter()
-            .find(|(_, item)| !item.is_deleted_as_of(stable))
-            .map(|(id, _)| *id);
+        let items = &self.ordered_items;
+        let after = items.iter().position(|(id, _)| Some(*id) == predecessor).map_or(0, |index| index + 1);
+        let next = items[after..].iter().find(|(_, item)| !item.is_deleted_as_of(stable)).map(|(id, _)| *id);
         match next.filter(|next| self.is_descendant(*next, predecessor)) {
             Some(next) => TreePosition { parent: Some(next), side: ChildSide::Left, newest_first: false },
             None => TreePosition { parent: predecessor, side: ChildSide::Right, newest_first: false },
@@ -205,13 +194,11 @@ impl ListCrdt {
         let stable = self.items.iter().filter(|(_, item)| item.is_deleted_as_of(version));
         let mut loose: Vec<ChangeId> = stable.map(|(id, _)| *id).collect();
         if !loose.is_empty() {
-            let mut parents: Vec<ChangeId> =
-                self.items.values().filter_map(|item| item.spot.parent).collect();
+            let mut parents: Vec<_> = self.items.values().filter_map(|item| item.spot.parent).collect();
             parents.sort_unstable();
-            let children = |id: &ChangeId| {
-                parents.partition_point(|it| it <= id) - parents.partition_point(|it| it < id)
-            };
-            loose.retain(|id| children(id) <= 1);
+            let children =
+                |id| parents.partition_point(|it| *it <= id) - parents.partition_point(|it| *it < id);
+            loose.retain(|id| children(*id) <= 1);
         }
         loose
     }
@@ -231,10 +218,8 @@ impl ListCrdt {
                 }
             }
             // The remaining items keep their order.
-            self.ordered_items.retain_mut(|(id, own_version)| {
-                let item = self.items.get(id);
-                item.inspect(|item| own_version.clone_from(item)).is_some()
-            });
+            self.ordered_items
+                .retain_mut(|(id, cached)| self.items.get(id).map(|it| cached.clone_from(it)).is_some());
         }
     }
 
@@ -250,9 +235,7 @@ impl ListCrdt {
                     Arc::make_mut(mine).deleted_by.extend(new);
                 }
                 None if own_version.contains(*id) => {}
-                None => {
-                    self.items.insert(*id, Arc::clone(item));
-                }
+                None => drop(self.items.insert(*id, Arc::clone(item))),
             }
         }
         self.ordered_items = self.traverse_in_order();
@@ -272,14 +255,12 @@ impl ListCrdt {
                 continue;
             }
             let Some(other) = shown.iter().position(|(it, _)| *it == near) else { continue };
-            let between = &shown[index.min(other) + 1..index.max(other)];
+            let [(_, first), between @ .., (_, last)] = &shown[index.min(other)..=index.max(other)] else {
+                continue;
+            };
             let intruder = between.iter().find(|(_, it)| !it.seen.contains(near) && !it.seen.contains(*id));
             if let Some((_, intruder)) = intruder {
-                return Some([
-                    &shown[index.min(other)].1.text,
-                    &intruder.text,
-                    &shown[index.max(other)].1.text,
-                ]);
+                return Some([&first.text, &intruder.text, &last.text]);
             }
         }
         None

@@ -58,11 +58,8 @@ pub enum DeviceResponse {
 
 impl DeviceResponse {
     pub fn list_items(&self) -> &Arc<[Arc<str>]> {
-        match self {
-            DeviceResponse::Done { list }
-            | DeviceResponse::Shows { list }
-            | DeviceResponse::Full { list } => list,
-        }
+        let (Self::Done { list } | Self::Shows { list } | Self::Full { list }) = self;
+        list
     }
 }
 

@@ -1,11 +1,9 @@
 //! Checks the invariants during a run. It tracks every item that was inserted or deleted, and the changes that each device has
 //! received.
 
+use super::change::{Change, ChangeId, Edit, VersionVector};
 use super::expected_contents::ExpectedDocumentContents;
-use super::{
-    Actor, Change, ChangeId, Device, DeviceResponse, DocumentsLab, Edit, Fact, Invariant, Settings,
-    VersionVector,
-};
+use super::{Actor, Device, DeviceResponse, DocumentsLab, Fact, Invariant, Settings};
 use sim::kit::monitor::DeadlineQueue;
 use sim::prelude::*;
 use std::sync::Arc;
@@ -67,34 +65,39 @@ impl sim::Monitor<DocumentsLab> for Monitor {
     }
 
     fn on_due(&mut self, at: Time, report: &mut MonitorReport) {
-        self.check_delivery_deadlines(at, report);
+        while let Some(all) = self.delivery_deadlines.pop_overdue(at) {
+            let late = self.device_states.iter().find(|(_, last)| !last.applied_changes.dominates(&all));
+            let Some((device, ObservedDeviceState { applied_changes: have, .. })) = late else { continue };
+            let lacks = |author: &ActorId| all.sequence_of(*author) > have.sequence_of(*author);
+            let author = self.settings.device_ids().find(lacks).unwrap_or(*device);
+            let sentence =
+                format!("{device} still lacks a change from {author}, long after all faults healed");
+            report.violation(Invariant::EventualDelivery, sentence);
+        }
     }
 
     fn on_fact(
         &mut self,
         at: Time,
-        actor: ActorId,
+        id: ActorId,
         fact: &Fact,
         state: Option<&Actor>,
         report: &mut MonitorReport,
     ) {
         Invariant::report_coverage(fact, report);
-        self.check_delivery_deadlines(at, report);
-        match fact {
-            Fact::Makes { change, .. } => {
+        self.on_due(at, report);
+        match (fact, state) {
+            (Fact::Makes { change, .. }, _) => {
                 self.on_local_change(change);
-                self.device_states.entry(actor).or_default().applied_changes.include(change.id);
+                self.applied_changes(id).include(change.id);
                 self.set_delivery_deadline(at, change.id);
             }
-            Fact::Takes { change, .. } => self.on_remote_change(actor, change, report),
-            Fact::Asked { node, .. } => {
-                if let Some(Actor::Person(person)) = state {
-                    let session = self.sessions.entry(*node).or_default();
-                    (session.pending_request_id, session.pending_change) =
-                        (person.last_request_number(), None);
-                }
+            (Fact::Takes { change, .. }, _) => self.on_remote_change(id, change, report),
+            (Fact::Asked { node, .. }, Some(Actor::Person(user))) => {
+                let session = self.sessions.entry(*node).or_default();
+                (session.pending_request_id, session.pending_change) = (user.last_request_number(), None);
             }
-            Fact::Answered { answer, node, .. } => self.on_user_response(*node, answer, report),
+            (Fact::Answered { answer, node, .. }, _) => self.on_user_response(*node, answer, report),
             _ => {}
         }
         // The remaining checks are for facts that change a device's document.
@@ -103,19 +106,15 @@ impl sim::Monitor<DocumentsLab> for Monitor {
             Fact::Makes { change, .. } => check_register_write(change, device, report),
             Fact::Takes { change, .. } => {
                 if let Edit::Untag { tag, .. } = &change.edit {
-                    report.goal_reached_if(
-                        !device.replica().document.tag_addition_ids(tag).is_empty(),
-                        Invariant::ConcurrentTagAddWinObserved,
-                    );
+                    let survives = !device.replica().document.tag_addition_ids(tag).is_empty();
+                    report.goal_reached_if(survives, Invariant::ConcurrentTagAddWinObserved);
                 }
             }
-            Fact::Copied { .. } => {
-                self.device_states.entry(actor).or_default().applied_changes = device.replica().have
-            }
+            Fact::Copied { .. } => *self.applied_changes(id) = device.replica().have,
             Fact::Forgets { .. } => {}
             _ => return,
         }
-        self.check_document(actor, device, report);
+        self.check_document(id, device, report);
     }
 
     fn on_start(&mut self, at: Time, actor: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
@@ -138,27 +137,25 @@ impl sim::Monitor<DocumentsLab> for Monitor {
 }
 
 impl Monitor {
+    fn applied_changes(&mut self, device: ActorId) -> &mut VersionVector {
+        &mut self.device_states.entry(device).or_default().applied_changes
+    }
+
     /// Handles a device's start. Changes that were not durable are rolled back, and their IDs become free again.
     fn on_device_started(&mut self, actor: ActorId, device: &Device, report: &mut MonitorReport) {
         let applied_changes = device.replica().have;
         let is_rolled_back = |id: ChangeId| id.device() == actor && !applied_changes.contains(id);
         self.expected_contents.roll_back(actor, &applied_changes);
-        if self.collected_tombstones.iter().any(|(_, by)| is_rolled_back(*by)) {
-            self.collected_tombstones =
-                self.collected_tombstones.iter().filter(|(_, by)| !is_rolled_back(*by)).copied().collect();
+        let tombstones = &mut self.collected_tombstones;
+        if tombstones.iter().any(|(_, by)| is_rolled_back(*by)) {
+            *tombstones = tombstones.iter().filter(|(_, by)| !is_rolled_back(*by)).copied().collect();
         }
-        let items = Arc::make_mut(&mut self.tracked_items);
-        items.retain(|id, tracked| {
+        Arc::make_mut(&mut self.tracked_items).retain(|id, tracked| {
             tracked.deleted_by.retain(|by| !is_rolled_back(*by));
             !is_rolled_back(*id)
         });
-        self.device_states.insert(
-            actor,
-            ObservedDeviceState {
-                applied_changes,
-                visible_contents: device.replica().document.format_contents().into(),
-            },
-        );
+        let visible_contents = device.replica().document.format_contents().into();
+        self.device_states.insert(actor, ObservedDeviceState { applied_changes, visible_contents });
         let session = self.sessions.entry(actor).or_default();
         if let Some((change, undone)) = &mut session.pending_change {
             *undone |= is_rolled_back(change.id);
@@ -181,66 +178,51 @@ impl Monitor {
 
     /// A device has restarted without a change that it acknowledged. The change is lost unless another device has it.
     fn report_if_lost_in_restart(&self, change: &Change, report: &mut MonitorReport) {
-        if self.device_states.values().all(|last| !last.applied_changes.contains(change.id)) {
-            let device = change.id.device();
-            let sentence = format!(
-                "{device} acknowledged the change “{}” but lost it in a restart, and no other device has received it",
-                change.edit.label()
-            );
-            report.violation(Invariant::NoLostEdits, sentence);
-        }
+        let is_lost = self.device_states.values().all(|last| !last.applied_changes.contains(change.id));
+        report.violation_if(is_lost, Invariant::NoLostEdits, || {
+            let (device, edit) = (change.id.device(), change.edit.label());
+            format!("{device} acknowledged the change “{edit}” but lost it in a restart, and no other device has received it")
+        });
     }
 
     fn on_local_change(&mut self, change: &Arc<Change>) {
         self.expected_contents.record_change(change);
         let session = self.sessions.entry(change.id.device()).or_default();
         // A removal that is retried after a crash may find nothing to remove, and is then acknowledged without a change.
-        if change.request == session.pending_request_id
-            && !matches!(change.edit, Edit::Delete { .. } | Edit::Untag { .. })
-        {
+        let is_removal = matches!(change.edit, Edit::Delete { .. } | Edit::Untag { .. });
+        if change.request == session.pending_request_id && !is_removal {
             session.pending_change = Some((Arc::clone(change), false));
         }
         let heard = |id: ChangeId| {
             self.device_states.len() >= self.settings.nodes.into()
                 && self.device_states.values().all(|it| it.applied_changes.contains(id))
         };
-        let is_over = |tracked: &TrackedListItem| {
-            !tracked.deleted_by.is_empty() && tracked.deleted_by.iter().all(|by| heard(*by))
-        };
         let items = Arc::make_mut(&mut self.tracked_items);
-        items.retain(|id, tracked| {
-            let Some(by) = tracked.deleted_by.first().filter(|_| is_over(tracked)) else { return true };
+        items.retain(|id, TrackedListItem { deleted_by, .. }| {
+            let Some(by) = deleted_by.first().filter(|_| deleted_by.iter().all(|by| heard(*by))) else {
+                return true;
+            };
             self.collected_tombstones.push((*id, *by));
             false
         });
-        match &change.edit {
-            Edit::Insert { text, .. } => {
-                items.insert(change.id, TrackedListItem { text: Arc::clone(text), deleted_by: Vec::new() });
-            }
-            Edit::Delete { item, .. } => {
-                if let Some(tracked) = items.get_mut(item) {
-                    tracked.deleted_by.push(change.id);
-                }
-            }
-            _ => {}
+        if let Edit::Insert { text, .. } = &change.edit {
+            items.insert(change.id, TrackedListItem { text: Arc::clone(text), deleted_by: Vec::new() });
+        } else if let Edit::Delete { item, .. } = &change.edit
+            && let Some(tracked) = items.get_mut(item)
+        {
+            tracked.deleted_by.push(change.id);
         }
     }
 
     fn on_remote_change(&mut self, actor: ActorId, change: &Change, report: &mut MonitorReport) {
-        let last = self.device_states.entry(actor).or_default();
-        if !last.applied_changes.dominates(&change.seen) {
-            let author = change.id.device();
-            let sentence = format!(
-                "{actor} applied {author}'s change “{}” before receiving all the changes that {author} had seen",
-                change.edit.label()
-            );
-            report.violation(Invariant::CausalDelivery, sentence);
-        }
-        report.goal_reached_if(
-            last.applied_changes.sequence_of(actor) > change.seen.sequence_of(actor),
-            Invariant::ConcurrentEditsObserved,
-        );
-        last.applied_changes.include(change.id);
+        let have = self.applied_changes(actor);
+        report.violation_if(!have.dominates(&change.seen), Invariant::CausalDelivery, || {
+            let (author, edit) = (change.id.device(), change.edit.label());
+            format!("{actor} applied {author}'s change “{edit}” before receiving all the changes that {author} had seen")
+        });
+        let is_concurrent = have.sequence_of(actor) > change.seen.sequence_of(actor);
+        report.goal_reached_if(is_concurrent, Invariant::ConcurrentEditsObserved);
+        have.include(change.id);
     }
 
     // --- eventual delivery ---
@@ -259,20 +241,6 @@ impl Monitor {
         self.delivery_deadlines.push(at + self.settings.max_convergence_time(0), change);
     }
 
-    fn check_delivery_deadlines(&mut self, at: Time, report: &mut MonitorReport) {
-        while let Some(all) = self.delivery_deadlines.pop_overdue(at) {
-            let late = self.device_states.iter().find(|(_, last)| !last.applied_changes.dominates(&all));
-            if let Some((device, last)) = late {
-                let lacks =
-                    |author: &ActorId| all.sequence_of(*author) > last.applied_changes.sequence_of(*author);
-                let author = self.settings.device_ids().find(lacks).unwrap_or(*device);
-                let sentence =
-                    format!("{device} still lacks a change from {author}, long after all faults healed");
-                report.violation(Invariant::EventualDelivery, sentence);
-            }
-        }
-    }
-
     /// Checks the invariants on a device's visible document. When several changes arrive together, only the last one triggers the
     /// check, because the state already reflects them all.
     fn check_document(&mut self, actor: ActorId, device: &Device, report: &mut MonitorReport) {
@@ -288,20 +256,16 @@ impl Monitor {
             let text = &tracked.text;
             let deleted = tracked.deleted_by.iter().find(|by| have.contains(**by));
             if let (Some(_), Some(by)) = (shown, deleted) {
-                let deleter = by.device();
-                let reason = if deleter == actor {
-                    "it was deleted on that device".to_owned()
-                } else {
-                    format!("{actor} knows that {deleter} deleted it")
+                let reason = match by.device() {
+                    deleter if deleter == actor => "it was deleted on that device".to_owned(),
+                    deleter => format!("{actor} knows that {deleter} deleted it"),
                 };
                 let sentence = format!("“{text}” is still on {actor}'s list, although {reason}");
                 report.violation(Invariant::DeletedStaysDeleted, sentence);
             } else if tracked.deleted_by.is_empty() && shown != Some(text) {
-                let author = id.device();
-                let origin = if author == actor {
-                    "it was added on that device".to_owned()
-                } else {
-                    format!("{author} added it, {actor} received it")
+                let origin = match id.device() {
+                    author if author == actor => "it was added on that device".to_owned(),
+                    author => format!("{author} added it, {actor} received it"),
                 };
                 let sentence = format!(
                     "“{text}” is missing from {actor}'s list, although {origin} and no device deleted it"
@@ -311,17 +275,17 @@ impl Monitor {
         }
         let untracked = document.list.in_list_order().filter(|(id, _)| !self.tracked_items.contains_key(id));
         for (id, text) in untracked.filter_map(|(id, item)| Some((id, item.visible_text()?))) {
-            if let Some((_, by)) =
-                self.collected_tombstones.iter().rev().find(|(item, by)| *item == id && have.contains(*by))
-            {
-                let sentence = format!(
-                    "“{text}” has reappeared on {actor}'s list, although every device had received {}'s deletion of it",
-                    by.device()
-                );
-                report.violation(Invariant::DeletedStaysDeleted, sentence);
-            }
+            let mut deletions = self.collected_tombstones.iter().rev();
+            let Some((_, by)) = deletions.find(|(item, by)| *item == id && have.contains(*by)) else {
+                continue;
+            };
+            let sentence = format!(
+                "“{text}” has reappeared on {actor}'s list, although every device had received {}'s deletion of it",
+                by.device()
+            );
+            report.violation(Invariant::DeletedStaysDeleted, sentence);
         }
-        self.expected_contents.check_document(actor, document, have, report);
+        self.expected_contents.check_document(actor, device.replica(), report);
         if let Some([one, stranger, other]) = document.list.find_interleaving() {
             let sentence = format!(
                 "“{stranger}” was inserted concurrently between “{one}” and “{other}”, which one user had added \
@@ -330,12 +294,9 @@ impl Monitor {
             report.violation(Invariant::NoInterleaving, sentence);
         }
         let contents: Arc<str> = document.format_contents().into();
-        let differs = |(_, last): &(&ActorId, &ObservedDeviceState)| {
-            last.applied_changes == have && last.visible_contents != contents
-        };
-        if let Some((other, last)) =
-            self.device_states.iter().filter(|(other, _)| **other != actor).find(differs)
-        {
+        let mut twins =
+            self.device_states.iter().filter(|(id, it)| **id != actor && it.applied_changes == have);
+        if let Some((other, last)) = twins.find(|(_, it)| it.visible_contents != contents) {
             let sentence = format!(
                 "{actor} and {other} have received the same changes, but {actor} shows “{contents}” and {other} \
                      shows “{}”",
@@ -350,14 +311,13 @@ impl Monitor {
 /// Checks that a local write to a register replaced the value that its author had seen.
 fn check_register_write(change: &Change, device: &Device, report: &mut MonitorReport) {
     let Edit::Put { key, value, .. } = &change.edit else { return };
-    if let Some(stays) = device.replica().document.map.get(key).filter(|entry| entry.id != change.id) {
-        let (me, other) = (change.id.device(), stays.id.device());
-        let sentence = format!(
-            "{me} set the key “{key}” to {value}, but still shows {}, the older value that {other} had set",
-            stays.value
-        );
-        report.violation(Invariant::LaterWriteWins, sentence);
-    }
+    let Some(shown) = device.replica().document.map.get(key) else { return };
+    report.violation_if(shown.id != change.id, Invariant::LaterWriteWins, || {
+        let (me, old, other) = (change.id.device(), &shown.value, shown.id.device());
+        format!(
+            "{me} set the key “{key}” to {value}, but still shows {old}, the older value that {other} had set"
+        )
+    });
 }
 
 #[cfg(test)]

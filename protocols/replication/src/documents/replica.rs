@@ -35,14 +35,12 @@ pub enum DiskRecord {
     /// Applies another device's change.
     Take(Arc<Change>),
     /// Records a request that changed nothing, because it was a no-op or the list was full.
-    Heard {
-        request: u64,
-        full: bool,
-    },
+    Heard { request: u64, full: bool },
     /// Marks changes as stable, because every device has them. They leave the log, and their tombstones get no new children.
     Close(VersionVector),
     /// Removes the tombstones of deletions that every device has reported stable.
     Drop(VersionVector),
+    /// Combines another device's snapshot with the document.
     Merge(Arc<DocumentSnapshot>, MergeStrategy),
 }
 
@@ -77,13 +75,11 @@ impl Replica {
             DiskRecord::Take(change) => self.apply_change(change),
             DiskRecord::Heard { request, full } => (self.request, self.full) = (*request, *full),
             DiskRecord::Close(upto) => {
-                (self.closed, self.pruned_changes) =
-                    (self.closed.union(upto), self.pruned_changes.union(upto));
+                self.closed = self.closed.union(upto);
+                self.pruned_changes = self.pruned_changes.union(upto);
                 Arc::make_mut(&mut self.change_log).retain(|change| !upto.contains(change.id));
             }
-            DiskRecord::Drop(covered) => {
-                Arc::make_mut(&mut self.document).list.remove_tombstones(covered);
-            }
+            DiskRecord::Drop(covered) => Arc::make_mut(&mut self.document).list.remove_tombstones(covered),
             DiskRecord::Merge(snapshot, strategy) => self.merge_snapshot(snapshot, *strategy),
         }
     }
@@ -97,18 +93,13 @@ impl Replica {
     }
 
     fn merge_snapshot(&mut self, snapshot: &DocumentSnapshot, strategy: MergeStrategy) {
-        let nothing = VersionVector::default();
+        use MergeStrategy::*;
+        let (own, theirs, nothing) = (&mut self.document, &snapshot.document, VersionVector::default());
         match strategy {
-            MergeStrategy::LastModifiedWins if snapshot.document.edited > self.document.edited => {
-                self.document = Arc::clone(&snapshot.document);
-            }
-            MergeStrategy::LastModifiedWins => {}
-            MergeStrategy::UnionRespectingDeletes => {
-                Arc::make_mut(&mut self.document).merge(&snapshot.document, &self.have, &snapshot.have);
-            }
-            MergeStrategy::UnionIgnoringDeletes => {
-                Arc::make_mut(&mut self.document).merge(&snapshot.document, &nothing, &nothing);
-            }
+            LastModifiedWins if theirs.edited > own.edited => *own = Arc::clone(theirs),
+            LastModifiedWins => {}
+            UnionRespectingDeletes => Arc::make_mut(own).merge(theirs, &self.have, &snapshot.have),
+            UnionIgnoringDeletes => Arc::make_mut(own).merge(theirs, &nothing, &nothing),
         }
         // Changes received in a snapshot cannot be forwarded individually.
         if !self.have.dominates(&snapshot.have) {
@@ -119,35 +110,20 @@ impl Replica {
     }
 
     pub fn snapshot(&self) -> DocumentSnapshot {
-        DocumentSnapshot {
-            document: Arc::clone(&self.document),
-            have: self.have,
-            gone: self.pruned_changes,
-            time: self.time,
-        }
+        let document = Arc::clone(&self.document);
+        DocumentSnapshot { document, have: self.have, gone: self.pruned_changes, time: self.time }
     }
 
-    /// Returns up to `limit` changes that the version vector `peer_version` lacks, oldest first, or `None` if some are no longer in the
+    /// Returns up to `limit` changes that the version vector `peer` lacks, oldest first, or `None` if some are no longer in the
     /// log.
-    pub fn changes_missing_from(
-        &self,
-        peer_version: &VersionVector,
-        limit: usize,
-    ) -> Option<Arc<[Arc<Change>]>> {
-        if !peer_version.dominates(&self.pruned_changes) {
+    pub fn changes_missing_from(&self, peer: &VersionVector, limit: usize) -> Option<Arc<[Arc<Change>]>> {
+        if !peer.dominates(&self.pruned_changes) {
             return None;
         }
         // Search from the end, because the missing changes are usually the latest ones.
-        let count = self.have.count_missing_from(peer_version) as usize;
-        let mut lacks: Vec<_> = self
-            .change_log
-            .iter()
-            .rev()
-            .filter(|change| !peer_version.contains(change.id))
-            .take(count)
-            .collect();
-        lacks.reverse();
-        Some(lacks.into_iter().take(limit).cloned().collect())
+        let newest_first = self.change_log.iter().rev().filter(|change| !peer.contains(change.id));
+        let missing: Vec<_> = newest_first.take(self.have.count_missing_from(peer) as usize).collect();
+        Some(missing.into_iter().rev().take(limit).cloned().collect())
     }
 
     /// Returns the latest change in the log.

@@ -1,10 +1,7 @@
 //! The lab's settings and potholes (injected bugs), and the time bounds derived from them.
 
+use super::Invariant::*;
 use super::device::MAX_BATCH_CHANGES;
-use super::invariants::Invariant::{
-    CausalDelivery, DeletedStaysDeleted, EventualDelivery, LaterWriteWins, NoInterleaving, NoLostEdits,
-    StrongConvergence,
-};
 use sim::{ActorId, Span};
 
 /// The settings of a run.
@@ -103,10 +100,8 @@ impl Settings {
 
     /// An upper bound on the time to converge after all faults have healed, if no device lacks more than `lacks` changes.
     pub fn max_convergence_time(&self, missing_change_count: u64) -> Span {
-        self.slowest_fsync()
-            + self.beat * 2
-            + self.max_response_time() * (missing_change_count / MAX_BATCH_CHANGES as u64 + 4)
-            + Span::secs(1)
+        let round_trips = missing_change_count / MAX_BATCH_CHANGES as u64 + 4;
+        self.slowest_fsync() + self.beat * 2 + self.max_response_time() * round_trips + Span::secs(1)
     }
 
     /// An upper bound on the time until a user gets a response after all faults have healed. An earlier request may be abandoned

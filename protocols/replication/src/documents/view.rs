@@ -17,7 +17,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Replic
             view.headline = "User who edits the document".to_owned();
         }
         None if view.id.is_node() => {
-            view.add_field("changes", "changes on disk", durable.have.change_count(), "");
+            view.add_field("changes", "changes on disk", durable.have.change_count(), "")
         }
         None => {}
     }
@@ -72,14 +72,13 @@ pub(super) fn state_strips(cluster: &Cluster<'_, DocumentsLab>) -> Vec<StatePane
 fn lists_strip(cluster: &Cluster<'_, DocumentsLab>) -> StatePanel {
     let row = |(id, replica): (ActorId, &Replica)| {
         let entry = |(of, item): (super::change::ChangeId, &super::list::ListItem)| {
-            let entry = TableEntry::new(Arc::clone(&item.text)).with_version(of.device().number().into());
-            match item.first_deleting_change() {
-                Some(by) => entry.emphasised(Emphasis::Faint).with_tooltip(format!(
-                    "{}, deleted by {}",
-                    item.text,
-                    by.device()
-                )),
-                None => entry.with_tooltip(format!("{}, added by {}", item.text, of.device())),
+            let text = &item.text;
+            let entry = TableEntry::new(Arc::clone(text)).with_version(of.device().number().into());
+            match item.first_deleting_change().map(|by| by.device()) {
+                Some(by) => {
+                    entry.emphasised(Emphasis::Faint).with_tooltip(format!("{text}, deleted by {by}"))
+                }
+                None => entry.with_tooltip(format!("{text}, added by {}", of.device())),
             }
         };
         TableRow::for_actor(id, replica.document.list.in_list_order().map(entry))
@@ -93,8 +92,8 @@ fn lists_strip(cluster: &Cluster<'_, DocumentsLab>) -> StatePanel {
 }
 
 fn tags_and_registers_strip(cluster: &Cluster<'_, DocumentsLab>) -> StatePanel {
-    let keys: SortedSet<_> =
-        device_replicas(cluster).flat_map(|(_, replica)| replica.document.map.keys().cloned()).collect();
+    let keys = device_replicas(cluster).flat_map(|(_, replica)| replica.document.map.keys());
+    let keys: SortedSet<_> = keys.cloned().collect();
     let row = |(id, replica): (ActorId, &Replica)| {
         let document = &replica.document;
         let value = |key: &Arc<str>| match document.map.get(key) {
@@ -103,10 +102,8 @@ fn tags_and_registers_strip(cluster: &Cluster<'_, DocumentsLab>) -> StatePanel {
             }
             None => TableEntry::default(),
         };
-        let own = [
-            TableEntry::new(join_with(document.tags(), ", ")),
-            TableEntry::new(document.counter_value().to_string()),
-        ];
+        let own =
+            [join_with(document.tags(), ", "), document.counter_value().to_string()].map(TableEntry::new);
         TableRow::for_actor(id, own.into_iter().chain(keys.iter().map(value)))
     };
     let columns = ["tags", "count"].into_iter().chain(keys.iter().map(|key| &**key));

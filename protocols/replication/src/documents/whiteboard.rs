@@ -2,6 +2,7 @@
 
 use super::anomalies::{self, Anomaly, AnomalyLocation};
 use super::{Actor, Change, ChangeId, DocumentsLab, Fact, Replica, view};
+use ItemStyle::{Down, Faint, Pending, Plain, Violation};
 use sim::prelude::drawing::*;
 
 /// How much of the run the history covers.
@@ -17,18 +18,17 @@ pub(super) fn draw(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSoFar<'_>) -
     let anomalies = anomalies::find_anomalies(cluster, past);
     let cards = view::device_replicas(cluster).map(|(device, replica)| {
         let own: Vec<&Anomaly> = anomalies.iter().filter(|it| it.device == device).collect();
-        draw_device_card(cluster, device, replica, &own)
+        draw_device_card(device, cluster.actor_state(device), replica, &own)
     });
     let graph = Graph { cards: cards.collect(), ..Graph::default() };
     let mut documents = Panel::new("Document on each device", Diagram::Graph(graph));
     match anomalies.first() {
-        Some(anomaly) => documents.add_note(&anomaly.explanation, ItemStyle::Violation),
-        None => documents.add_note(
-            "Click an item to delete it. Its colour shows which device added it.",
-            ItemStyle::Faint,
-        ),
+        Some(anomaly) => documents.add_note(&anomaly.explanation, Violation),
+        None => {
+            documents.add_note("Click an item to delete it. Its colour shows which device added it.", Faint)
+        }
     }
-    Whiteboard { panels: vec![documents, draw_history_panel(cluster, past, anomalies.first())] }
+    Whiteboard { panels: vec![documents, draw_history_panel(cluster.settings, past, anomalies.first())] }
 }
 
 fn device_colour(device: ActorId) -> ItemStyle {
@@ -42,77 +42,71 @@ fn is_alphanumeric(text: &str) -> bool {
 
 /// Draws one device's screen.
 fn draw_device_card(
-    cluster: &Cluster<'_, DocumentsLab>,
-    device: ActorId,
+    id: ActorId,
+    state: Option<&Actor>,
     replica: &Replica,
     anomalies: &[&Anomaly],
 ) -> GraphCard {
-    let (status, style) = match cluster.actor_state(device) {
+    let (status, style) = match state {
         Some(Actor::Device(state)) if state.unreplicated_change_count() > 0 => {
-            (format!(", {} unshared", state.unreplicated_change_count()), ItemStyle::Pending)
+            (format!(", {} unshared", state.unreplicated_change_count()), Pending)
         }
-        Some(_) => (String::new(), ItemStyle::Plain),
-        None => (", down".to_owned(), ItemStyle::Down),
+        Some(_) => (String::new(), Plain),
+        None => (", down".to_owned(), Down),
     };
-    let head = DiagramItem::new(&format!("device {device}{status}"), style).selecting(device);
-    let (document, user) = (&replica.document, ActorId::client(device.number()));
+    let head = DiagramItem::new(&format!("device {id}{status}"), style).selecting(id);
+    let (document, user) = (&replica.document, ActorId::client(id.number()));
     let ask = |text: &str, prompt: &str, verb: &str, prefix: &str| {
-        DiagramItem::new(text, ItemStyle::Plain)
-            .tooltip(prompt)
-            .with_click_action(ClickAction::PromptForCommand(format!("{verb} {user} {prefix}{{}}")))
+        let action = ClickAction::PromptForCommand(format!("{verb} {user} {prefix}{{}}"));
+        DiagramItem::new(text, Plain).tooltip(prompt).with_click_action(action)
     };
 
-    let extra = anomalies.iter().filter(|it| it.location == AnomalyLocation::SeparateLine);
-    let mut rest: Vec<DiagramItem> = extra
-        .take(2)
-        .map(|it| DiagramItem::new(&it.label, ItemStyle::Violation).tooltip(&it.explanation))
-        .collect();
+    let extra = anomalies.iter().filter(|it| it.location == AnomalyLocation::SeparateLine).take(2);
+    let mut rest =
+        Vec::from_iter(extra.map(|it| DiagramItem::new(&it.label, Violation).tooltip(&it.explanation)));
     rest.push(ask("+ add item", "Item to add to the list", "add", ""));
     for (key, entry) in document.map.iter().take(2) {
         let text = format!("{key} = {}", entry.value);
         let line = ask(&text, &format!("New value for {key}"), "put", &format!("{key}="));
-        rest.push(if is_alphanumeric(key) { line } else { DiagramItem::new(&line.text, ItemStyle::Plain) });
+        rest.push(if is_alphanumeric(key) { line } else { DiagramItem::new(&line.text, Plain) });
     }
-    let tags: Vec<&str> = document.tags().map(|tag| &**tag).collect();
-    if !tags.is_empty() {
-        rest.push(ask(&format!("tags: {}", tags.join(", ")), "Tag to remove", "untag", ""));
+    if document.tags().next().is_some() {
+        rest.push(ask(&format!("tags: {}", join_with(document.tags(), ", ")), "Tag to remove", "untag", ""));
     }
-    let counter = DiagramItem::new(&format!("counter: {}", document.counter_value()), ItemStyle::Plain)
-        .tooltip("Increment the counter");
-    rest.push(counter.with_click_action(ClickAction::RunCommand(format!("count {user}"))));
+    let counter = DiagramItem::new(&format!("counter: {}", document.counter_value()), Plain);
+    let increment = ClickAction::RunCommand(format!("count {user}"));
+    rest.push(counter.tooltip("Increment the counter").with_click_action(increment));
     let mut lines = draw_list_lines(replica, user, anomalies, MAX_LINES_PER_CARD - rest.len());
     lines.append(&mut rest);
     if lines.len() + 2 <= MAX_LINES_PER_CARD {
         lines.push(ask("+ add tag", "Tag to add", "tag", ""));
-        lines.extend(
-            document.map.is_empty().then(|| ask("+ set shop", "Value for the key “shop”", "put", "shop=")),
-        );
+        let set_shop = || ask("+ set shop", "Value for the key “shop”", "put", "shop=");
+        lines.extend(document.map.is_empty().then(set_shop));
     }
     GraphCard { lines, ..GraphCard::new(head) }
 }
 
-/// Returns at most `max_lines` lines of the list, centred on its first anomaly. Tombstones are included if everything fits.
+/// Returns at most `limit` lines of the list, centred on its first anomaly. Tombstones are included if everything fits.
 fn draw_list_lines(
     replica: &Replica,
     user: ActorId,
     anomalies: &[&Anomaly],
-    max_lines: usize,
+    limit: usize,
 ) -> Vec<DiagramItem> {
     let list = &replica.document.list;
-    let shows_tombstones = list.len() <= max_lines as u64;
-    let items: Vec<_> =
-        list.in_list_order().filter(|(_, item)| shows_tombstones || item.visible_text().is_some()).collect();
+    let items =
+        if list.len() <= limit as u64 { list.in_list_order().collect() } else { list.visible_items() };
     let anomaly = |id: ChangeId| anomalies.iter().find(|it| it.location == AnomalyLocation::AtListItem(id));
-    let count = if items.len() > max_lines { max_lines - 1 } else { items.len() };
+    let count = if items.len() > limit { limit - 1 } else { items.len() };
     let first_anomaly = items.iter().position(|(id, _)| anomaly(*id).is_some());
     let first = first_anomaly.map_or(0, |index| index.saturating_sub(count / 2));
     let mut lines = Vec::new();
     for (id, item) in items.iter().skip(first.min(items.len() - count)).take(count) {
         let text = &item.text;
         let mut line = match (anomaly(*id), item.visible_text()) {
-            (Some(anomaly), _) => DiagramItem::new(&anomaly.label, ItemStyle::Violation),
+            (Some(anomaly), _) => DiagramItem::new(&anomaly.label, Violation),
             (_, Some(_)) => DiagramItem::new(text, device_colour(id.device())),
-            (_, None) => DiagramItem::new(&format!("{text} (tombstone)"), ItemStyle::Faint),
+            (_, None) => DiagramItem::new(&format!("{text} (tombstone)"), Faint),
         };
         if item.visible_text().is_some() && is_alphanumeric(text) {
             line = line
@@ -123,27 +117,19 @@ fn draw_list_lines(
     }
     if count < items.len() {
         let hidden = pluralize((items.len() - count) as u64, "more item");
-        lines.push(DiagramItem::new(&format!("and {hidden}"), ItemStyle::Faint));
+        lines.push(DiagramItem::new(&format!("and {hidden}"), Faint));
     }
     lines
 }
 
 /// Draws each device's edits, and how they reached the other devices.
-fn draw_history_panel(
-    cluster: &Cluster<'_, DocumentsLab>,
-    past: &TraceSoFar<'_>,
-    anomaly: Option<&Anomaly>,
-) -> Panel {
+fn draw_history_panel(settings: &super::Settings, past: &TraceSoFar<'_>, anomaly: Option<&Anomaly>) -> Panel {
     // Without background load there are few edits, so a longer period fits.
-    let is_long = !cluster.settings.load && past.focus_time() >= Time::ZERO + TIMELINE_SPAN;
+    let is_long = !settings.load && past.focus_time() >= Time::ZERO + TIMELINE_SPAN;
     let period = past.time_window(if is_long { TIMELINE_SPAN * 2 } else { TIMELINE_SPAN });
     let mut lanes = Swimlanes::new(period);
-    lanes.lanes.extend(
-        cluster
-            .settings
-            .device_ids()
-            .map(|device| past.lane_with_downtime(&format!("device {device}"), device, period)),
-    );
+    let lane = |device| past.lane_with_downtime(&format!("device {device}"), device, period);
+    lanes.lanes.extend(settings.device_ids().map(lane));
     let row = |device: ActorId| usize::from(device.number()).wrapping_sub(1);
     let facts = past.facts::<Fact>(period);
     let edits = facts.clone().filter_map(|(at, _, fact)| match fact {
@@ -154,18 +140,15 @@ fn draw_history_panel(
     let is_quiet = edits.len() <= MAX_EDITS_WITH_ARROWS;
     for (at, change) in &edits {
         let author = change.id.device();
-        let style = if anomaly.is_some_and(|it| it.change_id == change.id) {
-            ItemStyle::Violation
-        } else {
-            device_colour(author)
-        };
+        let is_anomaly = anomaly.is_some_and(|it| it.change_id == change.id);
+        let style = if is_anomaly { Violation } else { device_colour(author) };
         if let Some(lane) = lanes.lanes.get_mut(row(author)) {
             lane.points.push((*at, DiagramItem::new(&change.edit.label(), style)));
         }
     }
     for (at, device, fact) in facts {
         let is_violation = past.violation().is_some_and(|it| it.at == at);
-        let style = if is_violation { ItemStyle::Violation } else { ItemStyle::Faint };
+        let style = if is_violation { Violation } else { Faint };
         let (from, label) = match fact {
             Fact::Takes { change, .. } if is_quiet || is_violation => {
                 let Some((made, _)) = edits.iter().find(|(_, it)| *it == &**change) else { continue };
