@@ -1,9 +1,8 @@
 //! The client workload. A client reads and writes through a node in its own region, and tries other regions after a timeout.
 //! Clients in Europe also access an EU-only row.
 
-use super::{
-    ClientResponse, Context, Fact, Message, MultiRegionLab, Region, RequestOrigin, RowRange, Settings, Timer,
-};
+use super::message::{ClientResponse, Message, RequestOrigin};
+use super::{Context, Fact, MultiRegionLab, Region, RowRange, Settings, Timer};
 use crate::chain::client::{ClientRequest, parse_request};
 use crate::chain::message::ClientOperation;
 use crate::chain::settings::DEFAULT_KEY;
@@ -21,6 +20,8 @@ const FAILBACK_AFTER_REQUESTS: u8 = 8;
 /// The modulus of the gateway index: a multiple of both 7 and 3, the possible numbers of gateways.
 const GATEWAY_INDEX_MODULUS: u8 = 21;
 
+type Open = OpenRequest<ClientRequest>;
+
 /// The client's routing state: which gateway it currently uses.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ClientState {
@@ -35,10 +36,8 @@ impl ClientState {
     /// Returns the node to send `ask` to. A client in Europe sends requests for EU-only rows only to nodes in Europe.
     fn gateway_for_operation(&self, me: ActorId, ask: &ClientOperation) -> ActorId {
         let (region, rows) = (Region::of_actor(me), RowRange::of_key(ask.key()));
-        let is_compliant =
-            |gateway: &ActorId| region != rows.home_region() || rows.may_be_stored_on(*gateway);
-        let gateways: Vec<ActorId> =
-            region.gateway_preference_order().into_iter().filter(is_compliant).collect();
+        let is_compliant = |node: &ActorId| region != rows.home_region() || rows.may_be_stored_on(*node);
+        let gateways: Vec<_> = region.gateway_preference_order().into_iter().filter(is_compliant).collect();
         gateways[usize::from(self.current_gateway_index) % gateways.len()]
     }
 }
@@ -57,16 +56,13 @@ impl Requests for ClientState {
     fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<ClientRequest> {
         let (mut draw, settings, me) = (context.new_rng(), context.settings(), context.me());
         let (kind, of) = (draw.random_range(0..100), draw.random_range(0..100));
-        let is_european = Region::of_actor(me) == Region::Europe;
-        let key: Arc<str> =
-            if is_european && of < EU_ONLY_ROW_REQUEST_PERCENT { EU_ONLY_KEY } else { DEFAULT_KEY }.into();
+        let is_eu_only = Region::of_actor(me) == Region::Europe && of < EU_ONLY_ROW_REQUEST_PERCENT;
+        let key = if is_eu_only { EU_ONLY_KEY } else { DEFAULT_KEY }.into();
         let ask = if kind < settings.reads_share {
             ClientOperation::Get { key }
         } else {
-            ClientOperation::Put {
-                key,
-                value: client.memory.value_generator.next_value(me, settings.clients),
-            }
+            let value = client.memory.value_generator.next_value(me, settings.clients);
+            ClientOperation::Put { key, value }
         };
         Some(ClientRequest { ask, only: None })
     }
@@ -85,17 +81,12 @@ impl Requests for ClientState {
     }
 
     /// Sends the pending request. A retry goes to the next gateway, unless the request is pinned to one node.
-    fn send(
-        &mut self,
-        pending: &mut OpenRequest<ClientRequest>,
-        is_retry: bool,
-        context: &mut Context<'_>,
-    ) -> Option<Span> {
+    fn send(&mut self, pending: &mut Open, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let text = pending.request.ask.label().into();
         if is_retry {
             if pending.request.only.is_none() {
-                (self.current_gateway_index, self.requests_until_failback) =
-                    ((self.current_gateway_index + 1) % GATEWAY_INDEX_MODULUS, FAILBACK_AFTER_REQUESTS);
+                self.current_gateway_index = (self.current_gateway_index + 1) % GATEWAY_INDEX_MODULUS;
+                self.requests_until_failback = FAILBACK_AFTER_REQUESTS;
                 pending.node = self.gateway_for_operation(context.me(), &pending.request.ask);
             }
             context.report_fact(Fact::Retried { text, node: pending.node });
@@ -111,7 +102,7 @@ impl Requests for ClientState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, pending: &OpenRequest<ClientRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &Open, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.ask.label().into() });
     }
 
@@ -120,15 +111,13 @@ impl Requests for ClientState {
         let Some(pending) = client.take_request_if_current(asker.number, context) else { return };
         let (text, answer_label) = (pending.request.ask.label().into(), answer.label().into());
         let is_open = RowRange::of_key(pending.request.ask.key()) == RowRange::Unrestricted;
-        let (outcome, output, wrote): (OperationOutcome, Option<Value>, WriteId) = match answer {
+        let no_write = WriteId::default();
+        let (outcome, output, id) = match answer {
             ClientResponse::Done { id } => (OperationOutcome::Ok, None, id),
-            ClientResponse::Found(value) => {
-                (OperationOutcome::Ok, Some(value.to_value()), WriteId::default())
-            }
-            ClientResponse::ReplicaTooStale => (OperationOutcome::Failed, None, WriteId::default()),
+            ClientResponse::Found(value) => (OperationOutcome::Ok, Some(value.to_value()), no_write),
+            ClientResponse::ReplicaTooStale => (OperationOutcome::Failed, None, no_write),
         };
-        let (wrote, wrote_bound) =
-            if is_open { (wrote, WriteId::default()) } else { (WriteId::default(), wrote) };
+        let (wrote, wrote_bound) = if is_open { (id, no_write) } else { (no_write, id) };
         context.report_fact(Fact::Answered { text, answer: answer_label, node, wrote, wrote_bound });
         client.complete_request(pending.id, outcome, output, node, context);
     }

@@ -41,13 +41,9 @@ impl RangeDurableState {
     pub fn apply(&mut self, change: &RangeUpdate) {
         match change {
             RangeUpdate::Promise(epoch) => self.promised = *epoch,
-            RangeUpdate::Take(updates) => {
-                updates.iter().for_each(|update| self.history.append(update.clone()))
-            }
+            RangeUpdate::Take(entries) => entries.iter().for_each(|entry| self.history.append(entry.clone())),
             RangeUpdate::Fits => self.fits = self.promised,
-            RangeUpdate::Copy(history) => {
-                (self.history, self.fits) = (WriteLog::clone(history), self.promised)
-            }
+            RangeUpdate::Copy(log) => (self.history, self.fits) = (WriteLog::clone(log), self.promised),
             RangeUpdate::Fold(upto) => self.history.compact_through(*upto),
         }
     }
@@ -64,9 +60,7 @@ impl Durable {
     pub fn apply(&mut self, write: &DiskRecord) {
         match write {
             DiskRecord::Log(rows, change) => self.logs.entry(*rows).or_default().apply(change),
-            DiskRecord::Lists(key) => {
-                self.listed.insert(Arc::clone(key));
-            }
+            DiskRecord::Lists(key) => _ = self.listed.insert(Arc::clone(key)),
         }
     }
 }

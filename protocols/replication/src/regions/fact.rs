@@ -114,6 +114,11 @@ pub enum Fact {
     GaveUp { text: Arc<str> },
 }
 
+/// The range and ID of the write that a [`Fact::Answered`] acknowledges. Its position is 0 if there is none.
+pub(super) fn acked_write(wrote: WriteId, wrote_bound: WriteId) -> (RowRange, WriteId) {
+    if wrote.place > 0 { (RowRange::Unrestricted, wrote) } else { (RowRange::EuOnly, wrote_bound) }
+}
+
 fn describe_role(role: ReplicaRole) -> &'static str {
     match role {
         ReplicaRole::Leader => "the leader",
@@ -122,33 +127,21 @@ fn describe_role(role: ReplicaRole) -> &'static str {
     }
 }
 
-pub(super) fn span_from_millis(ms: u64) -> Span {
-    Span::millis(ms)
-}
-
 fn describe_follower_read(me: ActorId, client: ActorId, age_ms: Option<u64>) -> String {
-    match age_ms.map(span_from_millis) {
-        Some(staleness) => format!(
-            "{me} serves {client}'s read from its own replica, which is at most {staleness} out of date"
-        ),
+    match age_ms.map(Span::millis) {
+        Some(age) => {
+            format!("{me} serves {client}'s read from its own replica, which is at most {age} out of date")
+        }
         None => format!("{me} serves {client}'s read from its own replica, without knowing how stale it is"),
     }
 }
 
-fn describe_snapshot(
-    me: ActorId,
-    range: RowRange,
-    from: ActorId,
-    copied_count: u64,
-    discarded_count: u64,
-) -> String {
-    let (kind, writes, own_writes) =
-        (range.display_name(), format_write_count(copied_count), format_write_count(discarded_count));
-    match discarded_count {
-        0 => format!("{me} copies a snapshot of the {kind} rows ({writes}) from {from}"),
-        _ => format!(
-            "{me} copies a snapshot of the {kind} rows ({writes}) from {from} and discards {own_writes} of its own"
-        ),
+fn describe_snapshot(me: ActorId, range: RowRange, from: ActorId, copied: u64, discarded: u64) -> String {
+    let (kind, writes) = (range.display_name(), format_write_count(copied));
+    let copies = format!("{me} copies a snapshot of the {kind} rows ({writes}) from {from}");
+    match discarded {
+        0 => copies,
+        _ => format!("{copies} and discards {} of its own", format_write_count(discarded)),
     }
 }
 

@@ -55,10 +55,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         }
         claims.push(always(Invariant::AckedWriteSurvives.name()));
     }
-    claims.extend(
-        [Invariant::DeposedLeaderNeverAcks, Invariant::DataResidency]
-            .map(|invariant| always(invariant.name())),
-    );
+    claims.extend([Invariant::DeposedLeaderNeverAcks, Invariant::DataResidency].map(|it| always(it.name())));
     if settings.can_guarantee_progress() {
         claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &tolerated));
     }
@@ -68,12 +65,10 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 /// Places every actor in its region and sets the latencies between regions.
 pub(super) fn region_sites(settings: &Settings) -> Sites {
     let mut sites = Sites::default();
-    let nodes = (1..=NODE_COUNT).map(ActorId::node);
-    let everybody: Vec<ActorId> = nodes.chain((1..=settings.clients).map(ActorId::client)).collect();
+    let everybody = [node_ids(1, NODE_COUNT), client_ids(settings.clients)].concat();
     let [east, west, europe] = Region::ALL.map(|region| {
         let name: Arc<str> = region.short_id().into();
-        let there: Vec<ActorId> =
-            everybody.iter().copied().filter(|actor| Region::of_actor(*actor) == region).collect();
+        let there: Vec<_> = everybody.iter().copied().filter(|id| Region::of_actor(*id) == region).collect();
         sites.set_members(&name, &there);
         name
     });
@@ -100,10 +95,8 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
         notes.note_if_overridden("max_age", "reads", "the leader answers every read");
         notes.note_if_overridden("close_after", "reads", "the leader answers every read");
     }
-    if settings.reads == ReadPolicy::NearestReplica
-        && !stale_without_bound
-        && settings.close_after >= settings.max_age
-    {
+    let reads_nearest = settings.reads == ReadPolicy::NearestReplica && !stale_without_bound;
+    if reads_nearest && settings.close_after >= settings.max_age {
         notes.add_note(
             "{close_after} is not shorter than {max_age}, so followers are never fresh enough and forward \
              reads to the leader.",

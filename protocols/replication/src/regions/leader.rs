@@ -5,6 +5,7 @@ use super::message::ClosedTimestamp;
 use super::{ClientResponse, Context, Fact, Message, Replica, RequestOrigin, RowRange};
 use crate::chain::message::ClientOperation;
 use crate::chain::write_log::{LogEntry, WriteId};
+use PendingClientReply::{ReadResponseForKey, WriteAckAtPosition};
 use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -58,13 +59,9 @@ pub struct LeaderState {
 
 impl Replica {
     pub(super) fn become_leader(&mut self, context: &mut Context<'_>) {
-        self.leader_last_heard_at = context.monotonic_time();
-        let log_end_at_takeover = self.log().last_write_id().place;
-        self.leader_state = Some(LeaderState {
-            elected_at: self.leader_last_heard_at,
-            log_end_at_takeover,
-            ..LeaderState::default()
-        });
+        let (elected_at, log_end_at_takeover) = (context.monotonic_time(), self.log_end());
+        self.leader_last_heard_at = elected_at;
+        self.leader_state = Some(LeaderState { elected_at, log_end_at_takeover, ..LeaderState::default() });
         self.report_role_fact(context);
         self.replicate_to_followers(true, context);
         self.commit_and_reply(context);
@@ -72,11 +69,9 @@ impl Replica {
 
     /// Returns when the leader's lease expires, on its own clock. No other leader can be elected before then.
     pub(super) fn lease_expires_at(&self, context: &Context<'_>) -> Option<Time> {
-        let leading = self.leader_state.as_ref()?;
-        let settings = context.settings();
-        let voters = settings.voter_nodes(self.range).iter();
-        let mut answered: Vec<Time> =
-            voters.filter_map(|voter| leading.followers.get(voter)?.last_acked_send_time).collect();
+        let (leading, settings) = (self.leader_state.as_ref()?, context.settings());
+        let last_acked = |voter| leading.followers.get(voter)?.last_acked_send_time;
+        let mut answered: Vec<_> = settings.voter_nodes(self.range).iter().filter_map(last_acked).collect();
         answered.sort_unstable_by(|one, other| other.cmp(one));
         // The leader itself counts towards the majority.
         answered.get(settings.majority_size(self.range) - 2).map(|at| *at + settings.lease_duration())
@@ -84,11 +79,7 @@ impl Replica {
 
     /// Returns true if the leader may serve requests: it has committed every inherited entry and its lease is valid.
     pub fn can_serve_requests(&self, context: &Context<'_>) -> bool {
-        let has_committed_inherited = self
-            .leader_state
-            .as_ref()
-            .is_some_and(|leading| self.commit_position >= leading.log_end_at_takeover);
-        has_committed_inherited
+        self.leader_state.as_ref().is_some_and(|leading| self.commit_position >= leading.log_end_at_takeover)
             && (context.settings().potholes.promote_unfenced
                 || self.lease_expires_at(context).is_some_and(|until| context.monotonic_time() < until))
     }
@@ -122,30 +113,33 @@ impl Replica {
 
     pub fn on_client_request(
         &mut self,
-        origin: RequestOrigin,
+        from: RequestOrigin,
         ask: &ClientOperation,
         context: &mut Context<'_>,
     ) {
-        let RequestOrigin { client, number, .. } = origin;
-        let known = self.log().last_write_of(client);
-        let wants = match (ask, known) {
-            (ClientOperation::Get { key }, _) => PendingClientReply::ReadResponseForKey(Arc::clone(key)),
-            (ClientOperation::Put { .. }, Some((newest, _))) if newest > number => {
+        use ClientOperation::{Get, Put};
+        let RequestOrigin { client, number, .. } = from;
+        let wants = match (ask, self.log().last_write_of(client)) {
+            (Get { key }, _) => ReadResponseForKey(Arc::clone(key)),
+            (Put { .. }, Some((newest, _))) if newest > number => {
                 return context.rule("write", || {
                     format!("ignores an old request, because {client} has since sent request {newest}")
                 });
             }
-            (ClientOperation::Put { .. }, Some((newest, position))) if newest == number => {
+            (Put { .. }, Some((newest, position))) if newest == number => {
                 context.report_fact(Fact::Recognised { client, number });
-                PendingClientReply::WriteAckAtPosition(position)
+                WriteAckAtPosition(position)
             }
-            (ClientOperation::Put { key, value }, _) => {
-                PendingClientReply::WriteAckAtPosition(self.append_write(origin, key, value, context))
+            (Put { key, value }, _) => {
+                let id = WriteId { place: self.log_end() + 1, config: self.epoch() };
+                let (key, value) = (Arc::clone(key), Arc::clone(value));
+                self.append_write(LogEntry { id, client, number, key, value }, context);
+                WriteAckAtPosition(id.place)
             }
         };
         let Some(leading) = &mut self.leader_state else { return };
-        leading.pending_replies.retain(|(other, _)| other.client != origin.client);
-        leading.pending_replies.push((origin, wants));
+        leading.pending_replies.retain(|(other, _)| other.client != client);
+        leading.pending_replies.push((from, wants));
         if self.has_lease_expired(context) {
             context.report_fact(Fact::NoLease { rows: self.range });
             context.rule("commit", || {
@@ -155,35 +149,21 @@ impl Replica {
         self.commit_and_reply(context);
     }
 
-    fn append_write(
-        &mut self,
-        origin: RequestOrigin,
-        key: &Arc<str>,
-        value: &Arc<str>,
-        context: &mut Context<'_>,
-    ) -> u64 {
-        let last = self.log().last_write_id().place;
-        let id = WriteId { place: last + 1, config: self.epoch() };
-        let is_new = self.log().value_as_of(key, last).is_none();
-        context.report_fact(Fact::Takes { id, key: Arc::clone(key), text: Arc::clone(value), from: None });
-        let RequestOrigin { client, number, .. } = origin;
-        let update = LogEntry { id, client, number, key: Arc::clone(key), value: Arc::clone(value) };
-        self.apply_and_persist(RangeUpdate::Take([update].into()), context);
+    fn append_write(&mut self, entry: LogEntry, context: &mut Context<'_>) {
+        let (id, key, text) = (entry.id, Arc::clone(&entry.key), Arc::clone(&entry.value));
+        let is_new = self.log().value_as_of(&key, self.log_end()).is_none();
+        context.report_fact(Fact::Takes { id, key: Arc::clone(&key), text, from: None });
+        self.apply_and_persist(RangeUpdate::Take([entry].into()), context);
         self.replicate_to_followers(false, context);
-        context.rule("write", || {
-            format!(
-                "sends write {} to the other replicas of the {} rows",
-                id.place,
-                self.range.display_name()
-            )
-        });
+        let range = self.range.display_name();
+        context
+            .rule("write", || format!("sends write {} to the other replicas of the {range} rows", id.place));
         if is_new && self.range == RowRange::EuOnly && context.settings().potholes.keys_in_global_map {
             context.rule("write", || format!("sends the new key “{key}” to the metadata on every node"));
             for node in (1..=context.node_count()).map(ActorId::node) {
-                self.send_after_sync(node, Message::Lists { key: Arc::clone(key) }, context);
+                self.send_after_sync(node, Message::Lists { key: Arc::clone(&key) }, context);
             }
         }
-        id.place
     }
 
     /// Advances the commit position to what a quorum has stored, and replies to the requests that were waiting for it.
@@ -193,9 +173,8 @@ impl Replica {
         let position = if settings.acks_without_replication(self.range) {
             self.durable_log_position
         } else {
-            let me = context.me();
             let has = |voter: &ActorId| match leading.followers.get(voter) {
-                _ if *voter == me => self.durable_log_position,
+                _ if *voter == context.me() => self.durable_log_position,
                 Some(known) if known.log_matches_leader => known.acked_position,
                 _ => 0,
             };
@@ -215,30 +194,25 @@ impl Replica {
         let (rows, epoch, committed) = (self.range, self.epoch(), self.commit_position);
         self.closed_timestamp = Some(ClosedTimestamp { place: committed, since: context.monotonic_time() });
         let Some(leading) = &mut self.leader_state else { return };
-        let is_done = |wants: &PendingClientReply| !matches!(wants, PendingClientReply::WriteAckAtPosition(position) if *position > committed);
-        let due: Vec<_> = leading.pending_replies.extract_if(.., |(_, wants)| is_done(wants)).collect();
+        let is_due = |wants: &_| !matches!(*wants, WriteAckAtPosition(position) if position > committed);
+        let due: Vec<_> = leading.pending_replies.extract_if(.., |(_, wants)| is_due(&*wants)).collect();
         for (origin, wants) in due {
             let answer = match wants {
-                PendingClientReply::ReadResponseForKey(key) => {
+                ReadResponseForKey(key) => {
                     ClientResponse::Found(self.log().value_as_of(&key, committed).cloned())
                 }
-                PendingClientReply::WriteAckAtPosition(position) => {
+                WriteAckAtPosition(place) => {
                     context.report_fact(Fact::Confirms { rows, epoch, client: origin.client });
-                    let settings = context.settings();
-                    let (is_alone, is_unfenced) =
-                        (settings.acks_without_replication(rows), settings.potholes.promote_unfenced);
+                    let is_alone = context.settings().acks_without_replication(rows);
+                    let unfenced = context.settings().potholes.promote_unfenced;
                     context.rule("commit", || {
                         let holder = if is_alone { "its own disk" } else { "a majority of the voters" };
                         let lease =
-                            if is_unfenced { "it does not check its lease" } else { "its lease is valid" };
-                        format!("replies, because {holder} has write {position} and {lease}")
+                            if unfenced { "it does not check its lease" } else { "its lease is valid" };
+                        format!("replies, because {holder} has write {place} and {lease}")
                     });
-                    ClientResponse::Done {
-                        id: self
-                            .log()
-                            .write_id_at(position)
-                            .unwrap_or(WriteId { place: position, config: epoch }),
-                    }
+                    let id = self.log().write_id_at(place).unwrap_or(WriteId { place, config: epoch });
+                    ClientResponse::Done { id }
                 }
             };
             reply_via_gateway(origin, answer, context);
@@ -269,9 +243,9 @@ impl Replica {
     /// Sends a follower the entries not yet sent or, if `resend_unacked` is set, all unacknowledged entries. Sends a snapshot if they were
     /// compacted, and an empty probe if the follower's position is unknown.
     fn send_log_entries_to(&mut self, follower: ActorId, resend_unacked: bool, context: &mut Context<'_>) {
-        let (rows, epoch, committed, last) =
-            (self.range, self.epoch(), self.commit_position, self.log().last_write_id());
-        let (sent, lag) = (context.monotonic_time(), context.settings().close_after);
+        let (rows, epoch, committed) = (self.range, self.epoch(), self.commit_position);
+        let (last, sent, lag) =
+            (self.log().last_write_id(), context.monotonic_time(), context.settings().close_after);
         let Some(leading) = &mut self.leader_state else { return };
         let oldest = leading.commit_position_samples.front().filter(|sample| sample.taken_at + lag <= sent);
         let closed = oldest.and_then(|sample| {
@@ -279,13 +253,8 @@ impl Replica {
             Some(ClosedTimestamp { place: sample.commit_position, since: *since })
         });
         let known = leading.followers.get_mut(&follower).map(|known| {
-            let from = if resend_unacked {
-                known.acked_position
-            } else {
-                known.sent_position.max(known.acked_position)
-            };
-            known.sent_position = last.place;
-            from
+            let already_sent = std::mem::replace(&mut known.sent_position, last.place);
+            if resend_unacked { known.acked_position } else { already_sent.max(known.acked_position) }
         });
         let after = known.and_then(|position| self.log().write_id_at(position)).unwrap_or(last);
         let message = match self.log().entries_after(after.place) {
@@ -336,8 +305,7 @@ impl Replica {
             context.rule("replicate", || {
                 format!("sends {from} a snapshot, because their logs differ at write {}", last_write.place)
             });
-            let whole = self.build_snapshot_message(context.monotonic_time());
-            self.send_after_sync(from, whole, context);
+            self.send_after_sync(from, self.build_snapshot_message(context.monotonic_time()), context);
         }
         self.commit_and_reply(context);
     }
@@ -347,46 +315,34 @@ impl Replica {
         let (now, lag) = (context.monotonic_time(), context.settings().close_after);
         let (has_lease, commit_position) = (self.can_serve_requests(context), self.commit_position);
         let Some(leading) = &mut self.leader_state else { return };
-        let recent = leading
-            .commit_position_samples
-            .back()
-            .is_some_and(|last| last.taken_at + Span(lag.0 / SAMPLES_PER_LAG_PERIOD) > now);
-        if has_lease && !recent {
+        let samples = &mut leading.commit_position_samples;
+        let interval = Span(lag.0 / SAMPLES_PER_LAG_PERIOD);
+        if has_lease && samples.back().is_none_or(|last| last.taken_at + interval <= now) {
             let follower_ack_times =
                 leading.followers.iter().map(|(node, known)| (*node, known.last_ack_follower_time)).collect();
-            leading.commit_position_samples.push_back(CommitPositionSample {
-                taken_at: now,
-                commit_position,
-                follower_ack_times,
-            });
+            samples.push_back(CommitPositionSample { taken_at: now, commit_position, follower_ack_times });
         }
-        while leading.commit_position_samples.get(1).is_some_and(|next| next.taken_at + lag <= now) {
-            leading.commit_position_samples.pop_front();
+        while samples.get(1).is_some_and(|next| next.taken_at + lag <= now) {
+            samples.pop_front();
         }
     }
 
     /// Transfers leadership back to the home region, to a voter that has every committed write and can reach a majority.
     /// Uncommitted writes are not required, because under load some are always in flight.
     fn maybe_fail_back(&mut self, context: &mut Context<'_>) {
-        let (now, settings) = (context.monotonic_time(), context.settings());
+        let (now, settings, needed) = (context.monotonic_time(), context.settings(), self.commit_position);
         let (election_timeout, voters) = (settings.patience, settings.voter_nodes(self.range));
-        let needed = self.commit_position;
         let Some(leading) = &self.leader_state else { return };
         if self.is_in_home_region(context.me()) || now < leading.elected_at + election_timeout * 2 {
             return;
         }
-        let is_ready = |node: &&ActorId| {
-            let recent = |at: Time| now.since(at) < Span(election_timeout.0 / 2);
-            let known = leading.followers.get(node);
-            self.is_in_home_region(**node)
-                && known.is_some_and(|it| {
-                    it.can_reach_majority
-                        && it.log_matches_leader
-                        && it.acked_position >= needed
-                        && it.last_acked_send_time.is_some_and(recent)
-                })
+        let is_recent = |at: Time| now.since(at) < Span(election_timeout.0 / 2);
+        let is_ready = |it: &FollowerProgress| {
+            let is_up_to_date = it.log_matches_leader && it.acked_position >= needed;
+            it.can_reach_majority && is_up_to_date && it.last_acked_send_time.is_some_and(is_recent)
         };
-        if let Some(node) = voters.iter().copied().find(|node| is_ready(&node)) {
+        let mut at_home = voters.iter().copied().filter(|node| self.is_in_home_region(*node));
+        if let Some(node) = at_home.find(|node| leading.followers.get(node).is_some_and(is_ready)) {
             context.report_fact(Fact::HandsOver { rows: self.range, node });
             context.rule("transfer", || format!("steps down for {node}, which is in the home region and has every write up to the commit position, {needed}"));
             self.send_after_sync(node, Message::TakeOver { rows: self.range, epoch: self.epoch() }, context);
@@ -398,9 +354,8 @@ impl Replica {
     /// The `repair_abroad` pothole: replaces an unresponsive replica of the EU-only rows with one outside Europe. Every European
     /// node already has a replica, so no compliant replacement exists.
     fn replace_dead_replica(&mut self, context: &mut Context<'_>) {
-        let (now, settings) = (context.monotonic_time(), context.settings());
-        let (election_timeout, voters, me) =
-            (settings.patience, settings.voter_nodes(self.range), context.me());
+        let (now, settings, me) = (context.monotonic_time(), context.settings(), context.me());
+        let (election_timeout, voters) = (settings.patience, settings.voter_nodes(self.range));
         if self.range != RowRange::EuOnly || !settings.potholes.repair_abroad {
             return;
         }

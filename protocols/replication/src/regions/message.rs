@@ -129,17 +129,12 @@ pub enum Message {
 impl Message {
     /// Returns the range that a replica-to-replica message concerns, or `None` for other messages.
     pub fn row_range(&self) -> Option<RowRange> {
+        use Message::*;
         match self {
-            Message::Updates { rows, .. }
-            | Message::Copy { rows, .. }
-            | Message::Has { rows, .. }
-            | Message::Poll { rows, .. }
-            | Message::Polled { rows, .. }
-            | Message::Bid { rows, .. }
-            | Message::Promise { rows, .. }
-            | Message::Outdated { rows, .. }
-            | Message::TakeOver { rows, .. } => Some(*rows),
-            Message::Request { .. } | Message::Reply { .. } | Message::Lists { .. } => None,
+            Updates { rows, .. } | Copy { rows, .. } | Has { rows, .. } => Some(*rows),
+            Poll { rows, .. } | Polled { rows, .. } | Bid { rows, .. } | Promise { rows, .. } => Some(*rows),
+            Outdated { rows, .. } | TakeOver { rows, .. } => Some(*rows),
+            Request { .. } | Reply { .. } | Lists { .. } => None,
         }
     }
 }

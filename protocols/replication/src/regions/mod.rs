@@ -114,9 +114,7 @@ impl Protocol for MultiRegionLab {
     type Write = DiskRecord;
 
     fn write_quorums(settings: &Settings) -> Vec<Quorum> {
-        region::RowRange::ALL
-            .map(|rows| Quorum::majority_of(rows.voter_nodes(settings.copies).iter().copied()))
-            .into()
+        RowRange::ALL.map(|rows| Quorum::majority_of(settings.voter_nodes(rows).iter().copied())).into()
     }
 
     fn start(durable: &Durable, recovery: RecoveryInfo, context: &mut Context<'_>) -> Actor {
@@ -129,7 +127,7 @@ impl Protocol for MultiRegionLab {
 
     /// Returns the leader of the unrestricted rows in the highest epoch.
     fn who(_: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
-        view::newest_leader(cluster, region::RowRange::Unrestricted).map(|(id, _)| id)
+        view::newest_leader(cluster, RowRange::Unrestricted).map(|(id, _)| id)
     }
 
     fn check_verb_under(_: &Settings, verb: &str, arguments: &[Arc<str>]) -> Result<(), String> {

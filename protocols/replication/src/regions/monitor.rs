@@ -17,62 +17,43 @@ impl sim::Monitor<MultiRegionLab> for Monitor {
         Self { newest_acking_leaders: SortedMap::new(), lost_write_detectors: SortedMap::new() }
     }
 
-    fn on_fact(
-        &mut self,
-        _: Time,
-        actor: ActorId,
-        fact: &Fact,
-        _: Option<&Actor>,
-        report: &mut MonitorReport,
-    ) {
+    fn on_fact(&mut self, _: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
-        self.check_lost_writes(actor, fact, report);
-        let abroad = |range: RowRange| !range.may_be_stored_on(actor);
-        let region_name = Region::of_actor(actor).display_name();
+        self.check_lost_writes(id, fact, report);
+        let abroad = |range: RowRange| !range.may_be_stored_on(id);
+        let region = Region::of_actor(id).display_name();
         match fact {
-            Fact::Confirms { rows: range, epoch, client } => {
-                match self.newest_acking_leaders.get(range).copied() {
-                    Some((newest, by)) if newest > *epoch => {
-                        let sentence = format!(
-                            "{actor} acknowledged {client}'s write as the leader of epoch {epoch}, although {by} \
+            Fact::Confirms { rows, epoch, client } => match self.newest_acking_leaders.get(rows) {
+                Some((newest, by)) if newest > epoch => {
+                    let sentence = format!(
+                        "{id} acknowledged {client}'s write as the leader of epoch {epoch}, although {by} \
                          had already acknowledged a write as the leader of epoch {newest}"
-                        );
-                        report.violation(Invariant::DeposedLeaderNeverAcks, sentence);
-                    }
-                    _ => {
-                        self.newest_acking_leaders.insert(*range, (*epoch, actor));
-                    }
+                    );
+                    report.violation(Invariant::DeposedLeaderNeverAcks, sentence);
                 }
-            }
+                _ => _ = self.newest_acking_leaders.insert(*rows, (*epoch, id)),
+            },
             Fact::Takes { key, text, .. } if abroad(RowRange::of_key(key)) => {
-                let sentence =
-                    format!("{actor}, in {region_name}, stores the EU-only row {key}={text} on its disk");
+                let sentence = format!("{id}, in {region}, stores the EU-only row {key}={text} on its disk");
                 report.violation(Invariant::DataResidency, sentence);
             }
-            Fact::Copied { rows: range, has, dropped, .. } => {
-                report.violation_if(*has > 0 && abroad(*range), Invariant::DataResidency, || {
-                    format!("{actor}, in {region_name}, holds a replica of the EU-only rows")
-                });
+            Fact::Copied { rows, has, dropped, .. } => {
+                let sentence = || format!("{id}, in {region}, holds a replica of the EU-only rows");
+                report.violation_if(*has > 0 && abroad(*rows), Invariant::DataResidency, sentence);
                 report.goal_reached_if(*dropped > 0, Invariant::DivergenceObserved);
             }
-            Fact::Lists { key } if abroad(RowRange::of_key(key)) => {
-                let sentence = format!(
-                    "{actor}, in {region_name}, stores the EU-only key “{key}” in its copy of the global metadata"
-                );
-                report.violation(Invariant::DataResidency, sentence);
+            Fact::Lists { key } => {
+                report.violation_if(abroad(RowRange::of_key(key)), Invariant::DataResidency, || {
+                    format!(
+                        "{id}, in {region}, stores the EU-only key “{key}” in its copy of the global metadata"
+                    )
+                })
             }
-            Fact::Stands { rows: range, post: ReplicaRole::Leader, .. }
-                if Region::of_actor(actor) != range.home_region() =>
-            {
-                report.goal_reached(Invariant::CrossRegionFailoverObserved);
-            }
-            Fact::Stands { rows: range, post: ReplicaRole::Leader, .. }
-                if self
-                    .newest_acking_leaders
-                    .get(range)
-                    .is_some_and(|(_, by)| Region::of_actor(*by) != range.home_region()) =>
-            {
-                report.goal_reached(Invariant::LeaderFailbackObserved);
+            Fact::Stands { rows, post: ReplicaRole::Leader, .. } => {
+                let is_away = |node| Region::of_actor(node) != rows.home_region();
+                let was_away = self.newest_acking_leaders.get(rows).is_some_and(|(_, by)| is_away(*by));
+                report.goal_reached_if(is_away(id), Invariant::CrossRegionFailoverObserved);
+                report.goal_reached_if(was_away && !is_away(id), Invariant::LeaderFailbackObserved);
             }
             _ => {}
         }
@@ -86,14 +67,9 @@ impl Monitor {
 
     fn check_lost_writes(&mut self, actor: ActorId, fact: &Fact, report: &mut MonitorReport) {
         let sentence = match fact {
-            Fact::Stands { rows: range, post, epoch, last } => {
-                let lost = self.detector_mut(*range).count_lost_on_role_change(
-                    actor,
-                    *post == ReplicaRole::Leader,
-                    *epoch,
-                    *last,
-                );
-                let range = range.display_name();
+            Fact::Stands { rows, post, epoch, last } => {
+                let (leads, range) = (*post == ReplicaRole::Leader, rows.display_name());
+                let lost = self.detector_mut(*rows).count_lost_on_role_change(actor, leads, *epoch, *last);
                 let missing = || pluralize(lost, "acknowledged write");
                 (lost > 0).then(|| {
                     format!("{actor} leads the {range} range in epoch {epoch}, but is missing {}", missing())
@@ -104,12 +80,8 @@ impl Monitor {
                     .then(|| format!("{actor} overwrote an acknowledged write at log position {}", id.place))
             }
             Fact::Answered { text, node, wrote, wrote_bound, .. } => {
-                let (range, id) = if wrote.place > 0 {
-                    (RowRange::Unrestricted, wrote)
-                } else {
-                    (RowRange::EuOnly, wrote_bound)
-                };
-                (id.place > 0 && self.detector_mut(range).is_lost_when_acked(*id)).then(|| {
+                let (range, id) = super::fact::acked_write(*wrote, *wrote_bound);
+                (id.place > 0 && self.detector_mut(range).is_lost_when_acked(id)).then(|| {
                     format!("{node} acknowledged {actor}'s request “{text}”, but a newer leader does not have that write")
                 })
             }

@@ -1,10 +1,8 @@
 //! A node, which hosts replicas and acts as a gateway for clients. It serves a request itself or forwards it to the leader.
 
 use super::leader::reply_via_gateway;
-use super::{
-    ClientResponse, Context, DiskRecord, Durable, Event, Fact, Message, Replica, RequestOrigin, RowRange,
-    Timer,
-};
+use super::message::{ClientResponse, Message, RequestOrigin};
+use super::{Context, DiskRecord, Durable, Event, Fact, Replica, RowRange, Timer};
 use crate::chain::message::ClientOperation;
 use sim::client::random_among;
 use sim::prelude::*;
@@ -41,21 +39,18 @@ impl Node {
                 self.replicas.values_mut().for_each(|replica| replica.on_heartbeat_timer(context));
                 context.set_timer(Timer::Heartbeat, context.settings().beat);
             }
-            Event::Synced(sync) => {
-                self.replicas.values_mut().for_each(|replica| replica.on_synced(sync, context));
-            }
+            Event::Synced(sync) => self.replicas.values_mut().for_each(|it| it.on_synced(sync, context)),
             _ => {}
         }
     }
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
+        use Message::*;
         match message {
-            Message::Request { asker: origin, ask, hops } => {
-                return self.on_client_request(origin, ask, hops, context);
-            }
+            Request { asker, ask, hops } => return self.on_request(asker, ask, hops, context),
             // This node forwarded the request, so it relays the response to the client.
-            Message::Reply { asker: origin, .. } => return context.send(origin.client, message),
-            Message::Lists { key } => {
+            Reply { asker, .. } => return context.send(asker.client, message),
+            Lists { key } => {
                 if self.replicated_eu_keys.insert(Arc::clone(&key)) {
                     context.report_fact(Fact::Lists { key: Arc::clone(&key) });
                     context.write(DiskRecord::Lists(key));
@@ -66,84 +61,66 @@ impl Node {
             _ => {}
         }
         let Some(range) = message.row_range() else { return };
-        let is_from_leader = matches!(message, Message::Updates { .. } | Message::Copy { .. });
-        if is_from_leader && !self.replicas.contains_key(&range) {
+        if matches!(message, Updates { .. } | Copy { .. }) && !self.replicas.contains_key(&range) {
             let later = RecoveryInfo { starts: 1, ..RecoveryInfo::default() };
             self.replicas.insert(range, Replica::start(range, &Default::default(), later, context));
         }
         let Some(replica) = self.replicas.get_mut(&range) else { return };
         match message {
-            Message::Updates { epoch, after, updates, committed, sent, closed, .. } => {
+            Updates { epoch, after, updates, committed, sent, closed, .. } => {
                 replica.on_log_entries(from, epoch, after, &updates, committed, sent, closed, context);
             }
-            Message::Copy { epoch, history, committed, sent, .. } => {
+            Copy { epoch, history, committed, sent, .. } => {
                 replica.on_snapshot(from, epoch, history, committed, sent, context);
             }
-            Message::Has { epoch, last, fits, wants, able, answers, spoke, .. } => {
+            Has { epoch, last, fits, wants, able, answers, spoke, .. } => {
                 replica.on_follower_ack(from, epoch, last, fits, wants, able, answers, spoke, context);
             }
-            Message::Poll { asked, .. } => replica.on_pre_vote_request(from, asked, context),
-            Message::Polled { epoch, asked, free, .. } => {
+            Poll { asked, .. } => replica.on_pre_vote_request(from, asked, context),
+            Polled { epoch, asked, free, .. } => {
                 replica.on_pre_vote_response(from, epoch, asked, free, context)
             }
-            Message::Bid { epoch, released, .. } => replica.on_vote_request(from, epoch, released, context),
-            Message::Promise { epoch, fits, history, .. } => {
-                replica.on_vote(from, epoch, fits, history, context);
-            }
-            Message::Outdated { epoch, .. } => replica.on_stale_epoch_rejection(epoch, context),
-            Message::TakeOver { epoch, .. } => replica.on_leadership_transfer(epoch, context),
-            Message::Request { .. } | Message::Reply { .. } | Message::Lists { .. } => {}
+            Bid { epoch, released, .. } => replica.on_vote_request(from, epoch, released, context),
+            Promise { epoch, fits, history, .. } => replica.on_vote(from, epoch, fits, history, context),
+            Outdated { epoch, .. } => replica.on_stale_epoch_rejection(epoch, context),
+            TakeOver { epoch, .. } => replica.on_leadership_transfer(epoch, context),
+            Request { .. } | Reply { .. } | Lists { .. } => {}
         }
     }
 
-    fn on_client_request(
-        &mut self,
-        origin: RequestOrigin,
-        ask: ClientOperation,
-        hops: u8,
-        context: &mut Context<'_>,
-    ) {
-        let (me, range) = (context.me(), RowRange::of_key(ask.key()));
+    fn on_request(&mut self, from: RequestOrigin, ask: ClientOperation, hops: u8, context: &mut Context<'_>) {
+        let (me, client, range) = (context.me(), from.client, RowRange::of_key(ask.key()));
         let is_follower_read =
             context.settings().allows_follower_reads() && matches!(ask, ClientOperation::Get { .. });
         let mut leader = None;
         if let Some(replica) = self.replicas.get_mut(&range) {
             if replica.is_leader() && !(is_follower_read && replica.has_lease_expired(context)) {
-                return replica.on_client_request(origin, &ask, context);
+                return replica.on_client_request(from, &ask, context);
             }
             leader = replica.recently_heard_leader(context);
-            let answer = if is_follower_read {
-                replica.try_follower_read(origin.client, ask.key(), context)
-            } else {
-                None
-            };
-            if is_follower_read && answer.is_none() && leader.is_none() {
-                context.report_fact(Fact::TooOld { client: origin.client });
+            if is_follower_read && let Some(answer) = replica.try_follower_read(client, ask.key(), context) {
+                return reply_via_gateway(from, answer, context);
             }
-            if let Some(answer) =
-                answer.or((is_follower_read && leader.is_none()).then_some(ClientResponse::ReplicaTooStale))
-            {
-                return reply_via_gateway(origin, answer, context);
+            if is_follower_read && leader.is_none() {
+                context.report_fact(Fact::TooOld { client });
+                return reply_via_gateway(from, ClientResponse::ReplicaTooStale, context);
             }
         }
         if hops >= MAX_FORWARDING_HOPS {
             return context.rule("forward", || {
-                format!(
-                    "drops the request, because three nodes in a row could not find a leader for the {} range",
-                    range.display_name()
-                )
+                let range = range.display_name();
+                format!("drops the request, because three nodes in a row could not find a leader for the {range} range")
             });
         }
         let mut others = context.settings().voter_nodes(range).to_vec();
         others.retain(|voter| *voter != me);
         let voter = random_among(&others, context.new_rng());
-        let origin = RequestOrigin { through: origin.through.or(Some(me)), ..origin };
+        let origin = RequestOrigin { through: from.through.or(Some(me)), ..from };
         context.rule("forward", || match leader {
-            Some(leader) => format!("forwards {}'s request to the leader, {leader}", origin.client),
-            None => format!(
-                "forwards {}'s request to the voter {voter}, because it knows of no leader",
-                origin.client
-            ),
+            Some(leader) => format!("forwards {client}'s request to the leader, {leader}"),
+            None => {
+                format!("forwards {client}'s request to the voter {voter}, because it knows of no leader")
+            }
         });
         context.send(leader.unwrap_or(voter), Message::Request { asker: origin, ask, hops: hops + 1 });
     }

@@ -36,12 +36,9 @@ impl Replica {
             self.pre_votes.insert(from, PreVoteResponse { requested_at, is_granted });
         }
         let since = self.election_deadline;
-        if !self.is_leader()
-            && self.has_pre_vote_majority(
-                |response| response.is_granted && response.requested_at >= since,
-                context,
-            )
-        {
+        let is_fresh_grant =
+            |response: &PreVoteResponse| response.is_granted && response.requested_at >= since;
+        if !self.is_leader() && self.has_pre_vote_majority(is_fresh_grant, context) {
             self.start_election(context);
         }
     }
@@ -52,13 +49,9 @@ impl Replica {
         self.has_pre_vote_majority(|response| now.since(response.requested_at) < election_timeout, context)
     }
 
-    /// Returns true if this replica and the voters whose responses satisfy `predicate` form a majority.
-    fn has_pre_vote_majority(
-        &self,
-        predicate: impl Fn(&PreVoteResponse) -> bool,
-        context: &Context<'_>,
-    ) -> bool {
-        self.pre_votes.values().filter(|response| predicate(response)).count() + 1
+    /// Returns true if this replica and the voters whose responses satisfy `test` form a majority.
+    fn has_pre_vote_majority(&self, test: impl Fn(&PreVoteResponse) -> bool, context: &Context<'_>) -> bool {
+        self.pre_votes.values().filter(|it| test(it)).count() + 1
             >= context.settings().majority_size(self.range)
     }
 }

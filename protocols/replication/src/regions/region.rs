@@ -1,5 +1,6 @@
 //! The topology: the region of each node and client, the two ranges of rows, and the placement of their replicas.
 
+use VoterPlacement::{AcrossHomeZones, AcrossRegions, AsyncStandby};
 use sim::prelude::*;
 
 const fn node_id(number: u16) -> ActorId {
@@ -52,15 +53,9 @@ impl Region {
     /// region.
     pub fn gateway_preference_order(self) -> [ActorId; 7] {
         match self {
-            Region::East => {
-                [node_id(1), node_id(5), node_id(4), node_id(2), node_id(6), node_id(3), node_id(7)]
-            }
-            Region::West => {
-                [node_id(4), node_id(1), node_id(5), node_id(2), node_id(6), node_id(3), node_id(7)]
-            }
-            Region::Europe => {
-                [node_id(5), node_id(1), node_id(4), node_id(6), node_id(2), node_id(7), node_id(3)]
-            }
+            Region::East => [1, 5, 4, 2, 6, 3, 7].map(node_id),
+            Region::West => [4, 1, 5, 2, 6, 3, 7].map(node_id),
+            Region::Europe => [5, 1, 4, 6, 2, 7, 3].map(node_id),
         }
     }
 }
@@ -107,27 +102,18 @@ impl RowRange {
     /// Returns the range's voters, which elect the leader and form write quorums. Those in the home region come first, as the
     /// preferred leaders.
     pub fn voter_nodes(self, placement: VoterPlacement) -> &'static [ActorId] {
-        const ZONE_SURVIVAL_VOTERS: &[ActorId] = &[node_id(1), node_id(2), node_id(3)];
-        const REGION_SURVIVAL_VOTERS: &[ActorId] =
-            &[node_id(1), node_id(2), node_id(5), node_id(6), node_id(4)];
-        const ASYNC_STANDBY_VOTERS: &[ActorId] = &[node_id(1), node_id(4), node_id(5)];
-        const EU_ONLY_VOTERS: &[ActorId] = &[node_id(5), node_id(6), node_id(7)];
         match (self, placement) {
-            (RowRange::EuOnly, _) => EU_ONLY_VOTERS,
-            (RowRange::Unrestricted, VoterPlacement::AcrossRegions) => REGION_SURVIVAL_VOTERS,
-            (RowRange::Unrestricted, VoterPlacement::AcrossHomeZones) => ZONE_SURVIVAL_VOTERS,
-            (RowRange::Unrestricted, VoterPlacement::AsyncStandby) => ASYNC_STANDBY_VOTERS,
+            (RowRange::EuOnly, _) => const { &[node_id(5), node_id(6), node_id(7)] },
+            (_, AcrossRegions) => const { &[node_id(1), node_id(2), node_id(5), node_id(6), node_id(4)] },
+            (_, AcrossHomeZones) => const { &[node_id(1), node_id(2), node_id(3)] },
+            (_, AsyncStandby) => const { &[node_id(1), node_id(4), node_id(5)] },
         }
     }
 
     /// Returns the non-voters that serve follower reads, one in each region that has no voter.
     pub fn non_voter_nodes(self, placement: VoterPlacement) -> &'static [ActorId] {
         const REMOTE_NON_VOTERS: &[ActorId] = &[node_id(4), node_id(5)];
-        if self == RowRange::Unrestricted && placement == VoterPlacement::AcrossHomeZones {
-            REMOTE_NON_VOTERS
-        } else {
-            &[]
-        }
+        if self == RowRange::Unrestricted && placement == AcrossHomeZones { REMOTE_NON_VOTERS } else { &[] }
     }
 
     /// Returns the only voter that may lead `epoch`. Epochs are assigned round-robin, so no epoch has two leaders.

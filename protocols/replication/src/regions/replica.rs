@@ -96,6 +96,11 @@ impl Replica {
         &self.working_state.history
     }
 
+    /// The position of the last entry in the log.
+    pub(super) fn log_end(&self) -> u64 {
+        self.working_state.history.last_write_id().place
+    }
+
     pub fn epoch(&self) -> u64 {
         self.working_state.promised
     }
@@ -122,9 +127,8 @@ impl Replica {
 
     /// Returns the leader, if this replica has heard from it within the election timeout.
     pub fn recently_heard_leader(&self, context: &Context<'_>) -> Option<ActorId> {
-        let is_silent =
-            context.monotonic_time().since(self.leader_last_heard_at) > context.settings().patience;
-        self.known_leader.filter(|_| !is_silent)
+        let silence = context.monotonic_time().since(self.leader_last_heard_at);
+        self.known_leader.filter(|_| silence <= context.settings().patience)
     }
 
     // --- disk and network ---
@@ -132,8 +136,7 @@ impl Replica {
     pub(super) fn apply_and_persist(&mut self, change: RangeUpdate, context: &mut Context<'_>) {
         self.working_state.apply(&change);
         self.unsynced_writes.write_and_sync(DiskRecord::Log(self.range, change), context);
-        self.pending_syncs
-            .extend(self.unsynced_writes.pending_sync().map(|sync| (sync, self.log().last_write_id().place)));
+        self.pending_syncs.extend(self.unsynced_writes.pending_sync().map(|sync| (sync, self.log_end())));
     }
 
     /// Sends `message` once all earlier disk writes are durable.
@@ -154,9 +157,8 @@ impl Replica {
     // --- elections ---
 
     pub(super) fn report_role_fact(&self, context: &mut Context<'_>) {
-        let (range, post, epoch, last) =
-            (self.range, self.current_role(), self.epoch(), self.log().last_write_id());
-        context.report_fact(Fact::Stands { rows: range, post, epoch, last });
+        let (post, last) = (self.current_role(), self.log().last_write_id());
+        context.report_fact(Fact::Stands { rows: self.range, post, epoch: self.epoch(), last });
     }
 
     /// Resets the election deadline. Timeouts are staggered by rank, with the shortest in the home region, and jittered.
@@ -164,8 +166,8 @@ impl Replica {
         let election_timeout = context.settings().patience;
         let voters = context.settings().voter_nodes(self.range);
         let Some(rank) = voters.iter().position(|voter| *voter == context.me()) else { return };
-        let step = sim::Span(election_timeout.0 / 4);
-        let more = sim::Span(context.new_rng().random_below(step.0.max(1)));
+        let step = Span(election_timeout.0 / 4);
+        let more = Span(context.new_rng().random_below(step.0.max(1)));
         self.election_deadline = context.monotonic_time() + election_timeout + step * rank as u64 + more;
     }
 
@@ -183,9 +185,8 @@ impl Replica {
             self.on_leader_heartbeat(context);
         } else if self.is_voter {
             let is_abroad = self.known_leader.is_some_and(|leader| !self.is_in_home_region(leader));
-            if context.monotonic_time() >= self.election_deadline
-                || is_abroad && self.is_in_home_region(context.me())
-            {
+            let wants_failback = is_abroad && self.is_in_home_region(context.me());
+            if context.monotonic_time() >= self.election_deadline || wants_failback {
                 self.request_pre_votes(context);
             }
         }
@@ -200,7 +201,8 @@ impl Replica {
     }
 
     /// Requests votes for the next epoch that this replica may lead, and returns that epoch.
-    fn request_votes(&mut self, released_epoch: u64, context: &mut Context<'_>) -> u64 {
+    /// `released` is the epoch whose leader has handed over, or 0.
+    fn request_votes(&mut self, released: u64, context: &mut Context<'_>) -> u64 {
         let (me, settings) = (context.me(), context.settings());
         let (copies, voters) = (settings.copies, settings.voter_nodes(self.range));
         let mut epoch = self.epoch().max(self.highest_epoch_seen) + 1;
@@ -211,11 +213,7 @@ impl Replica {
         self.candidacy = Some(Candidacy { epoch, epoch_and_log_by_voter: SortedMap::new() });
         self.reset_election_deadline(context);
         for voter in voters.iter().filter(|voter| **voter != me) {
-            self.send_after_sync(
-                *voter,
-                Message::Bid { rows: self.range, epoch, released: released_epoch },
-                context,
-            );
+            self.send_after_sync(*voter, Message::Bid { rows: self.range, epoch, released }, context);
         }
         epoch
     }
@@ -227,25 +225,17 @@ impl Replica {
             || self.lease_expires_at(context).is_some_and(|until| now < until)
     }
 
-    pub fn on_vote_request(
-        &mut self,
-        from: ActorId,
-        epoch: u64,
-        released_epoch: u64,
-        context: &mut Context<'_>,
-    ) {
-        let mine = self.epoch();
-        let again = epoch == mine
-            && self.known_leader.is_none()
-            && !self.is_leader()
-            && self.working_state.fits < epoch;
+    /// Handles a vote request. In a leadership transfer, `released` is the epoch whose leader has stepped down.
+    pub fn on_vote_request(&mut self, from: ActorId, epoch: u64, released: u64, context: &mut Context<'_>) {
+        let (mine, has_no_leader) = (self.epoch(), self.known_leader.is_none() && !self.is_leader());
+        let again = epoch == mine && has_no_leader && self.working_state.fits < epoch;
         if epoch <= mine && !again {
             context.rule("vote", || {
                 format!("refuses to vote for {from}, because epoch {epoch} is not newer than its own, {mine}")
             });
             return self.send_after_sync(from, Message::Outdated { rows: self.range, epoch: mine }, context);
         }
-        let is_released = released_epoch > 0 && released_epoch >= mine;
+        let is_released = released > 0 && released >= mine;
         if !again && !is_released && self.is_bound_by_leader_lease(context) {
             return context.rule("vote", || {
                 format!("refuses to vote for {from}, because it has heard from the leader recently")
@@ -253,10 +243,9 @@ impl Replica {
         }
         if !again {
             context.rule("vote", || {
-                let reason = if is_released {
-                    "the leader is handing over"
-                } else {
-                    "it has not heard from a leader recently"
+                let reason = match is_released {
+                    true => "the leader is handing over",
+                    false => "it has not heard from a leader recently",
                 };
                 format!("votes for {from}, because epoch {epoch} is newer than its own, {mine}, and {reason}")
             });
@@ -265,44 +254,36 @@ impl Replica {
             self.known_leader = None;
             self.apply_and_persist(RangeUpdate::Promise(epoch), context);
         }
-        let (last_matched_epoch, history) = (self.working_state.fits, Arc::new(self.log().clone()));
-        self.send_after_sync(
-            from,
-            Message::Promise { rows: self.range, epoch, fits: last_matched_epoch, history },
-            context,
-        );
+        let (fits, history) = (self.working_state.fits, Arc::new(self.log().clone()));
+        self.send_after_sync(from, Message::Promise { rows: self.range, epoch, fits, history }, context);
     }
 
+    /// Counts a vote. `fits` is the latest epoch in which the voter's `log` matched the leader's.
     pub fn on_vote(
         &mut self,
         from: ActorId,
         epoch: u64,
-        last_matched_epoch: u64,
-        history: Arc<WriteLog>,
+        fits: u64,
+        log: Arc<WriteLog>,
         context: &mut Context<'_>,
     ) {
         let needed = context.settings().majority_size(self.range);
         let Some(bid) = self.candidacy.as_mut().filter(|bid| bid.epoch == epoch) else { return };
-        bid.epoch_and_log_by_voter.insert(from, (last_matched_epoch, history));
+        bid.epoch_and_log_by_voter.insert(from, (fits, log));
         if bid.epoch_and_log_by_voter.len() + 1 < needed {
             return;
         }
         let promises = self.candidacy.take().map(|bid| bid.epoch_and_log_by_voter).unwrap_or_default();
         context.rule("elect", || {
-            format!(
-                "wins epoch {epoch}, because it needs {needed} votes and has its own as well as those of {}",
-                sim::kit::join_and(promises.keys())
-            )
+            let voters = join_and(promises.keys());
+            format!("wins epoch {epoch}, because it needs {needed} votes and has its own as well as those of {voters}")
         });
-        let newest = promises.iter().max_by_key(|(_, (last_matched_epoch, history))| {
-            (*last_matched_epoch, history.last_write_id().place)
-        });
+        let recency = |(fits, log): &(u64, Arc<WriteLog>)| (*fits, log.last_write_id().place);
         self.apply_and_persist(RangeUpdate::Promise(epoch), context);
-        if let Some((from, (last_matched_epoch, history))) = newest
-            && (*last_matched_epoch, history.last_write_id().place)
-                > (self.working_state.fits, self.log().last_write_id().place)
+        if let Some((from, vote)) = promises.iter().max_by_key(|(_, vote)| recency(vote))
+            && recency(vote) > (self.working_state.fits, self.log_end())
         {
-            self.install_snapshot(*from, Arc::clone(history), context);
+            self.install_snapshot(*from, Arc::clone(&vote.1), context);
         }
         self.apply_and_persist(RangeUpdate::Fits, context);
         self.become_leader(context);
@@ -371,8 +352,7 @@ impl Replica {
                  to that position", previous_write.place));
             return self.send_ack(from, sent_at, true, false, context);
         }
-        let new: Arc<[LogEntry]> =
-            updates.iter().filter(|update| update.id.place > last.place).cloned().collect();
+        let new: Arc<[_]> = updates.iter().filter(|update| update.id.place > last.place).cloned().collect();
         let has_appended = !new.is_empty();
         for update in new.iter() {
             let (id, key, text) = (update.id, Arc::clone(&update.key), Arc::clone(&update.value));
@@ -406,7 +386,7 @@ impl Replica {
         if !self.follow_leader_unless_stale(from, epoch, context) {
             return;
         }
-        if !self.matches_leader_log() || history.last_write_id().place > self.log().last_write_id().place {
+        if !self.matches_leader_log() || history.last_write_id().place > self.log_end() {
             self.install_snapshot(from, history, context);
             self.advance_commit_position(commit_position, None, context);
         }
@@ -425,43 +405,25 @@ impl Replica {
 
     fn advance_commit_position(
         &mut self,
-        commit_position: u64,
-        closed_timestamp: Option<ClosedTimestamp>,
+        to: u64,
+        closed: Option<ClosedTimestamp>,
         context: &mut Context<'_>,
     ) {
-        self.commit_position =
-            self.commit_position.max(commit_position.min(self.log().last_write_id().place));
-        let newer = |closed_timestamp: &ClosedTimestamp| {
-            self.closed_timestamp.is_none_or(|known| known.since < closed_timestamp.since)
-        };
-        self.closed_timestamp = closed_timestamp.filter(newer).or(self.closed_timestamp);
+        self.commit_position = self.commit_position.max(to.min(self.log_end()));
+        let is_newer =
+            |it: &ClosedTimestamp| self.closed_timestamp.is_none_or(|known| known.since < it.since);
+        self.closed_timestamp = closed.filter(is_newer).or(self.closed_timestamp);
         if self.log().is_worth_compacting(self.commit_position) {
             self.apply_and_persist(RangeUpdate::Fold(self.commit_position), context);
         }
     }
 
-    fn send_ack(
-        &self,
-        leader: ActorId,
-        echoed_sent_at: Time,
-        requests_missing: bool,
-        has_appended: bool,
-        context: &mut Context<'_>,
-    ) {
-        let (range, epoch, last, is_log_matched) =
+    /// Acknowledges the message sent at `answers`. `wants` requests the missing entries, and `took` says that some were stored.
+    fn send_ack(&self, leader: ActorId, answers: Time, wants: bool, took: bool, context: &mut Context<'_>) {
+        let (rows, epoch, last, fits) =
             (self.range, self.epoch(), self.log().last_write_id(), self.matches_leader_log());
         let (spoke, able) = (context.monotonic_time(), self.can_reach_majority(context));
-        let has = Message::Has {
-            rows: range,
-            epoch,
-            last,
-            fits: is_log_matched,
-            wants: requests_missing,
-            took: has_appended,
-            able,
-            answers: echoed_sent_at,
-            spoke,
-        };
+        let has = Message::Has { rows, epoch, last, fits, wants, took, able, answers, spoke };
         self.send_after_sync(leader, has, context);
     }
 
@@ -472,19 +434,16 @@ impl Replica {
         key: &str,
         context: &mut Context<'_>,
     ) -> Option<ClientResponse> {
-        let age = self
-            .closed_timestamp
-            .map(|closed_timestamp| context.monotonic_time().since(closed_timestamp.since));
+        let age = self.closed_timestamp.map(|closed| context.monotonic_time().since(closed.since));
         let any = context.settings().potholes.stale_without_bound;
         let bound = context.settings().local_staleness_bound();
         let is_refused = !any && age.is_none_or(|age| age > bound);
         context.rule("follower-read", || {
             let staleness = age.map_or("unknown".to_owned(), |age| age.rounded().to_string());
             let decision = if is_refused { "cannot serve" } else { "serves" };
-            let limit = if any {
-                "it checks no bound".to_owned()
-            } else {
-                format!("the bound, allowing for clock drift, is {bound}")
+            let limit = match any {
+                true => "it checks no bound".to_owned(),
+                false => format!("the bound, allowing for clock drift, is {bound}"),
             };
             format!("{decision} {client}'s read locally: its staleness is {staleness}, and {limit}")
         });
@@ -498,7 +457,7 @@ impl Replica {
 
     /// Returns true if this replica, on node `me`, complies with data residency: it is allowed there or is empty.
     pub fn respects_residency(&self, me: ActorId) -> bool {
-        self.range.may_be_stored_on(me) || self.log().last_write_id().place == 0
+        self.range.may_be_stored_on(me) || self.log_end() == 0
     }
 
     /// Returns true if `node` is in the range's home region.

@@ -1,6 +1,7 @@
 //! The lab's settings and potholes (injected bugs), and the quorums and time bounds derived from them.
 
-use super::{Invariant, NODE_COUNT, RowRange};
+use super::Invariant::{AckedWriteSurvives, DataResidency, DeposedLeaderNeverAcks};
+use super::{NODE_COUNT, RowRange};
 use crate::chain::settings::drift_safe_lease_duration;
 use sim::{ActorId, Span};
 
@@ -88,24 +89,19 @@ pub struct Settings {
 pub struct Potholes {
     /// The leader acknowledges writes without waiting for other replicas and keeps serving when it is partitioned.
     /// Nothing stops it before a new leader is promoted.
-    #[breaks(
-        "Failover without fencing",
-        Invariant::DeposedLeaderNeverAcks,
-        Invariant::AckedWriteSurvives,
-        "bounded-staleness"
-    )]
+    #[breaks("Failover without fencing", DeposedLeaderNeverAcks, AckedWriteSurvives, "bounded-staleness")]
     pub promote_unfenced: bool,
     /// A replica serves reads from its own data, however stale that data is.
     #[breaks("Unbounded stale reads", "bounded-staleness")]
     pub stale_without_bound: bool,
     /// Every region gets a non-voting replica of every row, including the EU-only rows.
-    #[breaks("Non-voting replicas in every region", Invariant::DataResidency)]
+    #[breaks("Non-voting replicas in every region", DataResidency)]
     pub readers_everywhere: bool,
     /// The metadata that says where each row is stored contains the rows' keys, and it is replicated to every region.
-    #[breaks("Keys in global metadata", Invariant::DataResidency)]
+    #[breaks("Keys in global metadata", DataResidency)]
     pub keys_in_global_map: bool,
     /// When a replica is lost, the leader creates a replacement on another node, regardless of that node's region.
-    #[breaks("Replace a replica outside Europe", Invariant::DataResidency)]
+    #[breaks("Replace a replica outside Europe", DataResidency)]
     pub repair_abroad: bool,
 }
 
@@ -168,13 +164,9 @@ impl Settings {
     /// An upper bound on a client's response time after all faults have healed. It allows for two elections, a leadership
     /// transfer to the home region, and the client's retries.
     pub fn max_recovery_time(&self) -> Span {
-        let slowest_disk = self.sync_max * 100;
-        self.patience * 10
-            + self.max_round_trip() * 10
-            + self.timeout * 4
-            + self.give_up
-            + self.think * 2
-            + slowest_disk
+        let (slowest_disk, client_retries) =
+            (self.sync_max * 100, self.timeout * 4 + self.give_up + self.think * 2);
+        self.patience * 10 + self.max_round_trip() * 10 + client_retries + slowest_disk
     }
 }
 

@@ -3,12 +3,17 @@
 //! Conditions can refer to these fields: `open`, `epoch`, `has`, `bound`, `bound_has` and `replicated_eu_keys` on a node; `asks`, `waits` and
 //! `queue` on a client.
 
-use super::fact::span_from_millis;
 use super::{Actor, Durable, MultiRegionLab, NODE_COUNT, Node, Region, Replica, ReplicaRole, RowRange};
 use crate::chain::fact::format_write_count;
 use crate::chain::write_log::WriteLog;
 use sim::prelude::*;
 use sim::view::{Emphasis, Gauge, StatePanel, TableEntry, TableRow};
+
+pub(super) type RegionsCluster<'a> = Cluster<'a, MultiRegionLab>;
+
+pub(super) fn all_nodes() -> impl Iterator<Item = ActorId> {
+    (1..=NODE_COUNT).map(ActorId::node)
+}
 
 pub(super) fn describe_actor(me: ActorId, state: Option<&Actor>, durable: &Durable, view: &mut ActorView) {
     match state {
@@ -28,13 +33,12 @@ pub(super) fn describe_actor(me: ActorId, state: Option<&Actor>, durable: &Durab
 
 /// Returns true for a non-voter with an empty log, which is not shown as a replica.
 fn is_empty_non_voter(replica: &Replica) -> bool {
-    replica.current_role() == ReplicaRole::NonVoter && replica.log().last_write_id().place == 0
+    replica.current_role() == ReplicaRole::NonVoter && replica.log_end() == 0
 }
 
 fn fill_node_view(me: ActorId, node: &Node, view: &mut ActorView) {
-    let replica_and_role =
-        |range: RowRange| node.replicas.get(&range).map(|replica| (replica, replica.current_role()));
-    let (open, bound) = (replica_and_role(RowRange::Unrestricted), replica_and_role(RowRange::EuOnly));
+    let [open, bound] =
+        RowRange::ALL.map(|range| node.replicas.get(&range).map(|it| (it, it.current_role())));
     let bound = bound.filter(|(replica, _)| !is_empty_non_voter(replica));
     view.badge = match (open, bound) {
         (Some((_, ReplicaRole::Leader)), _) => "leader",
@@ -45,49 +49,34 @@ fn fill_node_view(me: ActorId, node: &Node, view: &mut ActorView) {
         (None, None) => "unused",
     }
     .to_owned();
-    let of = |replica_and_role: Option<(&Replica, ReplicaRole)>, range: &str| {
-        let name = |post: ReplicaRole| sim::kit::capitalized(post.display_name());
-        replica_and_role.map(|(replica, post)| {
-            format!("{} for the {range} rows in epoch {}", name(post), replica.epoch())
-        })
+    let describe = |(replica, post): (&Replica, ReplicaRole)| {
+        let (role, range) = (sim::kit::capitalized(post.display_name()), replica.range.display_name());
+        format!("{role} for the {range} rows in epoch {}", replica.epoch())
     };
-    let all: Vec<String> = of(open, RowRange::Unrestricted.display_name())
-        .into_iter()
-        .chain(of(bound, RowRange::EuOnly.display_name()))
-        .collect();
     // Show the range that this node leads first.
-    let all = match bound {
-        Some((_, ReplicaRole::Leader)) => all.into_iter().rev().collect(),
-        _ => all,
-    };
-    view.headline =
-        all.first().cloned().unwrap_or_else(|| "Stores no rows and only forwards requests".to_owned());
-    view.subline = match all.get(1) {
-        Some(second) => second.clone(),
-        None => format!("Accepts client requests in {}", Region::of_actor(me).display_name()),
-    };
+    let ranges = if matches!(bound, Some((_, ReplicaRole::Leader))) { [bound, open] } else { [open, bound] };
+    let (mut lines, region) =
+        (ranges.into_iter().flatten().map(describe), Region::of_actor(me).display_name());
+    view.headline = lines.next().unwrap_or_else(|| "Stores no rows and only forwards requests".to_owned());
+    view.subline = lines.next().unwrap_or_else(|| format!("Accepts client requests in {region}"));
     if let Some((replica, post)) = open {
         view.add_field("open", "role for unrestricted rows", post.display_name(), "stands");
         view.add_field("epoch", "epoch", replica.epoch(), "stands");
-        view.add_field("has", "writes to unrestricted rows", replica.log().last_write_id().place, "takes");
+        view.add_field("has", "writes to unrestricted rows", replica.log_end(), "takes");
     }
     if let Some((replica, post)) = bound {
         view.add_field("bound", "role for EU-only rows", post.display_name(), "stands");
-        view.add_field("bound_has", "writes to EU-only rows", replica.log().last_write_id().place, "takes");
+        view.add_field("bound_has", "writes to EU-only rows", replica.log_end(), "takes");
     }
     if !node.replicated_eu_keys.is_empty() {
-        view.add_field(
-            "listed",
-            "keys in global metadata",
-            join_with(&node.replicated_eu_keys, " "),
-            "lists",
-        );
+        let keys = join_with(&node.replicated_eu_keys, " ");
+        view.add_field("listed", "keys in global metadata", keys, "lists");
     }
 }
 
 /// Returns a node's replica of `range`, if the node is up and has one.
 pub(super) fn running_replica<'a>(
-    cluster: &'a Cluster<'_, MultiRegionLab>,
+    cluster: &'a RegionsCluster<'_>,
     id: ActorId,
     range: RowRange,
 ) -> Option<&'a Replica> {
@@ -96,17 +85,16 @@ pub(super) fn running_replica<'a>(
 
 /// Returns the leader of `range` in the highest epoch, and its replica.
 pub(super) fn newest_leader<'a>(
-    cluster: &'a Cluster<'_, MultiRegionLab>,
+    cluster: &'a RegionsCluster<'_>,
     range: RowRange,
 ) -> Option<(ActorId, &'a Replica)> {
-    let replicas =
-        cluster.running(Actor::node).filter_map(|(id, node)| Some((id, node.replicas.get(&range)?)));
+    let replicas = cluster.running(Actor::node).filter_map(|(id, it)| Some((id, it.replicas.get(&range)?)));
     replicas.filter(|(_, replica)| replica.is_leader()).max_by_key(|(_, replica)| replica.epoch())
 }
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, MultiRegionLab>) -> Vec<StatePanel> {
+pub(super) fn state_strips(cluster: &RegionsCluster<'_>) -> Vec<StatePanel> {
     let legend = "The number and colour show the epoch in which a write was made. Filled writes are known to be committed.";
     let logs = |title, rows| StatePanel::cells(title, legend, log_rows(cluster, rows));
     let (open, bound) = (logs("Open rows", RowRange::Unrestricted), logs("Bound rows", RowRange::EuOnly));
@@ -115,15 +103,10 @@ pub(super) fn state_strips(cluster: &Cluster<'_, MultiRegionLab>) -> Vec<StatePa
 
 /// Builds the RPO and RTO gauges: the writes that losing the leader's region now would lose, and the length of the current write
 /// outage.
-fn rpo_rto_gauges(cluster: &Cluster<'_, MultiRegionLab>) -> StatePanel {
-    let all = || {
-        (1..=NODE_COUNT)
-            .map(ActorId::node)
-            .filter_map(|id| Some((id, running_replica(cluster, id, RowRange::Unrestricted)?)))
-    };
-    let ago = |id: ActorId, at: Time| {
-        cluster.monotonic_and_wall_time(id).map_or(Span::ZERO, |(now, _)| now.since(at))
-    };
+fn rpo_rto_gauges(cluster: &RegionsCluster<'_>) -> StatePanel {
+    let all =
+        || all_nodes().filter_map(|id| Some((id, running_replica(cluster, id, RowRange::Unrestricted)?)));
+    let ago = |id, at| cluster.monotonic_and_wall_time(id).map_or(Span::ZERO, |(now, _)| now.since(at));
     let leader = newest_leader(cluster, RowRange::Unrestricted);
     let mut gauges = Vec::new();
     if let Some((leader, replica)) = leader {
@@ -132,7 +115,7 @@ fn rpo_rto_gauges(cluster: &Cluster<'_, MultiRegionLab>) -> StatePanel {
             let last = other.log().last_write_id();
             Region::of_actor(*id) != region && replica.log().write_id_at(last.place) == Some(last)
         };
-        let elsewhere = all().filter(shares).map(|(_, other)| other.log().last_write_id().place).max();
+        let elsewhere = all().filter(shares).map(|(_, other)| other.log_end()).max();
         let alone = replica.commit_position().saturating_sub(elsewhere.unwrap_or_default());
         let name = format!("data lost if {} fails", region.display_name().trim_end_matches(" region"));
         let detail = "Acknowledged writes that no other region has. A recovery point objective (RPO) limits this loss.";
@@ -150,21 +133,17 @@ fn rpo_rto_gauges(cluster: &Cluster<'_, MultiRegionLab>) -> StatePanel {
 
 /// Returns a node's history of `range` and its known commit position, read from disk if the node is down.
 pub(super) fn log_and_commit<'a>(
-    cluster: &'a Cluster<'_, MultiRegionLab>,
+    cluster: &'a RegionsCluster<'_>,
     id: ActorId,
     range: RowRange,
 ) -> Option<(&'a WriteLog, u64)> {
-    match cluster.actor_state(id) {
-        Some(_) => {
-            running_replica(cluster, id, range).map(|replica| (replica.log(), replica.commit_position()))
-        }
-        None => {
-            cluster.disk(id)?.logs.get(&range).map(|log| (&log.history, log.history.last_compacted().place))
-        }
+    if cluster.actor_state(id).is_some() {
+        return running_replica(cluster, id, range).map(|replica| (replica.log(), replica.commit_position()));
     }
+    cluster.disk(id)?.logs.get(&range).map(|log| (&log.history, log.history.last_compacted().place))
 }
 
-fn log_rows(cluster: &Cluster<'_, MultiRegionLab>, range: RowRange) -> Vec<sim::view::LogRow> {
+fn log_rows(cluster: &RegionsCluster<'_>, range: RowRange) -> Vec<sim::view::LogRow> {
     let row = |(id, _, durable): &sim::protocol::ActorSnapshot<'_, MultiRegionLab>| {
         let (history, committed) = log_and_commit(cluster, *id, range)?;
         let nothing = WriteLog::default();
@@ -174,64 +153,55 @@ fn log_rows(cluster: &Cluster<'_, MultiRegionLab>, range: RowRange) -> Vec<sim::
     cluster.actors.iter().filter(|(id, ..)| id.is_node()).filter_map(row).collect()
 }
 
-fn replica_placement_strip(cluster: &Cluster<'_, MultiRegionLab>) -> StatePanel {
+/// A node's role in `range` and its latest writes, if it has a replica to show.
+fn replica_entry(cluster: &RegionsCluster<'_>, id: ActorId, range: RowRange) -> Option<TableEntry> {
+    let replica = running_replica(cluster, id, range);
+    let (history, _) =
+        log_and_commit(cluster, id, range).filter(|_| !replica.is_some_and(is_empty_non_voter))?;
+    let role = replica.map_or("down", |replica| replica.current_role().display_name());
+    let tone = match replica {
+        _ if !range.may_be_stored_on(id) => Emphasis::Divergent,
+        Some(replica) if replica.is_leader() => Emphasis::Leader,
+        _ => Emphasis::Plain,
+    };
+    let all = history.last_write_id().place;
+    let newest = history.entries().skip(history.entries().len().saturating_sub(2));
+    let values = join_with(newest.map(|update| &update.value), " ");
+    let text = match all {
+        0 => role.to_owned(),
+        1 | 2 => format!("{role}: {values}"),
+        _ => format!("{role}: … {values}"),
+    };
+    Some(TableEntry::new(text).emphasised(tone).with_tooltip(format_write_count(all)))
+}
+
+/// The age of a node's closed timestamp for the unrestricted rows, if it has one.
+fn staleness_entry(cluster: &RegionsCluster<'_>, id: ActorId) -> Option<TableEntry> {
+    let closed = running_replica(cluster, id, RowRange::Unrestricted)?.closed_timestamp()?;
+    let age = cluster.monotonic_and_wall_time(id)?.0.since(closed.since);
+    let rounded = Span::millis(age.0 / 100_000_000 * 100);
+    let text = if rounded == Span::ZERO { "now".to_owned() } else { format!("{rounded} ago") };
+    let tone = if age > cluster.settings.max_age { Emphasis::InTransition } else { Emphasis::Plain };
+    Some(TableEntry::new(text).emphasised(tone))
+}
+
+fn replica_placement_strip(cluster: &RegionsCluster<'_>) -> StatePanel {
     let any_listed = cluster.running(Actor::node).any(|(_, node)| !node.replicated_eu_keys.is_empty());
     let row = |id: ActorId| {
-        let node = cluster.actor_state(id).and_then(Actor::node);
-        let keeps = |range: RowRange| {
-            let Some((history, _)) = log_and_commit(cluster, id, range) else {
-                return TableEntry::default();
-            };
-            let replica = node.and_then(|node| node.replicas.get(&range));
-            if replica.is_some_and(is_empty_non_voter) {
-                return TableEntry::default();
-            }
-            let is = replica.map_or("down", |replica| replica.current_role().display_name());
-            let tone = match replica {
-                _ if !range.may_be_stored_on(id) => Emphasis::Divergent,
-                Some(replica) if replica.is_leader() => Emphasis::Leader,
-                _ => Emphasis::Plain,
-            };
-            let all = history.last_write_id().place;
-            let newest = history.entries().skip(history.entries().len().saturating_sub(2));
-            let values = join_with(newest.map(|update| &update.value), " ");
-            let text = match all {
-                0 => is.to_owned(),
-                1 | 2 => format!("{is}: {values}"),
-                _ => format!("{is}: … {values}"),
-            };
-            TableEntry::new(text).emphasised(tone).with_tooltip(format_write_count(all))
-        };
-        let closed = node.and_then(|node| node.replicas.get(&RowRange::Unrestricted)?.closed_timestamp());
-        let since = |(now, _)| closed.map(|closed| sim::Time::since(now, closed.since));
-        let old =
-            cluster.monotonic_and_wall_time(id).and_then(since).map_or_else(TableEntry::default, |old| {
-                let rounded = old.0 / 100_000_000 * 100;
-                let tone =
-                    if old > cluster.settings.max_age { Emphasis::InTransition } else { Emphasis::Plain };
-                TableEntry::new(if rounded == 0 {
-                    "now".to_owned()
-                } else {
-                    format!("{} ago", span_from_millis(rounded))
-                })
-                .emphasised(tone)
-            });
-        let mut entries = vec![keeps(RowRange::Unrestricted), old, keeps(RowRange::EuOnly)];
+        let [open, bound] = RowRange::ALL.map(|range| replica_entry(cluster, id, range).unwrap_or_default());
+        let mut entries = vec![open, staleness_entry(cluster, id).unwrap_or_default(), bound];
         if any_listed {
-            let keys = node.map(|node| join_with(&node.replicated_eu_keys, " "));
-            let is_odd =
-                keys.as_ref().is_some_and(|keys| !keys.is_empty()) && !RowRange::EuOnly.may_be_stored_on(id);
-            let tone = if is_odd { Emphasis::Divergent } else { Emphasis::Plain };
-            entries.push(TableEntry::new(keys.unwrap_or_default()).emphasised(tone));
+            let node = cluster.actor_state(id).and_then(Actor::node);
+            let keys = node.map(|node| join_with(&node.replicated_eu_keys, " ")).unwrap_or_default();
+            let is_abroad = !keys.is_empty() && !RowRange::EuOnly.may_be_stored_on(id);
+            let tone = if is_abroad { Emphasis::Divergent } else { Emphasis::Plain };
+            entries.push(TableEntry::new(keys).emphasised(tone));
         }
-        TableRow {
-            actor: Some(id),
-            name: format!("{id} {}", Region::of_actor(id).short_id()).into(),
-            entries,
-        }
+        let name = format!("{id} {}", Region::of_actor(id).short_id()).into();
+        TableRow { actor: Some(id), name, entries }
     };
     let mut columns = vec!["unrestricted rows", "up to date as of", "EU-only rows (eu/)"];
     columns.extend(any_listed.then_some("keys in metadata"));
     let legend = "Each entry shows a replica's role and its latest writes. Outlined entries break the data residency rule.";
-    StatePanel::table("Where copies lie", legend, columns, (1..=NODE_COUNT).map(ActorId::node).map(row))
+    StatePanel::table("Where copies lie", legend, columns, all_nodes().map(row))
 }

@@ -1,11 +1,10 @@
 //! The lab's whiteboard: the three regions with each replica's data, next to the clients' requests and the leader changes.
 
-use super::view::{log_and_commit, newest_leader, running_replica};
-use super::{Actor, Fact, MultiRegionLab, NODE_COUNT, Region, Replica, ReplicaRole, RowRange};
+use super::view::{RegionsCluster, all_nodes, log_and_commit, newest_leader, running_replica};
+use super::{Actor, Fact, Region, Replica, ReplicaRole, RowRange};
 use crate::whiteboard_helpers::{RequestTimeline, draw_leadership_lane, lookback_period};
+use ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 use sim::prelude::drawing::*;
-
-type RegionsCluster<'a> = Cluster<'a, MultiRegionLab>;
 
 pub(super) fn draw(cluster: &RegionsCluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     let settings = cluster.settings;
@@ -13,29 +12,22 @@ pub(super) fn draw(cluster: &RegionsCluster<'_>, past: &TraceSoFar<'_>) -> White
     // The node that lacks an acknowledged write or served a stale read, and the rows in question.
     let culprit = past.violation().and_then(|_| {
         mark_lost_write(cluster, past, &mut requests).or_else(|| {
-            let read = requests.mark_stale_read(if settings.allows_follower_reads() {
-                settings.max_age
-            } else {
-                Span::ZERO
-            })?;
+            let max_age = if settings.allows_follower_reads() { settings.max_age } else { Span::ZERO };
+            let read = requests.mark_stale_read(max_age)?;
             Some((read.answered_by?, RowRange::of_key(&read.key)))
         })
     });
     let head = |part: &str, id: ActorId| format!("{part} {id}, {}", region_label(Region::of_actor(id)));
     let lane = |id| draw_leadership_lane(past, &head("replica", id), id, requests.shown_period, "epoch");
-    let lanes = all_nodes().filter_map(|id| {
-        Some(lane(id)).filter(|lane| !lane.bars.is_empty() || culprit.is_some_and(|(node, _)| node == id))
-    });
-    let mut requests =
-        requests.draw_panel(past, "Requests and failovers", lanes.collect(), &|id| head("client", id));
+    let is_culprit = |id| culprit.is_some_and(|(node, _)| node == id);
+    let lanes =
+        all_nodes().filter_map(|id| Some(lane(id)).filter(|it| !it.bars.is_empty() || is_culprit(id)));
+    let client_head = |id| head("client", id);
+    let mut requests = requests.draw_panel(past, "Requests and failovers", lanes.collect(), &client_head);
     let mut regions = draw_regions_panel(cluster, culprit);
     // The regions may fill the whole width, so the note about a violation goes with them.
     regions.notes.append(&mut requests.notes);
     Whiteboard { panels: vec![regions, requests] }
-}
-
-fn all_nodes() -> impl Iterator<Item = ActorId> {
-    (1..=NODE_COUNT).map(ActorId::node)
 }
 
 fn region_label(region: Region) -> &'static str {
@@ -51,9 +43,9 @@ fn mark_lost_write(
     let leaders = RowRange::ALL.map(|range| newest_leader(cluster, range));
     past.facts::<Fact>(lookback_period(past)).find_map(|(at, client, fact)| {
         let Fact::Answered { text, node, wrote, wrote_bound, .. } = fact else { return None };
-        let (range, id) = if wrote.place > 0 { (RowRange::Unrestricted, wrote) } else { (RowRange::EuOnly, wrote_bound) };
+        let (range, id) = super::fact::acked_write(*wrote, *wrote_bound);
         let (leader, current) = leaders[range as usize]?;
-        if current.epoch() < id.config || current.log().write_id_at(id.place) == Some(*id) {
+        if current.epoch() < id.config || current.log().write_id_at(id.place) == Some(id) {
             return None;
         }
         requests.anomaly_caption = Some(format!(
@@ -76,9 +68,8 @@ fn draw_regions_panel(cluster: &RegionsCluster<'_>, culprit: Option<(ActorId, Ro
     };
     let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
     for (column, region) in (0..).zip(order) {
-        let title =
-            if region == Region::Europe { "Europe".to_owned() } else { format!("US {}", region.short_id()) };
-        let mut card = GraphCard::new(DiagramItem::new(&title, ItemStyle::Plain)).placed_at(column, 0);
+        let title = if region == Region::Europe { "Europe" } else { &format!("US {}", region.short_id()) };
+        let mut card = GraphCard::new(DiagramItem::new(title, Plain)).placed_at(column, 0);
         for range in RowRange::ALL {
             for id in all_nodes().filter(|id| Region::of_actor(*id) == region) {
                 add_replica_lines(&mut card, cluster, id, range, culprit == Some((id, range)));
@@ -92,17 +83,12 @@ fn draw_regions_panel(cluster: &RegionsCluster<'_>, culprit: Option<(ActorId, Ro
             Region::West => settings.east_europe,
             Region::East => settings.west_europe,
         };
-        let style = if settings.acks_without_replication(RowRange::Unrestricted) {
-            ItemStyle::Pending
-        } else {
-            ItemStyle::Plain
-        };
-        let label =
-            DiagramItem::new(&latency.to_string(), style).tooltip("The one-way latency of replication.");
-        graph.add_edge(1, side, label);
+        let style = if settings.acks_without_replication(RowRange::Unrestricted) { Pending } else { Plain };
+        let label = DiagramItem::new(&latency.to_string(), style);
+        graph.add_edge(1, side, label.tooltip("The one-way latency of replication."));
     }
     let note = "Each replica's latest write. The eu/ rows have their own leader, and must stay in Europe.";
-    Panel::new("Replicas in each region", Diagram::Graph(graph)).with_note(note, ItemStyle::Faint)
+    Panel::new("Replicas in each region", Diagram::Graph(graph)).with_note(note, Faint)
 }
 
 /// Adds a replica's role and latest write to its region's box.
@@ -116,37 +102,35 @@ fn add_replica_lines(
     if let Some(Actor::Node(node)) = cluster.actor_state(id)
         && let Some(key) = node.replicated_eu_keys.iter().next().filter(|_| !range.may_be_stored_on(id))
     {
-        card.lines
-            .push(DiagramItem::new(&format!("{id} metadata: {key}"), ItemStyle::Violation).selecting(id));
+        card.lines.push(DiagramItem::new(&format!("{id} metadata: {key}"), Violation).selecting(id));
     }
     let Some((history, _)) = log_and_commit(cluster, id, range) else { return };
     let (replica, latest) = (running_replica(cluster, id, range), history.entries().next_back());
     if latest.is_none() && !range.may_be_stored_on(id) {
         return;
     }
+    let is_stale = || newest_leader(cluster, range).is_none_or(|(newest, _)| newest != id);
     let (role, style) = match replica.map(Replica::current_role) {
-        None => (", down", ItemStyle::Down),
-        Some(ReplicaRole::Leader) if newest_leader(cluster, range).is_none_or(|(newest, _)| newest != id) => {
-            (" stale leader", ItemStyle::InTransition)
-        }
-        Some(ReplicaRole::Leader) => (" leader", ItemStyle::Leader),
-        Some(_) => ("", ItemStyle::Plain),
+        None => (", down", Down),
+        Some(ReplicaRole::Leader) if is_stale() => (" stale leader", InTransition),
+        Some(ReplicaRole::Leader) => (" leader", Leader),
+        Some(_) => ("", Plain),
     };
     let empty = if range == RowRange::Unrestricted { "no data" } else { "no EU-only rows" };
     let data = latest.map_or(empty.to_owned(), |update| format!("{}={}", update.key, update.value));
-    let style = if is_culprit || !range.may_be_stored_on(id) { ItemStyle::Violation } else { style };
+    let style = if is_culprit || !range.may_be_stored_on(id) { Violation } else { style };
     let detail = format!("A replica of the {} rows.", range.display_name());
     card.lines.push(DiagramItem::new(&format!("{id}{role}: {data}"), style).tooltip(&detail).selecting(id));
 
     let serves_reads = range == RowRange::Unrestricted
         && cluster.settings.allows_follower_reads()
         && Region::of_actor(id).gateway_preference_order()[0] == id;
-    if let Some(closed) =
-        replica.filter(|it| serves_reads && !it.is_leader()).and_then(Replica::closed_timestamp)
+    if serves_reads
+        && let Some(closed) = replica.filter(|it| !it.is_leader()).and_then(Replica::closed_timestamp)
         && let Some((now, _)) = cluster.monotonic_and_wall_time(id)
     {
         let age = now.since(closed.since);
-        let style = if age > cluster.settings.max_age { ItemStyle::InTransition } else { ItemStyle::Faint };
+        let style = if age > cluster.settings.max_age { InTransition } else { Faint };
         card.lines.push(DiagramItem::new(&format!("{id} is up to {:.1} s stale", age.seconds()), style));
     }
 }
