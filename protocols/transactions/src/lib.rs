@@ -15,6 +15,7 @@
 #[rustfmt::skip]
 mod deprecated;
 pub mod bank;
+mod collections;
 pub mod household;
 mod names;
 pub mod percolator;

@@ -130,9 +130,8 @@ impl<B: Bank> Requests for BankCustomer<B> {
 
     fn on_message(client: &mut Client<B>, from: ActorId, message: B::Message, context: &mut Context<'_, B>) {
         let Some((number, answer)) = B::reply(message) else { return };
-        let Some(asked) = client.open_request_if_current(number, context).map(|open| open.node) else {
-            return;
-        };
+        let Some(open) = client.open_request_if_current(number, context) else { return };
+        let asked = open.node;
         let (outcome, output) = match &answer {
             BankResponse::Succeeded => (OperationOutcome::Ok, None),
             BankResponse::Balances(balances) => (OperationOutcome::Ok, Some(balances_to_value(balances))),

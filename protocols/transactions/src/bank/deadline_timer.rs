@@ -21,10 +21,7 @@ impl DeadlineTimer {
         }
         self.0 = deadline;
         match deadline {
-            Some(deadline) => {
-                let left = deadline.since(context.monotonic_time());
-                context.set_timer(timer, left);
-            }
+            Some(deadline) => context.set_timer(timer, deadline.since(context.monotonic_time())),
             None => context.cancel_timer(timer),
         }
     }

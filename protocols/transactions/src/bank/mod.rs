@@ -145,9 +145,8 @@ impl AccountPlacement {
 }
 
 pub fn parse_account(text: &str) -> Result<Account, String> {
-    Account::from_name(text)
-        .filter(|account| *account != Account::SELLER)
-        .ok_or_else(|| unknown_account_error(text, &NAMES))
+    let account = Account::from_name(text).filter(|account| *account != Account::SELLER);
+    account.ok_or_else(|| unknown_account_error(text, &NAMES))
 }
 
 pub(crate) fn unknown_account_error(name: &str, known_names: &[&str]) -> String {
@@ -160,6 +159,19 @@ pub fn parse_coins(text: &str) -> Result<Coins, String> {
         Ok(amount) if (1..=1_000_000).contains(&amount) => Ok(Coins(amount)),
         _ => Err(format!("“{}” is not a valid amount. Use a whole number from 1 to 1000000", excerpt(text))),
     }
+}
+
+/// The sentence that reports a negative balance.
+pub(crate) fn describe_overdraft(node: ActorId, account: Account, balance: Coins) -> String {
+    format!("account “{account}” at participant {node} has a balance of {balance}")
+}
+
+/// The sentence that reports that the bank's money does not add up to `total`.
+pub(crate) fn describe_wrong_total(in_accounts: Coins, in_transit: Coins, total: Coins) -> String {
+    let found = in_accounts + in_transit;
+    format!(
+        "the bank's total is {found} instead of {total} ({in_accounts} in accounts, {in_transit} in transit)"
+    )
 }
 
 /// The names of the invariants that `report` lists as violated, without duplicates and in the order of `all`.

@@ -71,9 +71,8 @@ impl<L: Fold> WriteAheadLog<L> {
 
     /// Marks the records covered by a completed sync as durable.
     pub fn on_synced(&mut self, sync: SyncId) {
-        while let Some((_, upto)) = self.pending_syncs.front().copied().filter(|(of, _)| *of <= sync) {
+        while let Some((_, upto)) = self.pending_syncs.pop_front_if(|(of, _)| *of <= sync) {
             self.durable_record_count = upto;
-            self.pending_syncs.pop_front();
         }
     }
 

@@ -76,14 +76,11 @@ impl HouseholdWorkload {
         values_read: &[(Account, LedgerEntries)],
         mix: WorkloadMix,
     ) -> (Vec<Value>, String) {
-        let (left, entry_count) = values_read.iter().fold((Coins(0), 0), |(left, entry_count), (_, cell)| {
-            (left + balance(cell, mix.opening), entry_count + cell.len())
-        });
+        let left = values_read.iter().map(|(_, cell)| balance(cell, mix.opening)).sum();
+        let entry_count = values_read.iter().map(|(_, cell)| cell.len()).sum();
         self.skip_exhausted_household(order, left, entry_count, mix);
-        let found =
-            values_read.iter().map(|(account, cell)| format!("{account} {}", balance(cell, mix.opening)));
-        let response =
-            if order.is_read_only() { found.collect::<Vec<_>>().join(", ") } else { "ok".to_owned() };
+        let found = values_read.iter().map(|(name, cell)| format!("{name} {}", balance(cell, mix.opening)));
+        let response = if order.is_read_only() { join_with(found, ", ") } else { "ok".to_owned() };
         (order.to_history_ops(&self.what, Some(values_read)), response)
     }
 
@@ -112,11 +109,9 @@ impl HouseholdWorkload {
     ) {
         let own = self.first_active_household..self.first_active_household + mix.households;
         // A read of only one account does not reveal the household's balance.
-        if (balance <= EXHAUSTED_HOUSEHOLD_BALANCE && order.looks.len() > 1
-            || entry_count >= MAX_ENTRIES_PER_HOUSEHOLD)
-            && let Some(pair) =
-                order.looks.last().map(|account| account.household()).filter(|pair| own.contains(pair))
-        {
+        let is_spent = balance <= EXHAUSTED_HOUSEHOLD_BALANCE && order.looks.len() > 1;
+        let Some(pair) = order.looks.last().map(|account| account.household()) else { return };
+        if (is_spent || entry_count >= MAX_ENTRIES_PER_HOUSEHOLD) && own.contains(&pair) {
             (self.first_active_household, self.household_first_request) = (pair + 1, self.request_count);
         }
     }

@@ -2,6 +2,7 @@
 
 use super::Account;
 use crate::bank::Coins;
+use crate::whiteboard_helpers::diagram_time_range;
 use sim::prelude::*;
 use sim::whiteboard::TraceSoFar;
 
@@ -30,7 +31,7 @@ fn parse_ledger_entry(entry: &Value) -> Option<(&str, Coins)> {
 }
 
 /// The account of a step with this function, and the value that the step read or appended.
-fn parse_history_micro_op<'a>(step: &'a Value, function_name: &str) -> Option<(Account, Option<&'a Value>)> {
+fn parse_step<'a>(step: &'a Value, function_name: &str) -> Option<(Account, Option<&'a Value>)> {
     let Value::List(parts) = step else { return None };
     let [Value::Text(function), Value::Text(account), rest @ ..] = &parts[..] else { return None };
     Some((Account::parse(account).ok().filter(|_| **function == *function_name)?, rest.first()))
@@ -40,14 +41,13 @@ impl ClientTransaction {
     fn new(operation: OperationRecord) -> Self {
         let (mut reads, mut writes, mut read_set) = (Vec::new(), Vec::new(), Vec::new());
         for input in &operation.input {
-            read_set.extend(parse_history_micro_op(input, "r").map(|(account, _)| account));
+            read_set.extend(parse_step(input, "r").map(|(account, _)| account));
             writes.extend(
-                parse_history_micro_op(input, "append")
-                    .and_then(|(account, entry)| Some((account, entry?.clone()))),
+                parse_step(input, "append").and_then(|(account, entry)| Some((account, entry?.clone()))),
             );
         }
         for output in &operation.output {
-            if let Some((account, Some(Value::List(entries)))) = parse_history_micro_op(output, "r") {
+            if let Some((account, Some(Value::List(entries)))) = parse_step(output, "r") {
                 reads.push((account, entries.to_vec()));
             }
         }
@@ -66,22 +66,27 @@ impl ClientTransaction {
 
     /// The balances that the transaction read, each formatted as `ann 100`.
     pub fn format_balances_read(&self, opening: Coins) -> Vec<String> {
-        let balance = |entries: &[Value]| {
-            opening + entries.iter().filter_map(parse_ledger_entry).map(|transaction| transaction.1).sum()
-        };
-        self.reads.iter().map(|(account, entries)| format!("{account} {}", balance(entries))).collect()
+        let booked = |entries: &[Value]| entries.iter().filter_map(parse_ledger_entry).map(|it| it.1).sum();
+        self.reads
+            .iter()
+            .map(|(account, entries)| format!("{account} {}", opening + booked(entries)))
+            .collect()
     }
 
     /// An account in which this transaction saw the write of `other` if `has_seen_write` is true, or missed it if `has_seen_write` is false.
     fn visibility_witness(&self, other: &Self, has_seen_write: bool) -> Option<Account> {
         let is_meant = |(account, entry): &&(Account, Value)| {
-            self.reads
-                .iter()
-                .any(|(read, entries)| read == account && entries.contains(entry) == has_seen_write)
+            let mut reads = self.reads.iter();
+            reads.any(|(read, entries)| read == account && entries.contains(entry) == has_seen_write)
         };
         let applies =
             other.operation.outcome != OperationOutcome::Failed && other.operation.id != self.operation.id;
         other.writes.iter().find(is_meant).map(|(account, _)| *account).filter(|_| applies)
+    }
+
+    /// A copy that says whether it is part of an anomaly.
+    fn marked(&self, is_part_of_anomaly: bool) -> Self {
+        Self { is_part_of_anomaly, ..self.clone() }
     }
 
     /// The transaction as a noun phrase, such as "c1's read".
@@ -104,27 +109,16 @@ impl ShownTransactions {
     /// there is one.
     pub fn select(past: &TraceSoFar<'_>, suspect: Option<Account>, count: usize) -> Self {
         let is_recent = past.shown_violation().is_some();
-        let operations =
-            past.operations((crate::whiteboard_helpers::diagram_time_range(past).0, past.focus_time()));
-        let mut transactions: Vec<ClientTransaction> = operations
-            .into_iter()
-            .rev()
-            .take(2 * MAX_SEARCHED_TRANSACTIONS)
-            .map(ClientTransaction::new)
-            .collect();
-        let pair =
-            suspect.or_else(|| transactions.first()?.read_set.first().copied()).map(Account::household);
-        transactions.retain(|transaction| {
-            transaction.read_set.iter().any(|account| Some(account.household()) == pair)
-        });
+        let operations = past.operations((diagram_time_range(past).0, past.focus_time()));
+        let newest = operations.into_iter().rev().take(2 * MAX_SEARCHED_TRANSACTIONS);
+        let mut transactions: Vec<_> = newest.map(ClientTransaction::new).collect();
+        let account = suspect.or_else(|| transactions.first()?.read_set.first().copied());
+        let pair = account.map(Account::household);
+        transactions.retain(|it| it.read_set.iter().any(|account| Some(account.household()) == pair));
         transactions.truncate(MAX_SEARCHED_TRANSACTIONS);
         transactions.reverse();
-        let proof: Vec<ClientTransaction> = past
-            .counterexample_operations()
-            .into_iter()
-            .filter(|_| is_recent)
-            .map(ClientTransaction::new)
-            .collect();
+        let proof = past.counterexample_operations().into_iter().filter(|_| is_recent);
+        let proof: Vec<_> = proof.map(ClientTransaction::new).collect();
         let is_proven = !proof.is_empty();
         let suspects = if is_proven { &proof } else { &transactions };
         let pairs = suspects.iter().flat_map(|one| suspects.iter().map(move |other| [one, other]));
@@ -133,13 +127,9 @@ impl ShownTransactions {
             .find_map(|[one, other]| Some((describe_pairwise_anomaly(one, other)?, [one, other])));
         let (anomaly, mut transactions) = match found {
             Some((text, [one, other])) => (Some(text), transactions_in_anomaly(one, other, &transactions)),
-            None if is_proven => (
-                describe_dependency_cycle(&proof),
-                proof
-                    .into_iter()
-                    .map(|transaction| ClientTransaction { is_part_of_anomaly: true, ..transaction })
-                    .collect(),
-            ),
+            None if is_proven => {
+                (describe_dependency_cycle(&proof), proof.iter().map(|it| it.marked(true)).collect())
+            }
             None => (None, newest_with_a_write(transactions, count)),
         };
         transactions.truncate(count + 1);
@@ -178,22 +168,15 @@ fn transactions_in_anomaly(
 ) -> Vec<ClientTransaction> {
     let is_mutual = missed.visibility_witness(reader, false).is_some()
         && missed.completed_at() > reader.operation.invoked;
-    let seen = recent.iter().find(|transaction| {
-        transaction.operation.invoked > missed.completed_at()
-            && reader.visibility_witness(transaction, true).is_some()
-    });
-    let both = [
-        ClientTransaction { is_part_of_anomaly: true, ..reader.clone() },
-        ClientTransaction { is_part_of_anomaly: is_mutual, ..missed.clone() },
-    ];
-    both.into_iter().chain(seen.cloned()).collect()
+    let is_later = |it: &ClientTransaction| it.operation.invoked > missed.completed_at();
+    let seen = recent.iter().find(|it| is_later(it) && reader.visibility_witness(it, true).is_some());
+    [reader.marked(true), missed.marked(is_mutual)].into_iter().chain(seen.cloned()).collect()
 }
 
 /// The anomaly in which `reading` missed a write of `writing`, if the two are enough to show it.
 fn describe_pairwise_anomaly(reading: &ClientTransaction, writing: &ClientTransaction) -> Option<String> {
     let account = reading.visibility_witness(writing, false)?;
-    let both_committed = reading.operation.outcome == OperationOutcome::Ok
-        && writing.operation.outcome == OperationOutcome::Ok;
+    let both_committed = reading.operation.is_ok() && writing.operation.is_ok();
     let (reader, writer) = (reading.describe(), writing.describe());
     let shared =
         reading.writes.iter().find(|(account, _)| writing.writes.iter().any(|(its, _)| its == account));
@@ -201,9 +184,7 @@ fn describe_pairwise_anomaly(reading: &ClientTransaction, writing: &ClientTransa
         Some(format!(
             "Read skew: {reader} saw the write of {writer} to {seen}, but not its write to {account}."
         ))
-    } else if writing.operation.outcome == OperationOutcome::Ok
-        && writing.completed_at() < reading.operation.invoked
-    {
+    } else if writing.operation.is_ok() && writing.completed_at() < reading.operation.invoked {
         Some(format!(
             "Stale read: {reader} missed the write of {writer} to {account}, which was acknowledged before it began."
         ))
@@ -230,6 +211,5 @@ fn describe_dependency_cycle(proof: &[ClientTransaction]) -> Option<String> {
         edges.extend(edge.map(|verb| format!("{} {verb} {}", one.describe(), other.describe())));
     }
     edges.truncate(4);
-    (!edges.is_empty())
-        .then(|| format!("No serial order fits these transactions: {}.", sim::kit::join_and(&edges)))
+    (!edges.is_empty()).then(|| format!("No serial order fits these transactions: {}.", join_and(&edges)))
 }

@@ -103,11 +103,9 @@ impl TransactionRequest {
             }
             (_, [accounts @ .., amount]) if !accounts.is_empty() => {
                 let amount = parse_coins(amount)?;
-                let all: Vec<Account> =
-                    accounts.iter().map(|word| Account::parse(word)).collect::<Result<_, _>>()?;
-                if all.iter().collect::<SortedSet<_>>().len() < all.len()
-                    || all.len() > MAX_WITHDRAWAL_ACCOUNTS
-                {
+                let all = accounts.iter().map(|word| Account::parse(word)).collect::<Result<Vec<_>, _>>()?;
+                let has_duplicates = all.iter().collect::<SortedSet<_>>().len() < all.len();
+                if has_duplicates || all.len() > MAX_WITHDRAWAL_ACCOUNTS {
                     return Err(format!(
                         "list at most {MAX_WITHDRAWAL_ACCOUNTS} accounts, and each account only once"
                     ));
@@ -160,8 +158,7 @@ impl TransactionRequest {
             [(account, amount @ 1..)] => Some(("add", format!("{account} {amount}"))),
             [(from, amount), (to, 1..)] => Some(("pay", format!("{from}→{to} {}", -amount))),
             [(_, amount), ..] => {
-                let accounts: Vec<&str> = booked.iter().map(|(account, _)| *account).collect();
-                Some(("take", format!("{} {}", accounts.join(" "), -amount)))
+                Some(("take", format!("{} {}", join_with(booked.iter().map(|it| it.0), " "), -amount)))
             }
         }
     }

@@ -40,13 +40,12 @@ pub fn accounts_strip(
     let of_account = |account: Account| {
         let ShownAccount { cell, lock } = shown.get(&account).cloned().unwrap_or_default();
         let holds = balance(&cell, opening);
+        let pending = |text: String| TableEntry::new(text).emphasised(Emphasis::InTransition);
         let holds = match lock.as_ref().map(|lock| lock.would) {
             None => TableEntry::new(holds.to_string()),
-            Some(None) => TableEntry::new(format!("{holds}?")).emphasised(Emphasis::InTransition),
+            Some(None) => pending(format!("{holds}?")),
             Some(Some(would)) if would == holds => TableEntry::new(format!("{holds} (unchanged)")),
-            Some(Some(would)) => {
-                TableEntry::new(format!("{holds} or {would}?")).emphasised(Emphasis::InTransition)
-            }
+            Some(Some(would)) => pending(format!("{holds} or {would}?")),
         };
         let locked = lock
             .map_or_else(TableEntry::default, |lock| TableEntry::new(lock.what).with_tooltip(lock.detail));
