@@ -1,13 +1,16 @@
 //! The client workload: transfers and audits. Each request goes to a single coordinator.
 
 use super::{BankRequest, Fact, Message, Settings, Timer, TwoPhaseCommit};
-use crate::bank::{
-    Account, AddressedRequest, Bank, BankResponse, ClientFact, Coins, parse_account, parse_coins,
-};
+use crate::bank::{Account, AddressedRequest, Bank, BankResponse, ClientFact, Coins};
+use crate::bank::{parse_account, parse_coins};
 use sim::client::split_target_node;
 use sim::prelude::*;
 use sim::random::KeyedRng;
 use std::sync::Arc;
+
+const AUDIT_USAGE: &str = "audit takes only a client and an optional coordinator, as in “audit c1 to n1”";
+const TRANSFER_USAGE: &str = "transfer needs two accounts and an amount, as in “transfer c1 rent→food 20” or \
+    “transfer c1 rent→food 20 to n1”";
 
 impl Bank for TwoPhaseCommit {
     type Ask = BankRequest;
@@ -32,10 +35,7 @@ impl Bank for TwoPhaseCommit {
         let words: Vec<&str> = words.split_whitespace().collect();
         let ask = match (verb, &words[..]) {
             ("audit", []) => BankRequest::AuditBalances,
-            ("audit", _) => {
-                return Err("audit takes only a client and an optional coordinator, as in “audit c1 to n1”"
-                    .to_owned());
-            }
+            ("audit", _) => return Err(AUDIT_USAGE.to_owned()),
             (_, [from, to, amount]) => {
                 let (from, to) = (parse_account(from)?, parse_account(to)?);
                 if from == to {
@@ -43,13 +43,7 @@ impl Bank for TwoPhaseCommit {
                 }
                 BankRequest::Transfer { from, to, amount: parse_coins(amount)? }
             }
-            _ => {
-                return Err(
-                    "transfer needs two accounts and an amount, as in “transfer c1 rent→food 20” or \
-                     “transfer c1 rent→food 20 to n1”"
-                        .to_owned(),
-                );
-            }
+            _ => return Err(TRANSFER_USAGE.to_owned()),
         };
         Ok(AddressedRequest { ask, node })
     }
@@ -68,12 +62,8 @@ impl Bank for TwoPhaseCommit {
     }
 
     fn input(order: &BankRequest) -> Vec<Value> {
-        match order {
-            BankRequest::Transfer { from, to, amount } => {
-                vec![from.to_value(), to.to_value(), amount.to_value()]
-            }
-            BankRequest::AuditBalances => Vec::new(),
-        }
+        let BankRequest::Transfer { from, to, amount } = order else { return Vec::new() };
+        vec![from.to_value(), to.to_value(), amount.to_value()]
     }
 
     fn request(number: u64, life: u32, ask: BankRequest) -> Message {
@@ -81,10 +71,7 @@ impl Bank for TwoPhaseCommit {
     }
 
     fn reply(message: Message) -> Option<(u64, BankResponse)> {
-        match message {
-            Message::Reply { number, answer } => Some((number, answer)),
-            _ => None,
-        }
+        if let Message::Reply { number, answer } = message { Some((number, answer)) } else { None }
     }
 }
 

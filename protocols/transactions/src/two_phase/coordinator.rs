@@ -6,13 +6,13 @@
 //! forgotten ([`LogRecord::End`], not forced). An inquiry about an unknown transaction is answered with ABORT.
 //! While a transaction is undecided, the coordinator must therefore leave inquiries about it unanswered.
 
+use self::TransactionPhase::{Executing, Logging, Telling, Voting};
 use super::transaction::split_by_shard;
-use super::{
-    BankRequest, Context, Event, Fact, LogRecord, Message, ParticipantOperation, Timer, TransactionId,
-    TransactionLog, Vote, WaitDiePriority,
-};
+use super::{BankRequest, Context, Event, Fact, LogRecord, Message, ParticipantOperation, Timer};
+use super::{TransactionId, TransactionLog, Vote, WaitDiePriority};
 use crate::bank::deadline_timer::due_keys;
 use crate::bank::{Account, BankResponse, Coins, DeadlineTimer, RejectionReason, WriteAheadLog};
+use crate::collections::keys_where;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -62,13 +62,13 @@ impl OpenTransaction {
         Self { client, number, shares, phase, deadline, balances_read }
     }
 
+    pub(super) fn is_undecided(&self) -> bool {
+        matches!(self.phase, Executing | Voting)
+    }
+
     /// The participants that cast this vote.
     fn voters_for(&self, vote: Vote) -> impl Iterator<Item = ActorId> {
         self.shares.iter().filter(move |(_, share)| share.vote == Some(vote)).map(|(shard, _)| *shard)
-    }
-
-    fn writer_shards(&self) -> Arc<[ActorId]> {
-        self.shares.iter().filter(|(_, share)| share.part.is_write()).map(|(shard, _)| *shard).collect()
     }
 }
 
@@ -96,29 +96,24 @@ pub struct Coordinator {
 impl Coordinator {
     /// Starts or recovers a coordinator from its log.
     pub fn start(log: &TransactionLog, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
-        let (id, write_ahead_log) = (context.me(), WriteAheadLog::new(log));
-        let (open_transactions, client_sessions, decision_timer) = Default::default();
         let mut coordinator = Self {
-            id,
-            write_ahead_log,
+            id: context.me(),
+            write_ahead_log: WriteAheadLog::new(log),
             is_incarnation_durable: false,
             begun_transaction_count: 0,
-            open_transactions,
-            client_sessions,
-            decision_timer,
+            open_transactions: SortedMap::new(),
+            client_sessions: SortedMap::new(),
+            decision_timer: DeadlineTimer::default(),
         };
         context.assert_or_abort(!recovery.corrupt, || "a log record is corrupt".to_owned());
-        for (client, number) in &log.answered {
-            coordinator.client_sessions.insert(
-                *client,
-                ClientSession { request_number: *number, cached_response: Some(BankResponse::Succeeded) },
-            );
+        for (&client, &request_number) in &log.answered {
+            let session = ClientSession { request_number, cached_response: Some(BankResponse::Succeeded) };
+            coordinator.client_sessions.insert(client, session);
         }
         for (id, unfinished) in &log.unfinished {
-            let phase = TransactionPhase::Telling(unfinished.writers.iter().copied().collect());
-            coordinator
-                .open_transactions
-                .insert(*id, OpenTransaction::new(unfinished.client, unfinished.number, phase));
+            let phase = Telling(unfinished.writers.iter().copied().collect());
+            let open = OpenTransaction::new(unfinished.client, unfinished.number, phase);
+            coordinator.open_transactions.insert(*id, open);
         }
         let life = log.life + 1;
         let unfinished = coordinator.open_transactions.len() as u64;
@@ -151,18 +146,15 @@ impl Coordinator {
             Event::Message { from, message } => match message {
                 Message::Request { number, life, ask } => self.on_request(from, number, life, ask, context),
                 Message::Worked { id, ticket, balances } => {
-                    self.on_participant_executed(from, id, ticket, &balances, context)
+                    self.on_executed(from, id, ticket, &balances, context)
                 }
-                Message::Refused { id, reason } => self.on_participant_refused(from, id, reason, context),
+                Message::Refused { id, reason } => self.on_refused(from, id, reason, context),
                 Message::Voted { id, vote } => self.on_vote(from, id, vote, context),
                 Message::Ack { id } => self.on_ack(from, id, context),
                 Message::Inquire { id } => self.on_inquiry(from, id, context),
                 _ => {}
             },
-            Event::Timer(Timer::DecisionTimeout) => {
-                self.decision_timer.mark_fired();
-                self.on_deadline(context);
-            }
+            Event::Timer(Timer::DecisionTimeout) => self.on_deadline(context),
             Event::Timer(Timer::ResendCommit) => self.resend_commits(context),
             Event::Synced(sync) => self.on_synced(sync, context),
             _ => {}
@@ -174,7 +166,7 @@ impl Coordinator {
     fn on_request(
         &mut self,
         from: ActorId,
-        request_number: u64,
+        number: u64,
         target_incarnation: u32,
         order: BankRequest,
         context: &mut Context<'_>,
@@ -185,21 +177,18 @@ impl Coordinator {
             });
         }
         if let Some(session) = self.client_sessions.get(&from) {
-            if request_number < session.request_number {
+            if number < session.request_number {
                 return context.rule("begin", || {
-                    format!("ignores request {request_number} because client {from} has already sent a newer request")
+                    format!("ignores request {number} because client {from} has already sent a newer request")
                 });
             }
-            if request_number == session.request_number {
-                let answer = session.cached_response.clone();
-                context.report_fact(Fact::Recognised { client: from, number: request_number });
+            if number == session.request_number {
+                context.report_fact(Fact::Recognised { client: from, number });
                 context.rule("begin", || {
-                    format!(
-                        "has already seen request {request_number} from {from}, so it does not run it again"
-                    )
+                    format!("has already seen request {number} from {from}, so it does not run it again")
                 });
-                if let Some(answer) = answer {
-                    context.send(from, Message::Reply { number: request_number, answer });
+                if let Some(answer) = session.cached_response.clone() {
+                    context.send(from, Message::Reply { number, answer });
                 }
                 return;
             }
@@ -210,43 +199,26 @@ impl Coordinator {
         if target_incarnation != life {
             context.rule("begin", || {
                 format!(
-                    "rejects request {request_number}, which was sent to incarnation {target_incarnation} rather than the \
+                    "rejects request {number}, which was sent to incarnation {target_incarnation} rather than the \
                  current incarnation {life}"
                 )
             });
-            return context
-                .send(from, Message::Reply { number: request_number, answer: BankResponse::Again { life } });
+            return context.send(from, Message::Reply { number, answer: BankResponse::Again { life } });
         }
-        self.client_sessions.insert(from, ClientSession { request_number, cached_response: None });
-        match order.unknown_account(&context.settings().account_placement()) {
-            Some(account) => {
-                self.reply_to_client(
-                    from,
-                    request_number,
-                    BankResponse::Refused(RejectionReason::NoAccount(account)),
-                    None,
-                    context,
-                );
-            }
-            None => self.begin_transaction(from, request_number, order, context),
+        self.client_sessions.insert(from, ClientSession { request_number: number, cached_response: None });
+        if let Some(account) = order.unknown_account(&context.settings().account_placement()) {
+            let answer = BankResponse::Refused(RejectionReason::NoAccount(account));
+            return self.reply(from, number, answer, context);
         }
+        self.begin(from, number, order, context);
     }
 
     /// Assigns a transaction ID and sends each participant its part. Nothing is logged, because a forgotten
     /// transaction is presumed aborted.
-    fn begin_transaction(
-        &mut self,
-        client: ActorId,
-        number: u64,
-        order: BankRequest,
-        context: &mut Context<'_>,
-    ) {
+    fn begin(&mut self, client: ActorId, number: u64, order: BankRequest, context: &mut Context<'_>) {
         self.begun_transaction_count += 1;
-        let id = TransactionId {
-            coordinator: self.id,
-            life: self.incarnation(),
-            number: self.begun_transaction_count,
-        };
+        let (coordinator, life) = (self.id, self.incarnation());
+        let id = TransactionId { coordinator, life, number: self.begun_transaction_count };
         let age = WaitDiePriority { began: context.wall_time(), id };
         let parts = split_by_shard(order, &context.settings().account_placement());
         let text = order.label().into();
@@ -259,16 +231,10 @@ impl Coordinator {
             context.send(*shard, Message::Work { id, age, part: *part, settled });
         }
         let share = |(shard, part)| (shard, ParticipantProgress { part, ticket: None, vote: None });
-        let (shares, deadline) =
-            (parts.into_iter().map(share).collect(), context.monotonic_time() + context.settings().decide);
-        self.open_transactions.insert(
-            id,
-            OpenTransaction {
-                shares,
-                deadline,
-                ..OpenTransaction::new(client, number, TransactionPhase::Executing)
-            },
-        );
+        let mut open = OpenTransaction::new(client, number, Executing);
+        open.shares = parts.into_iter().map(share).collect();
+        open.deadline = context.monotonic_time() + context.settings().decide;
+        self.open_transactions.insert(id, open);
         self.arm_decision_timer(context);
     }
 
@@ -278,9 +244,13 @@ impl Coordinator {
         self.open_transactions.keys().next().copied().map_or(next, |oldest| oldest.min(next))
     }
 
+    fn open_in_phase(&mut self, id: TransactionId, phase: TransactionPhase) -> Option<&mut OpenTransaction> {
+        self.open_transactions.get_mut(&id).filter(|open| open.phase == phase)
+    }
+
     // --- execution and voting ---
 
-    fn on_participant_executed(
+    fn on_executed(
         &mut self,
         from: ActorId,
         id: TransactionId,
@@ -288,31 +258,22 @@ impl Coordinator {
         balances: &[(Account, Coins)],
         context: &mut Context<'_>,
     ) {
-        let Some(open) =
-            self.open_transactions.get_mut(&id).filter(|open| open.phase == TransactionPhase::Executing)
-        else {
-            return;
-        };
-        let Some(share) = open.shares.get_mut(&from) else { return };
+        let Some(open) = self.open_in_phase(id, Executing) else { return };
         // A participant that lost its work and executed it again reports a new ticket. Keep the first ticket,
         // so that the participant votes no.
-        if share.ticket.is_some() {
-            return;
-        }
+        let Some(share) = open.shares.get_mut(&from).filter(|share| share.ticket.is_none()) else { return };
         share.ticket = Some(ticket);
         open.balances_read.extend(balances.iter().copied());
         if open.shares.values().any(|share| share.ticket.is_none()) {
             return;
         }
-        open.phase = TransactionPhase::Voting;
+        open.phase = Voting;
         open.deadline = context.monotonic_time() + context.settings().decide;
-        let writers = open.writer_shards();
+        let writers: Arc<[_]> = keys_where(&open.shares, |share| share.part.is_write()).into();
         context.report_fact(Fact::Asks { id });
         context.rule("prepare", || {
-            format!(
-                "sends PREPARE for transaction {id}, because every participant ({}) has executed its part",
-                join_and(open.shares.keys())
-            )
+            let shards = join_and(open.shares.keys());
+            format!("sends PREPARE for transaction {id}, because every participant ({shards}) has executed its part")
         });
         for (shard, share) in &open.shares {
             let ticket = share.ticket.unwrap_or_default();
@@ -321,29 +282,21 @@ impl Coordinator {
         self.arm_decision_timer(context);
     }
 
-    fn on_participant_refused(
+    fn on_refused(
         &mut self,
         from: ActorId,
         id: TransactionId,
-        reason: RejectionReason,
+        why: RejectionReason,
         context: &mut Context<'_>,
     ) {
-        let Some(open) =
-            self.open_transactions.get_mut(&id).filter(|open| open.phase == TransactionPhase::Executing)
-        else {
-            return;
-        };
+        let Some(open) = self.open_in_phase(id, Executing) else { return };
         let Some(share) = open.shares.get_mut(&from).filter(|share| share.ticket.is_none()) else { return };
         share.vote = Some(Vote::No);
-        self.abort(id, reason, context);
+        self.abort(id, why, context);
     }
 
     fn on_vote(&mut self, from: ActorId, id: TransactionId, vote: Vote, context: &mut Context<'_>) {
-        let Some(open) =
-            self.open_transactions.get_mut(&id).filter(|open| open.phase == TransactionPhase::Voting)
-        else {
-            return;
-        };
+        let Some(open) = self.open_in_phase(id, Voting) else { return };
         let Some(share) = open.shares.get_mut(&from).filter(|share| share.vote.is_none()) else { return };
         share.vote = Some(vote);
         let all = open.shares.len();
@@ -370,7 +323,7 @@ impl Coordinator {
         context.rule("decide", || {
             format!("finishes transaction {id} without logging anything, because every vote was read-only")
         });
-        self.reply_to_client(open.client, open.number, BankResponse::Balances(balances), None, context);
+        self.reply(open.client, open.number, BankResponse::Balances(balances), context);
         self.arm_decision_timer(context);
     }
 
@@ -379,87 +332,66 @@ impl Coordinator {
     /// Decides to commit, now that every participant can. The decision is final once the commit record is
     /// durable.
     fn commit(&mut self, id: TransactionId, context: &mut Context<'_>) {
-        let Some(open) = self.open_transactions.get(&id) else { return };
-        let (client, number, writers) =
-            (open.client, open.number, open.voters_for(Vote::Yes).collect::<Arc<[_]>>());
+        let Some(open) = self.open_transactions.get_mut(&id) else { return };
+        let (client, number) = (open.client, open.number);
+        let writers: Arc<[_]> = open.voters_for(Vote::Yes).collect();
         let record = LogRecord::Commit { id, client, number, writers: Arc::clone(&writers) };
         let sync = self.write_ahead_log.append_and_sync(record, context);
+        open.phase = Logging(sync);
         context.report_fact(Fact::Decided { id, commit: true, reason: None });
         let durable = (!context.settings().potholes.tell_before_logging).then_some(sync);
         context.rule("decide", || {
-            let when = if durable.is_some() {
-                "once its commit record is durable"
-            } else {
-                "before its commit record is durable"
-            };
+            let when = if durable.is_some() { "once" } else { "before" };
             let voters = join_and(writers.iter());
-            format!("commits transaction {id}, because {voters} voted yes, and sends COMMIT {when}")
+            format!("commits transaction {id}, because {voters} voted yes, and sends COMMIT {when} its commit record is durable")
         });
         for shard in writers.iter() {
             context.send_when_synced(durable, *shard, Message::Outcome { id, commit: true });
         }
-        self.reply_to_client(client, number, BankResponse::Succeeded, durable, context);
-        if let Some(open) = self.open_transactions.get_mut(&id) {
-            open.phase = TransactionPhase::Logging(sync);
+        context.send_when_synced(durable, client, Message::Reply { number, answer: BankResponse::Succeeded });
+        // A retry must not see the response before it is durable either, so `on_synced` caches it in that
+        // case.
+        if durable.is_none() {
+            self.cache_response(client, number, BankResponse::Succeeded);
         }
         self.arm_decision_timer(context);
     }
 
     /// Forgets the transaction and sends ABORT to the participants that may hold locks. One that misses the
     /// message will inquire and be told ABORT by presumption.
-    fn abort(&mut self, id: TransactionId, reason: RejectionReason, context: &mut Context<'_>) {
+    fn abort(&mut self, id: TransactionId, why: RejectionReason, context: &mut Context<'_>) {
         let Some(open) = self.open_transactions.remove(&id) else { return };
-        context.report_fact(Fact::Decided { id, commit: false, reason: Some(reason) });
-        context
-            .rule("abort", || format!("aborts and forgets transaction {id}, because {}", reason.describe()));
-        if open.phase == TransactionPhase::Voting && open.shares.values().any(|share| share.part.is_write()) {
+        context.report_fact(Fact::Decided { id, commit: false, reason: Some(why) });
+        context.rule("abort", || format!("aborts and forgets transaction {id}, because {}", why.describe()));
+        if open.phase == Voting && open.shares.values().any(|share| share.part.is_write()) {
             self.write_ahead_log.append_unsynced(LogRecord::Abort(id), context);
         }
-        for (shard, share) in &open.shares {
-            if !matches!(share.vote, Some(Vote::No | Vote::ReadOnly)) {
-                context.send(*shard, Message::Outcome { id, commit: false });
-            }
-        }
-        self.reply_to_client(open.client, open.number, BankResponse::Refused(reason), None, context);
+        let holders = keys_where(&open.shares, |it| !matches!(it.vote, Some(Vote::No | Vote::ReadOnly)));
+        context.broadcast(holders, &Message::Outcome { id, commit: false });
+        self.reply(open.client, open.number, BankResponse::Refused(why), context);
         self.arm_decision_timer(context);
     }
 
-    /// Responds to a client, waiting for the sync `after` if one is given.
-    fn reply_to_client(
-        &mut self,
-        client: ActorId,
-        number: u64,
-        answer: BankResponse,
-        after: Option<SyncId>,
-        context: &mut Context<'_>,
-    ) {
-        context.send_when_synced(after, client, Message::Reply { number, answer: answer.clone() });
-        // A retry must not see the response before it is durable either, so `on_synced` caches it in that
-        // case.
-        if after.is_none() {
-            self.cache_response(client, number, answer);
-        }
+    /// Responds to a client at once, and caches the response for retries.
+    fn reply(&mut self, client: ActorId, number: u64, answer: BankResponse, context: &mut Context<'_>) {
+        context.send(client, Message::Reply { number, answer: answer.clone() });
+        self.cache_response(client, number, answer);
     }
 
     fn cache_response(&mut self, client: ActorId, number: u64, answer: BankResponse) {
-        if let Some(session) =
-            self.client_sessions.get_mut(&client).filter(|session| session.request_number == number)
-        {
-            session.cached_response = Some(answer);
-        }
+        let session = self.client_sessions.get_mut(&client).filter(|it| it.request_number == number);
+        let Some(session) = session else { return };
+        session.cached_response = Some(answer);
     }
 
     /// Handles a completed sync. The commit decisions that it made durable may now be announced.
     fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
         self.write_ahead_log.on_synced(sync);
         self.is_incarnation_durable = true;
-        let logged =
-            |open: &OpenTransaction| matches!(open.phase, TransactionPhase::Logging(of) if of <= sync);
-        let logged: Vec<TransactionId> =
-            self.open_transactions.iter().filter(|(_, open)| logged(open)).map(|(id, _)| *id).collect();
-        for id in logged {
+        let is_logged = |open: &OpenTransaction| matches!(open.phase, Logging(of) if of <= sync);
+        for id in keys_where(&self.open_transactions, is_logged) {
             let Some(open) = self.open_transactions.get_mut(&id) else { continue };
-            open.phase = TransactionPhase::Telling(open.voters_for(Vote::Yes).collect());
+            open.phase = Telling(open.voters_for(Vote::Yes).collect());
             let (client, number) = (open.client, open.number);
             context.report_fact(Fact::Logged { id });
             self.cache_response(client, number, BankResponse::Succeeded);
@@ -474,11 +406,8 @@ impl Coordinator {
     // --- after the decision ---
 
     fn on_ack(&mut self, from: ActorId, id: TransactionId, context: &mut Context<'_>) {
-        let Some(OpenTransaction { phase: TransactionPhase::Telling(left), .. }) =
-            self.open_transactions.get_mut(&id)
-        else {
-            return;
-        };
+        let Some(open) = self.open_transactions.get_mut(&id) else { return };
+        let Telling(left) = &mut open.phase else { return };
         left.remove(&from);
         context.rule("forget", || match left.is_empty() {
             true => format!("forgets transaction {id}, because {from} sent the last ACK"),
@@ -502,7 +431,7 @@ impl Coordinator {
     /// Resends COMMIT to the participants that have not acknowledged it.
     fn resend_commits(&mut self, context: &mut Context<'_>) {
         for (id, open) in &self.open_transactions {
-            let TransactionPhase::Telling(left) = &open.phase else { continue };
+            let Telling(left) = &open.phase else { continue };
             context.rule("forget", || {
                 format!("resends COMMIT for transaction {id} to {}", join_and(left.iter()))
             });
@@ -514,25 +443,19 @@ impl Coordinator {
     /// Handles an inquiry from an in-doubt participant.
     fn on_inquiry(&mut self, from: ActorId, id: TransactionId, context: &mut Context<'_>) {
         match self.open_transactions.get(&id).map(|open| &open.phase) {
-            Some(TransactionPhase::Telling(_)) => {
+            Some(Telling(_)) => {
                 context.rule("answer", || {
                     format!("has a durable commit record for transaction {id}, so it answers COMMIT")
                 });
                 context.send(from, Message::Outcome { id, commit: true });
             }
-            Some(_) if !context.settings().potholes.presume_while_deciding => {
-                context.rule("answer", || {
-                    format!("has not decided transaction {id} yet, so participant {from} must wait")
-                });
-            }
+            Some(_) if !context.settings().potholes.presume_while_deciding => context.rule("answer", || {
+                format!("has not decided transaction {id} yet, so participant {from} must wait")
+            }),
             known => {
-                let presumed = known.is_none();
-                context.rule("answer", || {
-                    if presumed {
-                        format!("has no record of transaction {id}, so it answers ABORT")
-                    } else {
-                        format!("has not decided transaction {id} yet, but answers ABORT")
-                    }
+                context.rule("answer", || match known {
+                    None => format!("has no record of transaction {id}, so it answers ABORT"),
+                    Some(_) => format!("has not decided transaction {id} yet, but answers ABORT"),
                 });
                 context.report_fact(Fact::Presumed { id, shard: from });
                 context.send(from, Message::Outcome { id, commit: false });
@@ -543,6 +466,7 @@ impl Coordinator {
     // --- timeouts ---
 
     fn on_deadline(&mut self, context: &mut Context<'_>) {
+        self.decision_timer.mark_fired();
         for id in due_keys(self.undecided_deadlines(), context.monotonic_time()) {
             self.abort(id, RejectionReason::TimedOut, context);
         }
@@ -550,10 +474,7 @@ impl Coordinator {
     }
 
     fn undecided_deadlines(&self) -> impl Iterator<Item = (TransactionId, Time)> {
-        let undecided = self
-            .open_transactions
-            .iter()
-            .filter(|(_, open)| matches!(open.phase, TransactionPhase::Executing | TransactionPhase::Voting));
+        let undecided = self.open_transactions.iter().filter(|(_, open)| open.is_undecided());
         undecided.map(|(id, open)| (*id, open.deadline))
     }
 
@@ -563,8 +484,7 @@ impl Coordinator {
     }
 
     fn arm_resend_timer(&self, context: &mut Context<'_>) {
-        let telling =
-            self.open_transactions.values().any(|open| matches!(open.phase, TransactionPhase::Telling(_)));
+        let telling = self.open_transactions.values().any(|open| matches!(open.phase, Telling(_)));
         match (telling, context.is_timer_set(Timer::ResendCommit)) {
             (true, false) => context.set_timer(Timer::ResendCommit, context.settings().resend),
             (false, true) => context.cancel_timer(Timer::ResendCommit),

@@ -10,9 +10,8 @@ use sim::prelude::*;
 use std::sync::Arc;
 
 /// Coordinators are drawn as leaders. The version is always 0, because no coordinator supersedes another.
-pub(super) const COORDINATOR_ROLE: Role =
-    Role { rank: RoleCategory::Leader, label: "coordinator", version: 0 };
-pub(super) const PARTICIPANT_ROLE: Role = Role { rank: RoleCategory::Follower, label: "shard", version: 0 };
+pub(super) const COORDINATOR_ROLE: Role = Role::new(RoleCategory::Leader, "coordinator", 0);
+pub(super) const PARTICIPANT_ROLE: Role = Role::new(RoleCategory::Follower, "shard", 0);
 
 /// Why a participant aborted its part of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -127,13 +126,11 @@ pub enum Fact {
 }
 
 fn describe_coordinator_start(incarnation: u32, unacknowledged_commits: u64) -> String {
+    let commits = || pluralize(unacknowledged_commits, "transaction");
     match (incarnation, unacknowledged_commits) {
         (1, _) => "starts".to_owned(),
         (_, 0) => format!("restarts as incarnation {incarnation}"),
-        _ => format!(
-            "restarts as incarnation {incarnation} and must resend COMMIT for {}",
-            pluralize(unacknowledged_commits, "transaction")
-        ),
+        _ => format!("restarts as incarnation {incarnation} and must resend COMMIT for {}", commits()),
     }
 }
 
@@ -157,22 +154,19 @@ fn describe_rejection_reason(reason: Option<RejectionReason>) -> String {
 }
 
 fn describe_abort_cause(cause: AbortCause) -> String {
+    use AbortCause::*;
     match cause {
-        AbortCause::AbortReceivedFrom(by) => format!(" after learning the outcome from {by}"),
-        AbortCause::InquiryFromPeer(peer) => {
-            format!(" because it has not voted and participant {peer} is in doubt")
-        }
-        AbortCause::PrepareTimedOut => " because no PREPARE arrived in time".to_owned(),
-        AbortCause::ExecutionLost => " because it lost the work that it was asked to prepare".to_owned(),
-        AbortCause::TimedOutInDoubt => " unilaterally, although it voted yes".to_owned(),
+        AbortReceivedFrom(by) => format!(" after learning the outcome from {by}"),
+        InquiryFromPeer(peer) => format!(" because it has not voted and participant {peer} is in doubt"),
+        PrepareTimedOut => " because no PREPARE arrived in time".to_owned(),
+        ExecutionLost => " because it lost the work that it was asked to prepare".to_owned(),
+        TimedOutInDoubt => " unilaterally, although it voted yes".to_owned(),
     }
 }
 
 fn describe_peer_answer(id: TransactionId, commit: bool, is_finished: bool) -> String {
     match (is_finished, commit) {
-        (true, _) => {
-            format!("transaction {id} has finished, so any participant still in doubt may abort")
-        }
+        (true, _) => format!("transaction {id} has finished, so any participant still in doubt may abort"),
         (_, true) => format!("transaction {id} committed"),
         (_, false) => format!("transaction {id} will never commit"),
     }
@@ -180,8 +174,7 @@ fn describe_peer_answer(id: TransactionId, commit: bool, is_finished: bool) -> S
 
 /// Formats a participant's changes as `rent 100 → 80`.
 pub(super) fn format_changes(changes: &[BalanceChange]) -> String {
-    let labels = changes.iter().map(|c| format!("{} {} → {}", c.account, c.before, c.after));
-    labels.collect::<Vec<_>>().join(", ")
+    join_with(changes.iter().map(|c| format!("{} {} → {}", c.account, c.before, c.after)), ", ")
 }
 
 crate::deprecated::aliases!(two_phase::fact);

@@ -99,18 +99,17 @@ fn commit_cost_points(case: u32) -> Vec<CurvePoint> {
     let trace = Experiment::record_trace(&mut *running);
     let view = running.view();
     let records = |node| {
-        let field =
-            view.actor(node).and_then(|actor| actor.fields.iter().find(|field| field.id == "records"));
+        let field = view.actor(node).and_then(|it| it.fields.iter().find(|field| field.id == "records"));
         field.and_then(|field| field.value.parse::<u64>().ok()).unwrap_or_default()
     };
     let forced = |node| {
         let syncs = trace.events.iter().filter(|event| event.kind == EventKind::DiskSynced);
         syncs.filter(|event| event.actor == Some(node)).count() as u64
     };
+    let kinds = &trace.story.kinds;
     let messages = |from, to| {
-        let ours = |kind: u16| {
-            trace.story.kinds.get(usize::from(kind)).is_some_and(|k| COMMIT_MESSAGE_KINDS.contains(k))
-        };
+        let ours =
+            |kind: u16| kinds.get(usize::from(kind)).is_some_and(|it| COMMIT_MESSAGE_KINDS.contains(it));
         let between = trace.story.arrows.iter().filter(|arrow| (arrow.from, arrow.to) == (from, to));
         between.filter(|arrow| ours(arrow.kind)).count() as u64
     };

@@ -47,11 +47,11 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 /// invariant ([`Invariant::InDoubtResolved`]) checks that no participant stays in doubt.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
+    let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);
     let safe = [Invariant::Atomicity, Invariant::MoneyConserved, Invariant::StrictSerializability];
-    let mut claims: Vec<GuaranteeClaim> =
-        safe.into_iter().map(|invariant| GuaranteeClaim::always(invariant.name(), faults)).collect();
+    let mut claims = Vec::from(safe.map(always));
     if settings.keeps_up_with_resends() {
-        claims.push(GuaranteeClaim::always(Invariant::InDoubtResolved.name(), faults));
+        claims.push(always(Invariant::InDoubtResolved));
     }
     // Allow for one retry, the execution timeout and the vote timeout. A client that gives up sooner may
     // never get a response.
@@ -65,11 +65,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 
 /// Lays out clients, coordinators and participants in columns, in the order that requests flow.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
-    ClusterLayout::Columns(vec![
-        client_ids(settings.clients),
-        settings.coordinators().collect(),
-        settings.account_placement().shards().collect(),
-    ])
+    let shards = settings.account_placement().shards().collect();
+    ClusterLayout::Columns(vec![client_ids(settings.clients), settings.coordinators().collect(), shards])
 }
 
 /// Participants talk to each other only for cooperative termination.

@@ -66,27 +66,19 @@ pub struct LockTable {
 
 impl LockTable {
     /// Tries to lock an account. A transaction that is already waiting keeps its position in the queue.
-    pub fn acquire(
-        &mut self,
-        account: Account,
-        claim: LockRequest,
-        deadlocks: DeadlockPolicy,
-    ) -> AcquireResult {
+    pub fn acquire(&mut self, account: Account, claim: LockRequest, policy: DeadlockPolicy) -> AcquireResult {
         let lock = self.locks.entry(account).or_default();
         if lock.holders.iter().any(|holder| holder.age.id == claim.age.id) {
             return AcquireResult::Granted;
         }
-        let position = match deadlocks {
+        let queued = || lock.waiters.iter().position(|waiter| waiter.age.id == claim.age.id);
+        let position = match policy {
             DeadlockPolicy::WaitDie => lock.waiters.partition_point(|waiter| waiter.age < claim.age),
-            DeadlockPolicy::WaitUntilTimeout => {
-                let before = lock.waiters.iter().position(|waiter| waiter.age.id == claim.age.id);
-                before.unwrap_or(lock.waiters.len())
-            }
+            DeadlockPolicy::WaitUntilTimeout => queued().unwrap_or(lock.waiters.len()),
         };
         let ahead = lock.holders.iter().chain(&lock.waiters[..position]);
-        let mut conflicting =
-            ahead.filter(|other| other.mode.conflicts_with(claim.mode)).map(|other| other.age);
-        let older = conflicting.clone().find(|age| deadlocks == DeadlockPolicy::WaitDie && *age < claim.age);
+        let mut conflicting = ahead.filter(|it| it.mode.conflicts_with(claim.mode)).map(|it| it.age);
+        let older = conflicting.clone().find(|age| policy == DeadlockPolicy::WaitDie && *age < claim.age);
         let attempt = match (older, conflicting.next()) {
             (Some(older), _) => AcquireResult::Dies(older.id),
             (None, Some(first)) => AcquireResult::Waits(first.id),

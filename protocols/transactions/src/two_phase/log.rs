@@ -60,14 +60,11 @@ pub enum LogRecord {
 
 impl LogRecord {
     pub fn transaction_id(&self) -> Option<TransactionId> {
+        use LogRecord::*;
         match self {
-            LogRecord::Life(_) => None,
-            LogRecord::Commit { id, .. }
-            | LogRecord::Abort(id)
-            | LogRecord::End(id)
-            | LogRecord::Prepare { id, .. }
-            | LogRecord::Committed(id)
-            | LogRecord::Aborted(id) => Some(*id),
+            Life(_) => None,
+            Commit { id, .. } | Abort(id) | End(id) => Some(*id),
+            Prepare { id, .. } | Committed(id) | Aborted(id) => Some(*id),
         }
     }
 }
@@ -126,23 +123,18 @@ impl Fold for TransactionLog {
             LogRecord::Commit { id, client, number, writers } => {
                 let newest = self.answered.entry(*client).or_default();
                 *newest = (*newest).max(*number);
-                let unfinished =
-                    UnacknowledgedCommit { client: *client, number: *number, writers: Arc::clone(writers) };
-                self.unfinished.insert(*id, unfinished);
+                let (client, number, writers) = (*client, *number, Arc::clone(writers));
+                self.unfinished.insert(*id, UnacknowledgedCommit { client, number, writers });
             }
             LogRecord::End(id) => drop(self.unfinished.remove(id)),
             LogRecord::Prepare { id, age, writers, changes, settled } => {
                 let (writers, changes) = (Arc::clone(writers), Arc::clone(changes));
-                let prepared = PreparedTransaction { age: *age, writers, changes };
-                self.prepared.insert(*id, prepared);
+                self.prepared.insert(*id, PreparedTransaction { age: *age, writers, changes });
                 self.advance_low_water_mark(*settled);
             }
             LogRecord::Committed(id) => {
-                if let Some(prepared) = self.prepared.remove(id) {
-                    for change in prepared.changes.iter() {
-                        self.balances.insert(change.account, change.after);
-                    }
-                }
+                let changes = self.prepared.remove(id).map(|it| it.changes).unwrap_or_default();
+                self.balances.extend(changes.iter().map(|change| (change.account, change.after)));
                 self.committed.insert(*id);
             }
             LogRecord::Aborted(id) => drop(self.prepared.remove(id)),

@@ -21,12 +21,8 @@ pub enum BankRequest {
 impl BankRequest {
     /// An account that the operation refers to but that does not exist, if there is one.
     pub fn unknown_account(self, branches: &AccountPlacement) -> Option<Account> {
-        match self {
-            BankRequest::Transfer { from, to, .. } => {
-                [from, to].into_iter().find(|account| !branches.has_account(*account))
-            }
-            BankRequest::AuditBalances => None,
-        }
+        let BankRequest::Transfer { from, to, .. } = self else { return None };
+        [from, to].into_iter().find(|account| !branches.has_account(*account))
     }
 }
 

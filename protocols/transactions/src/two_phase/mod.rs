@@ -145,11 +145,8 @@ impl Protocol for TwoPhaseCommit {
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
         let coordinators = cluster.running(Actor::coordinator).filter(|_| role == "coordinator");
         let undecided = |coordinator: &Coordinator| {
-            coordinator
-                .open_transactions()
-                .values()
-                .filter(|open| matches!(open.phase, TransactionPhase::Voting))
-                .count()
+            let open = coordinator.open_transactions().values();
+            open.filter(|open| open.phase == TransactionPhase::Voting).count()
         };
         coordinators.max_by_key(|(id, it)| (undecided(it), std::cmp::Reverse(*id))).map(|(id, _)| id)
     }

@@ -5,9 +5,11 @@
 //! therefore check that all participants agree, that money is conserved, and that an audit read a state that
 //! existed while it ran.
 
+use self::ParticipantState::{Aborted, Committed, Prepared, VoteLost};
+use super::Invariant::*;
 use super::{Actor, BalanceChange, Fact, Invariant, Settings, Shard, TransactionId, TwoPhaseCommit};
 use crate::bank::response::{format_balances, total_balance};
-use crate::bank::{Account, AccountPlacement, ClientFact, Coins};
+use crate::bank::{Account, AccountPlacement, ClientFact, Coins, describe_overdraft, describe_wrong_total};
 use sim::kit::monitor::{ClusterHealth, push_bounded};
 use sim::prelude::*;
 use sim::protocol::MonitorEvent;
@@ -28,11 +30,11 @@ enum ParticipantState {
 
 impl ParticipantState {
     /// Says how the shard gave the transaction up, if it did.
-    fn describe_abort_or_loss(self) -> Option<&'static str> {
+    fn describe_failure(self) -> Option<&'static str> {
         match self {
-            ParticipantState::Aborted => Some("aborted"),
-            ParticipantState::VoteLost => Some("lost"),
-            ParticipantState::Prepared(_) | ParticipantState::Committed => None,
+            Aborted => Some("aborted"),
+            VoteLost => Some("lost"),
+            Prepared(_) | Committed => None,
         }
     }
 }
@@ -44,8 +46,8 @@ struct TrackedParticipant {
 }
 
 impl TrackedParticipant {
-    fn net_change(&self) -> Coins {
-        self.changes.iter().map(BalanceChange::delta).sum()
+    fn is_in_doubt(&self) -> bool {
+        matches!(self.state, Prepared(_))
     }
 }
 
@@ -70,10 +72,10 @@ struct TrackedTransaction {
 /// The newest transaction that a coordinator began for a client. This outlives [`TrackedTransaction`],
 /// because a reply can be delayed.
 #[derive(Clone, Copy, Debug)]
-struct ClientLatestTransaction {
+struct LatestTransaction {
     id: TransactionId,
     /// A shard that aborted the transaction or lost it in a crash, and which of the two happened.
-    aborting_shard_and_reason: Option<(ActorId, &'static str)>,
+    aborted_by: Option<(ActorId, &'static str)>,
 }
 
 /// How often deadlines are checked while no fact arrives.
@@ -87,11 +89,11 @@ pub struct Monitor {
     health: ClusterHealth,
     /// When deadlines were last checked.
     deadlines_checked_at: Time,
-    open_transactions: Arc<SortedMap<TransactionId, TrackedTransaction>>,
+    transactions: Arc<SortedMap<TransactionId, TrackedTransaction>>,
     /// The transactions that coordinators forgot most recently. A correct run never mentions them again.
-    forgotten_transactions: Arc<VecDeque<(TransactionId, TrackedTransaction)>>,
+    forgotten: Arc<VecDeque<(TransactionId, TrackedTransaction)>>,
     /// The newest transaction of each `(client, coordinator)` pair.
-    latest_by_session: SortedMap<(ActorId, ActorId), ClientLatestTransaction>,
+    latest_by_session: SortedMap<(ActorId, ActorId), LatestTransaction>,
     /// Each account's balance according to the commit decisions alone.
     decided_balances: Vec<Coins>,
     /// The balance changes of each committed transaction, in commit order.
@@ -105,9 +107,8 @@ pub struct Monitor {
 impl sim::Monitor<TwoPhaseCommit> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
         let placement = settings.account_placement();
-        let opened = |shard| {
-            Coins(placement.opening.0 * i64::try_from(placement.accounts_on(shard).count()).unwrap_or(0))
-        };
+        let account_count = |shard| i64::try_from(placement.accounts_on(shard).count()).unwrap_or(0);
+        let opened = |shard| Coins(placement.opening.0 * account_count(shard));
         Self {
             placement,
             max_time_in_doubt: settings.max_time_in_doubt(),
@@ -123,12 +124,12 @@ impl sim::Monitor<TwoPhaseCommit> for Monitor {
         &mut self,
         at: Time,
         actor: ActorId,
-        happening: &MonitorEvent<'_, TwoPhaseCommit>,
+        event: &MonitorEvent<'_, TwoPhaseCommit>,
         state: Option<&Actor>,
         report: &mut MonitorReport,
     ) {
-        self.health.observe(at, happening, report);
-        match happening {
+        self.health.observe(at, event, report);
+        match event {
             MonitorEvent::Fact(fact @ Fact::Client(_)) => self.check_fact_invariants(at, actor, fact, report),
             MonitorEvent::Fact(fact) => {
                 self.check_fact_invariants(at, actor, fact, report);
@@ -137,14 +138,12 @@ impl sim::Monitor<TwoPhaseCommit> for Monitor {
                 }
                 self.check_conservation(at, report);
             }
-            MonitorEvent::Crashed => self.on_node_crashed(actor, report),
-            MonitorEvent::Started => self.on_node_started(at, actor, state, report),
+            MonitorEvent::Crashed => self.on_crashed(actor, report),
+            MonitorEvent::Started => self.on_started(at, actor, state, report),
             _ => {}
         }
-        if let Some(written) =
-            state.and_then(Actor::log_and_durable_count).map(|(log, _)| log.records().len())
-        {
-            self.log_record_count_by_node.insert(actor, written);
+        if let Some((log, _)) = state.and_then(Actor::log_and_durable_count) {
+            self.log_record_count_by_node.insert(actor, log.records().len());
         }
     }
 
@@ -161,31 +160,24 @@ impl sim::Monitor<TwoPhaseCommit> for Monitor {
 const MAX_FORGOTTEN_TRANSACTIONS: usize = 64;
 
 impl Monitor {
-    fn tracked_transaction_mut(&mut self, id: TransactionId) -> Option<&mut TrackedTransaction> {
-        if !self.open_transactions.contains_key(&id) {
-            return None;
-        }
-        Arc::make_mut(&mut self.open_transactions).get_mut(&id)
+    fn tracked_mut(&mut self, id: TransactionId) -> Option<&mut TrackedTransaction> {
+        self.transactions.contains_key(&id).then(|| Arc::make_mut(&mut self.transactions).get_mut(&id))?
     }
 
     /// Handles a client's receipt of “ok” from a coordinator.
     fn on_acknowledged(&mut self, client: ActorId, coordinator: ActorId, report: &mut MonitorReport) {
-        let Some(ClientLatestTransaction { id, aborting_shard_and_reason }) =
-            self.latest_by_session.get(&(client, coordinator)).copied()
-        else {
-            return;
-        };
-        if let Some((shard, how)) = aborting_shard_and_reason {
+        let Some(&latest) = self.latest_by_session.get(&(client, coordinator)) else { return };
+        let id = latest.id;
+        if let Some((shard, how)) = latest.aborted_by {
             let sentence = format!(
                 "transaction {id} was acknowledged to client {client}, but participant {shard} had {how} it"
             );
-            report.violation(Invariant::AcknowledgedCommitIsDurable, sentence);
+            report.violation(AcknowledgedCommitIsDurable, sentence);
         }
         self.make_visible_to_audits(id);
-        if let Some(tracked) = self.tracked_transaction_mut(id) {
+        if let Some(tracked) = self.tracked_mut(id) {
             tracked.is_acknowledged = true;
-        } else if let Some((_, tracked)) =
-            Arc::make_mut(&mut self.forgotten_transactions).iter_mut().find(|(ended, _)| *ended == id)
+        } else if let Some((_, tracked)) = Arc::make_mut(&mut self.forgotten).iter_mut().find(|it| it.0 == id)
         {
             tracked.is_acknowledged = true;
         }
@@ -214,35 +206,28 @@ impl Monitor {
     // --- transaction lifecycle ---
 
     fn on_transaction_begun(&mut self, id: TransactionId, client: ActorId) {
-        let (is_committed, is_visible_to_audits, is_abandoned, is_acknowledged, participants) =
-            Default::default();
-        let commit_count_at_begin = self.committed_balance_deltas.len();
         let tracked = TrackedTransaction {
             client,
-            commit_count_at_begin,
-            is_committed,
-            is_visible_to_audits,
-            is_abandoned,
-            is_acknowledged,
-            participants,
+            commit_count_at_begin: self.committed_balance_deltas.len(),
+            is_committed: false,
+            is_visible_to_audits: false,
+            is_abandoned: false,
+            is_acknowledged: false,
+            participants: SortedMap::new(),
         };
-        Arc::make_mut(&mut self.open_transactions).insert(id, tracked);
-        self.latest_by_session.insert(
-            (client, id.coordinator),
-            ClientLatestTransaction { id, aborting_shard_and_reason: None },
-        );
+        Arc::make_mut(&mut self.transactions).insert(id, tracked);
+        self.latest_by_session.insert((client, id.coordinator), LatestTransaction { id, aborted_by: None });
     }
 
     fn on_prepared(&mut self, at: Time, node: ActorId, id: TransactionId, changes: &Arc<[BalanceChange]>) {
-        if let Some(tracked) = self.tracked_transaction_mut(id) {
-            let part =
-                TrackedParticipant { state: ParticipantState::Prepared(at), changes: Arc::clone(changes) };
-            tracked.participants.insert(node, part);
-        }
+        let Some(tracked) = self.tracked_mut(id) else { return };
+        tracked
+            .participants
+            .insert(node, TrackedParticipant { state: Prepared(at), changes: changes.clone() });
     }
 
     fn on_commit_decided(&mut self, id: TransactionId) {
-        if let Some(tracked) = self.tracked_transaction_mut(id) {
+        if let Some(tracked) = self.tracked_mut(id) {
             tracked.is_committed = true;
         }
         self.make_visible_to_audits(id);
@@ -250,10 +235,7 @@ impl Monitor {
 
     /// Applies a transaction, once, to the balances that audits are compared with.
     fn make_visible_to_audits(&mut self, id: TransactionId) {
-        let Some(tracked) = self.tracked_transaction_mut(id).filter(|tracked| !tracked.is_visible_to_audits)
-        else {
-            return;
-        };
+        let Some(tracked) = self.tracked_mut(id).filter(|it| !it.is_visible_to_audits) else { return };
         tracked.is_visible_to_audits = true;
         let changes = tracked.participants.values().flat_map(|part| part.changes.iter());
         let deltas: SmallVec<[_; 2]> = changes.map(|change| (change.account, change.delta())).collect();
@@ -267,31 +249,27 @@ impl Monitor {
 
     fn on_committed(&mut self, node: ActorId, id: TransactionId, report: &mut MonitorReport) {
         self.on_commit_decided(id);
-        let Some(tracked) = self.tracked_transaction_mut(id) else { return };
+        let Some(tracked) = self.tracked_mut(id) else { return };
         if let Some(part) = tracked.participants.get_mut(&node) {
-            part.state = ParticipantState::Committed;
+            part.state = Committed;
         }
-        if let Some((other, how)) = tracked
-            .participants
-            .iter()
-            .find_map(|(other, part)| Some((other, part.state.describe_abort_or_loss()?)))
-        {
-            let sentence =
-                format!("participant {node} committed transaction {id}, but participant {other} {how} it");
-            report.violation(Invariant::Atomicity, sentence);
-        }
+        let failure =
+            tracked.participants.iter().find_map(|(id, it)| Some((id, it.state.describe_failure()?)));
+        let Some((other, how)) = failure else { return };
+        let sentence =
+            format!("participant {node} committed transaction {id}, but participant {other} {how} it");
+        report.violation(Atomicity, sentence);
     }
 
     fn on_aborted(&mut self, node: ActorId, id: TransactionId, report: &mut MonitorReport) {
         self.resume_tracking_transaction(id);
-        let Some(tracked) = self.tracked_transaction_mut(id) else { return };
-        let before = tracked.participants.get(&node).map(|part| part.state);
-        let changes =
-            tracked.participants.get(&node).map_or_else(|| Arc::from([]), |part| Arc::clone(&part.changes));
-        tracked.participants.insert(node, TrackedParticipant { state: ParticipantState::Aborted, changes });
-        let is_unilateral = matches!(before, Some(ParticipantState::Prepared(_))) && !tracked.is_abandoned;
+        let Some(tracked) = self.tracked_mut(id) else { return };
+        let before = tracked.participants.get(&node);
+        let is_unilateral = before.is_some_and(TrackedParticipant::is_in_doubt) && !tracked.is_abandoned;
+        let changes = before.map_or_else(Arc::default, |part| Arc::clone(&part.changes));
+        tracked.participants.insert(node, TrackedParticipant { state: Aborted, changes });
         self.on_aborted_or_lost(node, id, report);
-        report.violation_if(is_unilateral, Invariant::YesVoteIsBinding, || {
+        report.violation_if(is_unilateral, YesVoteIsBinding, || {
             format!(
                 "participant {node} voted yes on transaction {id} and then aborted it without a decision \
                  from the coordinator"
@@ -303,32 +281,27 @@ impl Monitor {
     /// Handles a participant that aborted or lost a transaction. No participant may have committed it, and it
     /// must not have been acknowledged.
     fn on_aborted_or_lost(&mut self, node: ActorId, id: TransactionId, report: &mut MonitorReport) {
-        let Some(tracked) = self.open_transactions.get(&id) else { return };
-        let Some(how) = tracked.participants.get(&node).and_then(|part| part.state.describe_abort_or_loss())
-        else {
-            return;
-        };
-        if let Some((other, _)) =
-            tracked.participants.iter().find(|(_, part)| part.state == ParticipantState::Committed)
-        {
+        let Some(tracked) = self.transactions.get(&id) else { return };
+        let Some(part) = tracked.participants.get(&node) else { return };
+        let Some(how) = part.state.describe_failure() else { return };
+        if let Some((other, _)) = tracked.participants.iter().find(|(_, part)| part.state == Committed) {
             let sentence =
                 format!("participant {node} {how} transaction {id}, but participant {other} committed it");
-            report.violation(Invariant::Atomicity, sentence);
+            report.violation(Atomicity, sentence);
         }
         let client = tracked.client;
-        report.violation_if(tracked.is_acknowledged, Invariant::AcknowledgedCommitIsDurable, || {
+        report.violation_if(tracked.is_acknowledged, AcknowledgedCommitIsDurable, || {
             format!("transaction {id} was acknowledged to client {client}, but participant {node} {how} it")
         });
-        if let Some(newest) =
-            self.latest_by_session.get_mut(&(client, id.coordinator)).filter(|newest| newest.id == id)
-        {
-            newest.aborting_shard_and_reason.get_or_insert((node, how));
+        let latest = self.latest_by_session.get_mut(&(client, id.coordinator));
+        if let Some(newest) = latest.filter(|newest| newest.id == id) {
+            newest.aborted_by.get_or_insert((node, how));
         }
     }
 
     /// Records that the coordinator will never commit the transaction.
     fn mark_abandoned(&mut self, id: TransactionId) {
-        if let Some(tracked) = self.tracked_transaction_mut(id) {
+        if let Some(tracked) = self.tracked_mut(id) {
             tracked.is_abandoned = true;
         }
         self.remove_if_finished(id);
@@ -336,43 +309,34 @@ impl Monitor {
 
     /// Stops tracking a transaction that will never commit, once no participant is in doubt about it.
     fn remove_if_finished(&mut self, id: TransactionId) {
-        let over = self.open_transactions.get(&id).is_some_and(|tracked| {
-            let in_doubt =
-                tracked.participants.values().any(|part| matches!(part.state, ParticipantState::Prepared(_)));
-            tracked.is_abandoned && !tracked.is_committed && !tracked.is_acknowledged && !in_doubt
-        });
-        if over {
-            Arc::make_mut(&mut self.open_transactions).remove(&id);
+        let Some(tracked) = self.transactions.get(&id) else { return };
+        let in_doubt = tracked.participants.values().any(TrackedParticipant::is_in_doubt);
+        if tracked.is_abandoned && !tracked.is_committed && !tracked.is_acknowledged && !in_doubt {
+            Arc::make_mut(&mut self.transactions).remove(&id);
         }
     }
 
     fn on_transaction_forgotten(&mut self, id: TransactionId) {
-        let over = |tracked: &TrackedTransaction| {
-            tracked.participants.values().all(|part| part.state == ParticipantState::Committed)
-        };
-        if self.open_transactions.get(&id).is_some_and(over)
-            && let Some(tracked) = Arc::make_mut(&mut self.open_transactions).remove(&id)
+        let over = |it: &TrackedTransaction| it.participants.values().all(|part| part.state == Committed);
+        if self.transactions.get(&id).is_some_and(over)
+            && let Some(tracked) = Arc::make_mut(&mut self.transactions).remove(&id)
         {
-            push_bounded(
-                Arc::make_mut(&mut self.forgotten_transactions),
-                (id, tracked),
-                MAX_FORGOTTEN_TRANSACTIONS,
-            );
+            push_bounded(Arc::make_mut(&mut self.forgotten), (id, tracked), MAX_FORGOTTEN_TRANSACTIONS);
         }
     }
 
     /// Resumes tracking a finished transaction that a node has mentioned again.
     fn resume_tracking_transaction(&mut self, id: TransactionId) {
-        if let Some(at) = self.forgotten_transactions.iter().position(|(ended, _)| *ended == id)
-            && let Some((_, tracked)) = Arc::make_mut(&mut self.forgotten_transactions).remove(at)
+        if let Some(at) = self.forgotten.iter().position(|(ended, _)| *ended == id)
+            && let Some((_, tracked)) = Arc::make_mut(&mut self.forgotten).remove(at)
         {
-            Arc::make_mut(&mut self.open_transactions).insert(id, tracked);
+            Arc::make_mut(&mut self.transactions).insert(id, tracked);
         }
     }
 
     /// Checks that the balances an audit read all held at one point since the audit began.
     fn check_audit(&mut self, id: TransactionId, balances: &[(Account, Coins)], report: &mut MonitorReport) {
-        let Some(tracked) = Arc::make_mut(&mut self.open_transactions).remove(&id) else { return };
+        let Some(tracked) = Arc::make_mut(&mut self.transactions).remove(&id) else { return };
         let mut then = self.decided_balances.clone();
         let same = |then: &[Coins]| {
             balances.iter().all(|(account, coins)| then.get(usize::from(account.0)) == Some(coins))
@@ -385,7 +349,7 @@ impl Monitor {
                     "audit {id} read a total of {found} ({listed}), but the accounts never had those \
                      balances while the audit ran"
                 );
-                return report.violation(Invariant::StrictSerializability, sentence);
+                return report.violation(StrictSerializability, sentence);
             }
             at -= 1;
             for (account, by) in self.committed_balance_deltas.get(at).into_iter().flatten() {
@@ -398,37 +362,27 @@ impl Monitor {
 
     // --- crashes ---
 
-    fn on_node_crashed(&mut self, node: ActorId, report: &mut MonitorReport) {
-        let mut left_in_doubt = false;
-        let undecided = |id: &TransactionId, tracked: &TrackedTransaction| {
-            id.coordinator == node && !tracked.is_committed
-        };
-        if !self.open_transactions.iter().any(|(id, tracked)| undecided(id, tracked)) {
+    fn on_crashed(&mut self, node: ActorId, report: &mut MonitorReport) {
+        let is_own = |id: &TransactionId| id.coordinator == node;
+        if !self.transactions.iter().any(|(id, tracked)| is_own(id) && !tracked.is_committed) {
             return;
         }
-        for (id, tracked) in Arc::make_mut(&mut self.open_transactions) {
-            if undecided(id, tracked) {
-                left_in_doubt |= !tracked.is_abandoned && !tracked.participants.is_empty();
-                tracked.is_abandoned = true;
-            }
+        let mut left_in_doubt = false;
+        let own = Arc::make_mut(&mut self.transactions).iter_mut().filter(|(id, _)| is_own(id));
+        for (_, tracked) in own.filter(|(_, tracked)| !tracked.is_committed) {
+            left_in_doubt |= !tracked.is_abandoned && !tracked.participants.is_empty();
+            tracked.is_abandoned = true;
         }
-        report.goal_reached_if(left_in_doubt, Invariant::CoordinatorCrashUndecided);
-        let ids: Vec<TransactionId> =
-            self.open_transactions.keys().copied().filter(|id| id.coordinator == node).collect();
+        report.goal_reached_if(left_in_doubt, CoordinatorCrashUndecided);
+        let ids: Vec<_> = self.transactions.keys().copied().filter(is_own).collect();
         ids.into_iter().for_each(|id| self.remove_if_finished(id));
     }
 
     /// Updates the state of each transaction from the log that a node recovered.
-    fn on_node_started(
-        &mut self,
-        at: Time,
-        node: ActorId,
-        state: Option<&Actor>,
-        report: &mut MonitorReport,
-    ) {
+    fn on_started(&mut self, at: Time, node: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         let written = self.log_record_count_by_node.get(&node).copied().unwrap_or(0);
         let found = state.and_then(Actor::log_and_durable_count).map_or(0, |(log, _)| log.records().len());
-        report.goal_reached_if(found < written, Invariant::UnsyncedRecordLossObserved);
+        report.goal_reached_if(found < written, UnsyncedRecordLossObserved);
         if let Some(Actor::Coordinator(coordinator)) = state {
             // These decisions became durable before the crash, but may not have been announced.
             coordinator.write_ahead_log().log().unfinished.keys().for_each(|id| self.on_commit_decided(*id));
@@ -437,33 +391,25 @@ impl Monitor {
         let log = shard.log();
         log.prepared.keys().for_each(|id| self.resume_tracking_transaction(*id));
         let mut lost = Vec::new();
-        for (id, tracked) in Arc::make_mut(&mut self.open_transactions) {
+        for (id, tracked) in Arc::make_mut(&mut self.transactions) {
             let Some(part) = tracked.participants.get_mut(&node) else { continue };
             let before = part.state;
             part.state = if log.prepared.contains_key(id) {
-                if matches!(before, ParticipantState::Prepared(_)) {
-                    before
-                } else {
-                    ParticipantState::Prepared(at)
-                }
-            } else if log.committed.contains(id)
-                || (log.is_finished_everywhere(*id) && before == ParticipantState::Committed)
-            {
-                ParticipantState::Committed
-            } else if matches!(before, ParticipantState::Prepared(_) | ParticipantState::Committed) {
+                if matches!(before, Prepared(_)) { before } else { Prepared(at) }
+            } else if log.committed.contains(id) || (log.is_finished_everywhere(*id) && before == Committed) {
+                Committed
+            } else if matches!(before, Prepared(_) | Committed) {
                 let sentence = format!(
                     "participant {node} voted yes on transaction {id} and then lost that vote in a crash"
                 );
-                report.violation(Invariant::YesVoteIsBinding, sentence);
+                report.violation(YesVoteIsBinding, sentence);
                 lost.push(*id);
-                ParticipantState::VoteLost
+                VoteLost
             } else {
                 before
             };
         }
-        for id in lost {
-            self.on_aborted_or_lost(node, id, report);
-        }
+        lost.into_iter().for_each(|id| self.on_aborted_or_lost(node, id, report));
         self.check_balances_and_locks(node, shard, report);
     }
 
@@ -471,19 +417,12 @@ impl Monitor {
 
     /// Records a participant's total balance, and checks it for overdrafts and orphaned locks.
     fn check_balances_and_locks(&mut self, node: ActorId, shard: &Shard, report: &mut MonitorReport) {
-        let mut sum = Coins(0);
-        for (account, balance) in shard.balances() {
-            sum += balance;
-            report.violation_if(balance < Coins(0), Invariant::NoAccountOverdrawn, || {
-                format!("account “{account}” at participant {node} has a balance of {balance}")
-            });
+        for (account, coins) in shard.balances().filter(|(_, coins)| *coins < Coins(0)) {
+            report.violation(NoAccountOverdrawn, describe_overdraft(node, account, coins));
         }
-        self.total_balance_by_shard.insert(node, sum);
+        self.total_balance_by_shard.insert(node, shard.balances().map(|(_, coins)| coins).sum());
         if let Some((account, id)) = shard.find_orphaned_lock() {
-            let sentence = format!(
-                "participant {node} holds a lock on account “{account}” for the unknown transaction {id}"
-            );
-            report.violation(Invariant::NoOrphanedLocks, sentence);
+            report.violation(NoOrphanedLocks, describe_orphaned_lock(node, account, id));
         }
     }
 
@@ -491,16 +430,16 @@ impl Monitor {
     fn check_time_in_doubt(&mut self, at: Time, report: &mut MonitorReport) {
         self.deadlines_checked_at = at;
         let Some(healthy_since) = self.health.healthy_since() else { return };
-        for (id, tracked) in self.open_transactions.iter() {
+        for (id, tracked) in self.transactions.iter() {
             for (shard, part) in &tracked.participants {
-                if let ParticipantState::Prepared(since) = part.state
+                if let Prepared(since) = part.state
                     && at > healthy_since.max(since) + self.max_time_in_doubt
                 {
                     let sentence = format!(
                         "participant {shard} has been in doubt about transaction {id} since \
                              {since}, although all faults have healed"
                     );
-                    report.violation(Invariant::InDoubtResolved, sentence);
+                    report.violation(InDoubtResolved, sentence);
                 }
             }
         }
@@ -509,23 +448,18 @@ impl Monitor {
     fn check_conservation(&mut self, at: Time, report: &mut MonitorReport) {
         self.check_time_in_doubt(at, report);
         let in_accounts: Coins = self.total_balance_by_shard.values().copied().sum();
-        let committed = self
-            .open_transactions
-            .values()
-            .filter(|tracked| tracked.is_committed)
-            .flat_map(|tracked| tracked.participants.values());
-        let on_its_way: Coins = committed
-            .filter(|part| matches!(part.state, ParticipantState::Prepared(_)))
-            .map(TrackedParticipant::net_change)
-            .sum();
-        let (found, total) = (in_accounts + on_its_way, self.placement.total_money());
-        report.violation_if(found != total, Invariant::MoneyConserved, || {
-            format!(
-                "the bank's total is {found} instead of {total} ({in_accounts} in accounts, \
-                 {on_its_way} in transit)"
-            )
-        });
+        let committed = self.transactions.values().filter(|tracked| tracked.is_committed);
+        let in_doubt = committed.flat_map(|it| it.participants.values()).filter(|part| part.is_in_doubt());
+        let on_its_way: Coins = in_doubt.flat_map(|part| part.changes.iter()).map(BalanceChange::delta).sum();
+        let total = self.placement.total_money();
+        let is_wrong = in_accounts + on_its_way != total;
+        report
+            .violation_if(is_wrong, MoneyConserved, || describe_wrong_total(in_accounts, on_its_way, total));
     }
+}
+
+pub(super) fn describe_orphaned_lock(node: ActorId, account: Account, id: TransactionId) -> String {
+    format!("participant {node} holds a lock on account “{account}” for the unknown transaction {id}")
 }
 
 #[cfg(test)]
@@ -609,8 +543,7 @@ mod tests {
         assert!(after(&mut watch, &all).is_empty());
         watch.total_balance_by_shard.insert(N3, Coins(180));
         assert!(after(&mut watch, &[committed(N3)]).is_empty());
-        watch.tracked_transaction_mut(ID).unwrap().participants.get_mut(&N4).unwrap().state =
-            ParticipantState::VoteLost;
+        watch.tracked_mut(ID).unwrap().participants.get_mut(&N4).unwrap().state = ParticipantState::VoteLost;
         assert_eq!(after(&mut watch, &[(N3, Fact::HeldUp { in_doubt: 0, waiting: 0 })]), ["conservation"]);
     }
 

@@ -1,33 +1,27 @@
 //! Checks the invariants by scanning the whole cluster, reading the decisions from the logs. It is slow, and
 //! independent of the monitor, which is tested against it.
 
+use super::monitor::describe_orphaned_lock;
 use super::{Actor, BalanceChange, Invariant, LogRecord, TransactionId, TwoPhaseCommit};
-use crate::bank::{Coins, views_and_metrics};
+use crate::bank::views_and_metrics::node_logs;
+use crate::bank::{Coins, describe_overdraft};
 use sim::prelude::*;
 
-/// The bank's money, split into account balances and transfers in transit.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct MoneyTotals {
-    pub in_accounts: Coins,
-    /// The net change of committed transactions that participants have not applied yet.
-    pub in_transit: Coins,
-}
-
-/// Totals the bank's money. A prepared transaction counts as in transit if `is_committed` returns true for it.
+/// Returns the money in accounts and the money in transit. A prepared transaction counts as in transit if
+/// `is_committed` returns true for it.
 pub(super) fn money_totals(
     cluster: &Cluster<'_, TwoPhaseCommit>,
     is_committed: impl Fn(&TransactionId) -> bool,
-) -> MoneyTotals {
+) -> (Coins, Coins) {
     let branches = cluster.settings.account_placement();
-    let mut money = MoneyTotals::default();
-    for (node, log, _) in views_and_metrics::node_logs(cluster, Actor::log_and_durable_count) {
-        money.in_accounts +=
-            branches.accounts_on(node).map(|account| log.balance(account, branches.opening)).sum();
+    let (mut in_accounts, mut in_transit) = (Coins(0), Coins(0));
+    for (node, log, _) in node_logs(cluster, Actor::log_and_durable_count) {
+        in_accounts += branches.accounts_on(node).map(|it| log.balance(it, branches.opening)).sum();
         for (_, prepared) in log.prepared.iter().filter(|(id, _)| is_committed(id)) {
-            money.in_transit += prepared.changes.iter().map(BalanceChange::delta).sum();
+            in_transit += prepared.changes.iter().map(BalanceChange::delta).sum();
         }
     }
-    money
+    (in_accounts, in_transit)
 }
 
 /// Returns the invariants that are violated now. Conservation is not checked while a node is down, because
@@ -35,10 +29,8 @@ pub(super) fn money_totals(
 pub(super) fn find_violations(cluster: &Cluster<'_, TwoPhaseCommit>) -> Vec<(Invariant, String)> {
     let mut violations = Vec::new();
     let branches = cluster.settings.account_placement();
-    let mut committed: SortedMap<TransactionId, ActorId> = SortedMap::new();
-    let mut aborted: SortedMap<TransactionId, ActorId> = SortedMap::new();
-    let mut decided: SortedSet<TransactionId> = SortedSet::new();
-    for (node, log, durable_count) in views_and_metrics::node_logs(cluster, Actor::log_and_durable_count) {
+    let (mut committed, mut aborted, mut decided) = (SortedMap::new(), SortedMap::new(), SortedSet::new());
+    for (node, log, durable_count) in node_logs(cluster, Actor::log_and_durable_count) {
         if cluster.actor_state(node).is_none() {
             continue;
         }
@@ -51,39 +43,33 @@ pub(super) fn find_violations(cluster: &Cluster<'_, TwoPhaseCommit>) -> Vec<(Inv
             }
         }
         for account in branches.accounts_on(node) {
-            let balance = log.balance(account, branches.opening);
-            if balance < Coins(0) {
-                let sentence =
-                    format!("account “{account}” at participant {node} has a balance of {balance}");
-                violations.push((Invariant::NoAccountOverdrawn, sentence));
+            let coins = log.balance(account, branches.opening);
+            if coins < Coins(0) {
+                violations.push((Invariant::NoAccountOverdrawn, describe_overdraft(node, account, coins)));
             }
         }
     }
-    let found = money_totals(cluster, |id| committed.contains_key(id) || decided.contains(id));
+    let (in_accounts, in_transit) =
+        money_totals(cluster, |id| committed.contains_key(id) || decided.contains(id));
     let total = branches.total_money();
     let all_up = cluster.actors.iter().all(|(_, actor, _)| actor.is_some());
-    if all_up && found.in_accounts + found.in_transit != total {
+    if all_up && in_accounts + in_transit != total {
         let sentence = format!(
-            "the money in accounts ({}) and in transit ({}) does not add up to {total}",
-            found.in_accounts, found.in_transit
+            "the money in accounts ({in_accounts}) and in transit ({in_transit}) does not add up to {total}"
         );
         violations.push((Invariant::MoneyConserved, sentence));
     }
     for (id, one) in &committed {
-        if let Some(other) = aborted.get(id) {
-            let sentence =
-                format!("participant {one} committed transaction {id}, but participant {other} aborted it");
-            violations.push((Invariant::Atomicity, sentence));
-        }
+        let Some(other) = aborted.get(id) else { continue };
+        let sentence =
+            format!("participant {one} committed transaction {id}, but participant {other} aborted it");
+        violations.push((Invariant::Atomicity, sentence));
     }
     for (node, shard) in cluster.running(Actor::shard) {
         for (account, lock) in shard.locks().iter() {
             let holders = lock.holders.iter().map(|claim| claim.age.id);
             for id in holders.filter(|id| !shard.transactions().contains_key(id)) {
-                let sentence = format!(
-                    "participant {node} holds a lock on account “{account}” for the unknown transaction {id}"
-                );
-                violations.push((Invariant::NoOrphanedLocks, sentence));
+                violations.push((Invariant::NoOrphanedLocks, describe_orphaned_lock(node, account, id)));
             }
         }
     }

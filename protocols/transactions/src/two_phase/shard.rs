@@ -11,16 +11,16 @@
 //! can never vote yes afterwards: a vote needs the ticket of the original execution, and a repeated execution
 //! gets a new ticket.
 
+use self::ParticipantStage::{Executed, InDoubt, Preparing, WaitingForLock};
 use super::fact::AbortCause;
 use super::locks::{AcquireResult, LockMode, LockRequest, LockTable};
 use super::log::PreparedTransaction;
 use super::settings::DeadlockPolicy;
-use super::{
-    BalanceChange, Context, Event, Fact, LogRecord, Message, ParticipantOperation, Timer, TransactionId,
-    TransactionLog, Vote, WaitDiePriority,
-};
+use super::{BalanceChange, Context, Event, Fact, LogRecord, Message, ParticipantOperation, Timer};
+use super::{TransactionId, TransactionLog, Vote, WaitDiePriority};
 use crate::bank::deadline_timer::due_keys;
 use crate::bank::{Account, AccountPlacement, Coins, DeadlineTimer, RejectionReason, WriteAheadLog};
+use crate::collections::keys_where;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -50,7 +50,7 @@ pub struct ParticipantTransaction {
     /// The updates to apply on commit.
     pub changes: Arc<[BalanceChange]>,
     /// The participants that write, as listed in PREPARE.
-    writer_shards: Arc<[ActorId]>,
+    writer_shards: Shards,
     /// The coordinator's low-water mark: all of its earlier transactions have finished.
     low_water_mark: TransactionId,
     /// The task's position in this participant's arrival order.
@@ -62,29 +62,31 @@ pub struct ParticipantTransaction {
 impl ParticipantTransaction {
     /// A task that has just arrived and holds no locks yet.
     fn new(age: WaitDiePriority, part: ParticipantOperation, low_water_mark: TransactionId) -> Self {
-        let (execution_id, changes, writer_shards, arrival_index, next_deadline) = Default::default();
         Self {
             age,
             part,
-            stage: ParticipantStage::WaitingForLock,
-            execution_id,
-            changes,
-            writer_shards,
+            stage: WaitingForLock,
+            execution_id: 0,
+            changes: Arc::default(),
+            writer_shards: Arc::default(),
             low_water_mark,
-            arrival_index,
-            next_deadline,
+            arrival_index: 0,
+            next_deadline: Time::ZERO,
         }
     }
 
     /// Whether the participant may still abort the task without a decision.
     fn can_abort(&self) -> bool {
-        matches!(self.stage, ParticipantStage::WaitingForLock | ParticipantStage::Executed)
+        matches!(self.stage, WaitingForLock | Executed)
     }
 
     fn is_in_doubt(&self) -> bool {
-        self.stage == ParticipantStage::InDoubt
+        self.stage == InDoubt
     }
 }
+
+type Shards = Arc<[ActorId]>;
+type TransactionTest = fn(&ParticipantTransaction) -> bool;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Shard {
@@ -109,10 +111,10 @@ impl Shard {
         let mut shard = Self::from_log(context.me(), context.settings().account_placement(), log);
         context.assert_or_abort(!recovery.corrupt, || "a log record is corrupt".to_owned());
         for (id, prepared) in &log.prepared {
-            shard.recover_prepared(*id, prepared, context);
+            shard.recover(*id, prepared, context);
         }
-        context
-            .report_fact(Fact::Keeps { records: log.records().len(), in_doubt: log.prepared.len() as u64 });
+        let (records, in_doubt) = (log.records().len(), log.prepared.len() as u64);
+        context.report_fact(Fact::Keeps { records, in_doubt });
         // After a restart, inquire at once instead of waiting for the timer.
         shard.inquire_about_outcomes(true, context);
         shard.rearm_timers_and_report(context);
@@ -121,48 +123,29 @@ impl Shard {
 
     /// A participant with this log, and no tasks or locks.
     pub(super) fn from_log(id: ActorId, placement: AccountPlacement, log: &TransactionLog) -> Self {
-        let (
-            transactions,
-            locks,
-            arrived_transaction_count,
-            reported_blocked_counts,
-            inquiry_timer,
-            idle_transaction_timer,
-        ) = Default::default();
-        let write_ahead_log = WriteAheadLog::new(log);
         Self {
             id,
             placement,
-            write_ahead_log,
-            transactions,
-            locks,
-            arrived_transaction_count,
-            reported_blocked_counts,
-            inquiry_timer,
-            idle_transaction_timer,
+            write_ahead_log: WriteAheadLog::new(log),
+            transactions: SortedMap::new(),
+            locks: LockTable::default(),
+            arrived_transaction_count: 0,
+            reported_blocked_counts: (0, 0),
+            inquiry_timer: DeadlineTimer::default(),
+            idle_transaction_timer: DeadlineTimer::default(),
         }
     }
 
-    fn recover_prepared(
-        &mut self,
-        id: TransactionId,
-        prepared: &PreparedTransaction,
-        context: &mut Context<'_>,
-    ) {
+    fn recover(&mut self, id: TransactionId, prepared: &PreparedTransaction, context: &mut Context<'_>) {
         let age = prepared.age;
         for change in prepared.changes.iter() {
             self.locks.grant_unchecked(change.account, LockRequest { age, mode: LockMode::Exclusive });
         }
-        let task = ParticipantTransaction::new(
-            age,
-            ParticipantOperation::Move { take: None, give: None, amount: Coins(0) },
-            id,
-        );
-        let (changes, writer_shards) = (Arc::clone(&prepared.changes), Arc::clone(&prepared.writers));
-        self.transactions.insert(
-            id,
-            ParticipantTransaction { stage: ParticipantStage::InDoubt, changes, writer_shards, ..task },
-        );
+        let part = ParticipantOperation::Move { take: None, give: None, amount: Coins(0) };
+        let mut task =
+            ParticipantTransaction { stage: InDoubt, ..ParticipantTransaction::new(age, part, id) };
+        (task.changes, task.writer_shards) = (Arc::clone(&prepared.changes), Arc::clone(&prepared.writers));
+        self.transactions.insert(id, task);
         context.report_fact(Fact::Recovered { id });
         context.rule("recover", || {
             format!("finds a prepare record but no outcome for transaction {id}, so it takes its locks again")
@@ -205,13 +188,12 @@ impl Shard {
 
     /// How many transactions are in doubt here, and how many wait for a lock.
     pub fn in_doubt_and_waiting_counts(&self) -> (u64, u64) {
-        let count = |is: fn(&ParticipantStage) -> bool| {
-            self.transactions.values().filter(|task| is(&task.stage)).count() as u64
-        };
-        (
-            count(|stage| *stage == ParticipantStage::InDoubt),
-            count(|stage| *stage == ParticipantStage::WaitingForLock),
-        )
+        let count = |stage| self.transactions.values().filter(|task| task.stage == stage).count() as u64;
+        (count(InDoubt), count(WaitingForLock))
+    }
+
+    fn is_in_stage(&self, id: TransactionId, stage: ParticipantStage) -> bool {
+        self.transactions.get(&id).is_some_and(|task| task.stage == stage)
     }
 
     // --- events ---
@@ -220,7 +202,7 @@ impl Shard {
         match event {
             Event::Message { from, message } => match message {
                 Message::Work { id, age, part, settled } => {
-                    self.on_execute_request(id, age, part, settled, context)
+                    self.on_work(id, ParticipantTransaction::new(age, part, settled), context)
                 }
                 Message::Prepare { id, ticket, writers } => self.on_prepare(id, ticket, writers, context),
                 Message::Outcome { id, commit: true } => self.on_commit(from, id, context),
@@ -232,10 +214,7 @@ impl Shard {
                 self.inquiry_timer.mark_fired();
                 self.inquire_about_outcomes(false, context);
             }
-            Event::Timer(Timer::PrepareTimeout) => {
-                self.idle_transaction_timer.mark_fired();
-                self.abort_idle_transactions(context);
-            }
+            Event::Timer(Timer::PrepareTimeout) => self.abort_idle_transactions(context),
             Event::Synced(sync) => self.on_synced(sync, context),
             _ => {}
         }
@@ -245,63 +224,41 @@ impl Shard {
     /// Handles a completed sync. The yes votes that waited for it have now been sent.
     fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
         self.write_ahead_log.on_synced(sync);
-        let prepared = |task: &ParticipantTransaction| matches!(task.stage, ParticipantStage::Preparing(of) if of <= sync);
-        let prepared: Vec<TransactionId> =
-            self.transactions.iter().filter(|(_, task)| prepared(task)).map(|(id, _)| *id).collect();
-        for id in prepared {
+        for id in keys_where(&self.transactions, |task| matches!(task.stage, Preparing(of) if of <= sync)) {
             self.enter_in_doubt(id, context);
         }
     }
 
     // --- execution ---
 
-    fn on_execute_request(
-        &mut self,
-        id: TransactionId,
-        age: WaitDiePriority,
-        part: ParticipantOperation,
-        low_water_mark: TransactionId,
-        context: &mut Context<'_>,
-    ) {
+    fn on_work(&mut self, id: TransactionId, mut task: ParticipantTransaction, context: &mut Context<'_>) {
         if self.log().is_finished_everywhere(id) || self.log().committed.contains(&id) {
             return context
                 .rule("execute", || format!("ignores a stale message for the finished transaction {id}"));
         }
-        if let Some(task) = self.transactions.get(&id) {
-            if task.stage == ParticipantStage::Executed {
-                self.send_execution_result(id, context);
-            }
-            return;
+        match self.transactions.get(&id) {
+            Some(known) if known.stage == Executed => return self.send_execution_result(id, context),
+            Some(_) => return,
+            None => self.arrived_transaction_count += 1,
         }
-        self.arrived_transaction_count += 1;
-        let (execution_id, next_deadline) =
-            (context.new_rng().random_u64(), context.monotonic_time() + context.settings().idle);
-        self.transactions.insert(
-            id,
-            ParticipantTransaction {
-                execution_id,
-                arrival_index: self.arrived_transaction_count,
-                next_deadline,
-                ..ParticipantTransaction::new(age, part, low_water_mark)
-            },
-        );
+        task.execution_id = context.new_rng().random_u64();
+        task.arrival_index = self.arrived_transaction_count;
+        task.next_deadline = context.monotonic_time() + context.settings().idle;
+        self.transactions.insert(id, task);
         self.try_lock_and_execute(id, context);
     }
 
     /// Acquires the task's remaining locks, and executes it once it holds them all.
     fn try_lock_and_execute(&mut self, id: TransactionId, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get(&id) else { return };
-        let settings = context.settings();
         let mode = if task.part.is_write() { LockMode::Exclusive } else { LockMode::Shared };
         let claim = LockRequest { age: task.age, mode };
-        let locks = task.part.is_write() || !settings.potholes.audit_without_locks;
-        let accounts = task.part.accounts(self.id, &self.placement);
-        for account in accounts.into_iter().filter(|_| locks) {
+        let locks = task.part.is_write() || !context.settings().potholes.audit_without_locks;
+        for account in task.part.accounts(self.id, &self.placement).into_iter().filter(|_| locks) {
             match self.locks.acquire(account, claim, context.settings().deadlocks) {
                 AcquireResult::Granted => {}
                 AcquireResult::Waits(holder) => {
-                    let in_doubt =
-                        self.transactions.get(&holder).is_some_and(ParticipantTransaction::is_in_doubt);
+                    let in_doubt = self.is_in_stage(holder, InDoubt);
                     context.rule("execute", || format!("makes transaction {id} wait for the lock on account “{account}”, behind transaction {holder}"));
                     return context.report_fact(Fact::Waits { id, account, holder, in_doubt });
                 }
@@ -322,9 +279,8 @@ impl Shard {
         let Some(task) = self.transactions.get(&id) else { return };
         let mut changes: Vec<BalanceChange> = Vec::new();
         if let ParticipantOperation::Move { take, give, amount } = task.part {
-            for (account, by) in
-                take.map(|from| (from, -amount)).into_iter().chain(give.map(|to| (to, amount)))
-            {
+            let debit = take.map(|from| (from, -amount));
+            for (account, by) in debit.into_iter().chain(give.map(|to| (to, amount))) {
                 let before = self.balance(account);
                 if before + by < Coins(0) {
                     context.rule("execute", || {
@@ -338,25 +294,21 @@ impl Shard {
                 changes.push(BalanceChange { account, before, after: before + by });
             }
         }
-        let locked = task.part != ParticipantOperation::ReadAllAccounts
-            || !context.settings().potholes.audit_without_locks;
-        if let Some(task) = self.transactions.get_mut(&id) {
-            task.stage = ParticipantStage::Executed;
-            task.changes = changes.into();
-        }
+        let locked = task.part.is_write() || !context.settings().potholes.audit_without_locks;
+        let Some(task) = self.transactions.get_mut(&id) else { return };
+        (task.stage, task.changes) = (Executed, changes.into());
         context.report_fact(Fact::Worked { id, locked });
         context.rule("execute", || {
             let how = if locked { "while holding its locks" } else { "without taking locks" };
-            let part = self.transactions.get(&id).map(|task| task.part.label()).unwrap_or_default();
-            format!("executes its part of transaction {id} ({part}) {how}")
+            format!("executes its part of transaction {id} ({}) {how}", task.part.label())
         });
         self.send_execution_result(id, context);
     }
 
     fn send_execution_result(&self, id: TransactionId, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get(&id) else { return };
-        let found = task.part.accounts(self.id, &self.placement).into_iter();
-        let balances = found.map(|account| (account, self.balance(account))).collect();
+        let accounts = task.part.accounts(self.id, &self.placement);
+        let balances = accounts.into_iter().map(|account| (account, self.balance(account))).collect();
         context.send(id.coordinator, Message::Worked { id, ticket: task.execution_id, balances });
     }
 
@@ -373,20 +325,14 @@ impl Shard {
 
     fn release_locks(&mut self, id: TransactionId, context: &mut Context<'_>) {
         self.locks.release_all(id);
-        let waiting =
-            self.transactions.values().filter(|task| task.stage == ParticipantStage::WaitingForLock);
-        let mut waiting: Vec<(WaitDiePriority, u64)> =
-            waiting.map(|task| (task.age, task.arrival_index)).collect();
+        let waiting = self.transactions.values().filter(|task| task.stage == WaitingForLock);
+        let mut waiting: Vec<_> = waiting.map(|task| (task.age, task.arrival_index)).collect();
         match context.settings().deadlocks {
             DeadlockPolicy::WaitDie => waiting.sort_by_key(|(age, _)| *age),
             DeadlockPolicy::WaitUntilTimeout => waiting.sort_by_key(|(_, arrived)| *arrived),
         }
         for (age, _) in waiting {
-            if self
-                .transactions
-                .get(&age.id)
-                .is_some_and(|task| task.stage == ParticipantStage::WaitingForLock)
-            {
+            if self.is_in_stage(age.id, WaitingForLock) {
                 self.try_lock_and_execute(age.id, context);
             }
         }
@@ -394,13 +340,7 @@ impl Shard {
 
     // --- the vote ---
 
-    fn on_prepare(
-        &mut self,
-        id: TransactionId,
-        ticket: u64,
-        writers: Arc<[ActorId]>,
-        context: &mut Context<'_>,
-    ) {
+    fn on_prepare(&mut self, id: TransactionId, ticket: u64, writers: Shards, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get_mut(&id) else {
             if !self.log().committed.contains(&id) && !self.log().is_finished_everywhere(id) {
                 context.rule("vote", || format!("votes no because it has no record of transaction {id}"));
@@ -409,10 +349,10 @@ impl Shard {
             return;
         };
         match task.stage {
-            ParticipantStage::InDoubt => context.send(id.coordinator, Message::Voted { id, vote: Vote::Yes }),
+            InDoubt => context.send(id.coordinator, Message::Voted { id, vote: Vote::Yes }),
             // The vote will be sent when the record is durable.
-            ParticipantStage::Preparing(_) => {}
-            ParticipantStage::Executed if task.execution_id == ticket && !task.part.is_write() => {
+            Preparing(_) => {}
+            Executed if task.execution_id == ticket && !task.part.is_write() => {
                 context.report_fact(Fact::Voted { id, vote: Vote::ReadOnly });
                 context.rule("vote", || {
                     format!("votes read-only on transaction {id}, because it wrote nothing")
@@ -420,11 +360,11 @@ impl Shard {
                 context.send(id.coordinator, Message::Voted { id, vote: Vote::ReadOnly });
                 self.drop_transaction(id, context);
             }
-            ParticipantStage::Executed if task.execution_id == ticket => {
+            Executed if task.execution_id == ticket => {
                 task.writer_shards = writers;
                 self.log_prepare_and_vote(id, context);
             }
-            ParticipantStage::Executed | ParticipantStage::WaitingForLock => {
+            Executed | WaitingForLock => {
                 context.rule("vote", || {
                     format!(
                         "votes no because PREPARE refers to an earlier execution of transaction {id}, \
@@ -456,17 +396,15 @@ impl Shard {
         });
         let sync = self.write_ahead_log.append_and_sync(record, context);
         context.send_after_sync(sync, id.coordinator, yes);
-        task.stage = ParticipantStage::Preparing(sync);
+        task.stage = Preparing(sync);
     }
 
     /// Marks a task as in doubt after its yes vote. From now on, only the decision can end it.
     fn enter_in_doubt(&mut self, id: TransactionId, context: &mut Context<'_>) {
-        let due = context.monotonic_time() + context.settings().ask;
         let Some(task) = self.transactions.get_mut(&id) else { return };
-        task.stage = ParticipantStage::InDoubt;
-        task.next_deadline = due;
-        let changes = Arc::clone(&task.changes);
-        context.report_fact(Fact::Prepared { id, changes });
+        task.stage = InDoubt;
+        task.next_deadline = context.monotonic_time() + context.settings().ask;
+        context.report_fact(Fact::Prepared { id, changes: Arc::clone(&task.changes) });
         if context.settings().potholes.unlock_at_vote {
             context.rule("vote", || {
                 format!("releases the locks of transaction {id}, although it does not know the outcome")
@@ -483,9 +421,9 @@ impl Shard {
             context.report_fact(Fact::Committed { id, by: from });
             let early = context.settings().potholes.ack_before_durable;
             context.rule("outcome", || {
-let when = if early { "before" } else { "once" };
-format!("commits transaction {id} on COMMIT from {from}, and sends ACK {when} its commit record is durable")
-});
+                let when = if early { "before" } else { "once" };
+                format!("commits transaction {id} on COMMIT from {from}, and sends ACK {when} its commit record is durable")
+            });
             self.drop_transaction(id, context);
         } else {
             context.rule("outcome", || {
@@ -502,17 +440,13 @@ format!("commits transaction {id} on COMMIT from {from}, and sends ACK {when} it
     }
 
     fn on_abort(&mut self, from: ActorId, id: TransactionId, context: &mut Context<'_>) {
-        if self.transactions.contains_key(&id) {
-            context.rule("outcome", || {
-                format!("aborts transaction {id} on ABORT from {from}, and releases its locks")
-            });
-        }
-        match self.transactions.get(&id) {
-            None => {}
-            Some(task) if task.can_abort() => {
-                self.abort_unprepared(id, AbortCause::AbortReceivedFrom(from), context)
-            }
-            Some(_) => self.abort_prepared(id, AbortCause::AbortReceivedFrom(from), context),
+        let Some(task) = self.transactions.get(&id) else { return };
+        context.rule("outcome", || {
+            format!("aborts transaction {id} on ABORT from {from}, and releases its locks")
+        });
+        match task.can_abort() {
+            true => self.abort_unprepared(id, AbortCause::AbortReceivedFrom(from), context),
+            false => self.abort_prepared(id, AbortCause::AbortReceivedFrom(from), context),
         }
     }
 
@@ -533,7 +467,7 @@ format!("commits transaction {id} on COMMIT from {from}, and sends ACK {when} it
     /// Inquires about the in-doubt transactions that are due, or about all of them if `ignores_due_time` is set.
     fn inquire_about_outcomes(&mut self, ignores_due_time: bool, context: &mut Context<'_>) {
         let (now, again) = (context.monotonic_time(), context.monotonic_time() + context.settings().ask);
-        let in_doubt = self.transaction_deadlines(ParticipantTransaction::is_in_doubt);
+        let in_doubt = self.deadlines(ParticipantTransaction::is_in_doubt);
         for id in due_keys(in_doubt, if ignores_due_time { Time::MAX } else { now }) {
             if context.settings().potholes.abort_in_doubt {
                 context.rule("inquire", || {
@@ -556,7 +490,6 @@ format!("commits transaction {id} on COMMIT from {from}, and sends ACK {when} it
 
     /// Handles an inquiry from an in-doubt peer (cooperative termination).
     fn on_inquiry(&mut self, from: ActorId, id: TransactionId, context: &mut Context<'_>) {
-        let log = self.log();
         let commit = match self.transactions.get(&id) {
             Some(task) if !task.can_abort() => {
                 return context.rule("cooperate", || {
@@ -569,7 +502,7 @@ format!("commits transaction {id} on COMMIT from {from}, and sends ACK {when} it
             }
             // A commit does not finish until every yes voter has acknowledged it. So if a peer is still in
             // doubt about a finished transaction, that transaction aborted.
-            None => log.committed.contains(&id),
+            None => self.log().committed.contains(&id),
         };
         let over = !commit && self.log().is_finished_everywhere(id);
         context.rule("cooperate", || match (commit, over) {
@@ -585,9 +518,8 @@ format!("commits transaction {id} on COMMIT from {from}, and sends ACK {when} it
 
     /// Aborts the transactions for which no PREPARE arrived before the idle timeout.
     fn abort_idle_transactions(&mut self, context: &mut Context<'_>) {
-        for id in
-            due_keys(self.transaction_deadlines(ParticipantTransaction::can_abort), context.monotonic_time())
-        {
+        self.idle_transaction_timer.mark_fired();
+        for id in due_keys(self.deadlines(ParticipantTransaction::can_abort), context.monotonic_time()) {
             context
                 .rule("idle", || format!("aborts transaction {id}, which is safe because it has not voted"));
             self.abort_unprepared(id, AbortCause::PrepareTimedOut, context);
@@ -597,22 +529,14 @@ format!("commits transaction {id} on COMMIT from {from}, and sends ACK {when} it
     // --- timers and reporting ---
 
     /// When the next inquiry or abort is due, for each task that `is_included` accepts.
-    fn transaction_deadlines(
-        &self,
-        is_included: fn(&ParticipantTransaction) -> bool,
-    ) -> impl Iterator<Item = (TransactionId, Time)> {
-        self.transactions
-            .iter()
-            .filter(move |(_, task)| is_included(task))
-            .map(|(id, task)| (*id, task.next_deadline))
+    fn deadlines(&self, is_included: TransactionTest) -> impl Iterator<Item = (TransactionId, Time)> {
+        let included = self.transactions.iter().filter(move |(_, task)| is_included(task));
+        included.map(|(id, task)| (*id, task.next_deadline))
     }
 
     fn rearm_timers_and_report(&mut self, context: &mut Context<'_>) {
-        let earliest = |is_included: fn(&ParticipantTransaction) -> bool| {
-            self.transaction_deadlines(is_included).map(|(_, due)| due).min()
-        };
-        let (ask, give_up) =
-            (earliest(ParticipantTransaction::is_in_doubt), earliest(ParticipantTransaction::can_abort));
+        let ask = self.deadlines(ParticipantTransaction::is_in_doubt).map(|(_, due)| due).min();
+        let give_up = self.deadlines(ParticipantTransaction::can_abort).map(|(_, due)| due).min();
         self.inquiry_timer.set(Timer::InquireOutcome, ask, context);
         self.idle_transaction_timer.set(Timer::PrepareTimeout, give_up, context);
         let held_up = self.in_doubt_and_waiting_counts();

@@ -1,6 +1,7 @@
 //! Types shared by coordinators and participants: a transaction's ID, its wait-die age, and each
 //! participant's part.
 
+use self::ParticipantOperation::{Move, ReadAllAccounts};
 use super::BankRequest;
 use crate::bank::{Account, AccountPlacement, Coins};
 use sim::prelude::*;
@@ -33,9 +34,8 @@ impl TransactionId {
     /// A number derived from the ID, which selects the colour of the transaction's log records. It is not
     /// unique.
     pub fn log_colour_index(self) -> u64 {
-        u64::from(self.number)
-            + u64::from(self.life.saturating_sub(1)) * 7
-            + u64::from(self.coordinator.number())
+        let restarts = u64::from(self.life.saturating_sub(1));
+        u64::from(self.number) + restarts * 7 + u64::from(self.coordinator.number())
     }
 }
 
@@ -59,31 +59,25 @@ pub enum ParticipantOperation {
 
 impl ParticipantOperation {
     pub fn is_write(self) -> bool {
-        matches!(self, ParticipantOperation::Move { .. })
+        matches!(self, Move { .. })
     }
 
     /// The accounts that the part touches, in index order, which is the order in which all transactions lock
     /// them.
     pub fn accounts(self, shard: ActorId, branches: &AccountPlacement) -> Vec<Account> {
-        match self {
-            ParticipantOperation::ReadAllAccounts => branches.accounts_on(shard).collect(),
-            ParticipantOperation::Move { take, give, .. } => {
-                let mut accounts: Vec<Account> = take.into_iter().chain(give).collect();
-                accounts.sort_unstable();
-                accounts
-            }
-        }
+        let Move { take, give, .. } = self else { return branches.accounts_on(shard).collect() };
+        let mut accounts: Vec<Account> = take.into_iter().chain(give).collect();
+        accounts.sort_unstable();
+        accounts
     }
 
     /// A short label for the message on the canvas, such as `rent −20`.
     pub fn label(self) -> String {
         match self {
-            ParticipantOperation::ReadAllAccounts => "read all".to_owned(),
-            ParticipantOperation::Move { take: Some(from), give: None, amount } => {
-                format!("{from} −{amount}")
-            }
-            ParticipantOperation::Move { take: None, give: Some(to), amount } => format!("{to} +{amount}"),
-            ParticipantOperation::Move { amount, .. } => format!("move {amount}"),
+            ReadAllAccounts => "read all".to_owned(),
+            Move { take: Some(from), give: None, amount } => format!("{from} −{amount}"),
+            Move { take: None, give: Some(to), amount } => format!("{to} +{amount}"),
+            Move { amount, .. } => format!("move {amount}"),
         }
     }
 }
@@ -91,17 +85,15 @@ impl ParticipantOperation {
 impl fmt::Display for ParticipantOperation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            ParticipantOperation::ReadAllAccounts => f.write_str("read every account"),
-            ParticipantOperation::Move { take: Some(from), give: None, amount } => {
+            ReadAllAccounts => f.write_str("read every account"),
+            Move { take: Some(from), give: None, amount } => {
                 write!(f, "debit {amount} from account “{from}”")
             }
-            ParticipantOperation::Move { take: None, give: Some(to), amount } => {
-                write!(f, "credit {amount} to account “{to}”")
-            }
-            ParticipantOperation::Move { take: Some(from), give: Some(to), amount } => {
+            Move { take: None, give: Some(to), amount } => write!(f, "credit {amount} to account “{to}”"),
+            Move { take: Some(from), give: Some(to), amount } => {
                 write!(f, "move {amount} from account “{from}” to account “{to}”")
             }
-            ParticipantOperation::Move { take: None, give: None, .. } => f.write_str("do nothing"),
+            Move { take: None, give: None, .. } => f.write_str("do nothing"),
         }
     }
 }
@@ -111,23 +103,14 @@ pub fn split_by_shard(
     order: BankRequest,
     branches: &AccountPlacement,
 ) -> SortedMap<ActorId, ParticipantOperation> {
-    match order {
-        BankRequest::AuditBalances => {
-            branches.shards().map(|shard| (shard, ParticipantOperation::ReadAllAccounts)).collect()
-        }
-        BankRequest::Transfer { from, to, amount } => {
-            let (one, other) = (branches.shard_of(from), branches.shard_of(to));
-            if one == other {
-                return SortedMap::from([(
-                    one,
-                    ParticipantOperation::Move { take: Some(from), give: Some(to), amount },
-                )]);
-            }
-            SortedMap::from([
-                (one, ParticipantOperation::Move { take: Some(from), give: None, amount }),
-                (other, ParticipantOperation::Move { take: None, give: Some(to), amount }),
-            ])
-        }
+    let BankRequest::Transfer { from, to, amount } = order else {
+        return branches.shards().map(|shard| (shard, ReadAllAccounts)).collect();
+    };
+    let (one, other) = (branches.shard_of(from), branches.shard_of(to));
+    let part = |take, give| Move { take, give, amount };
+    match one == other {
+        true => [(one, part(Some(from), Some(to)))].into(),
+        false => [(one, part(Some(from), None)), (other, part(None, Some(to)))].into(),
     }
 }
 

@@ -9,7 +9,8 @@ use super::locks::{Lock, LockMode};
 use super::scan::money_totals;
 use super::shard::ParticipantStage;
 use super::{Actor, Coordinator, Shard, TransactionId, TransactionLog, TransactionPhase, TwoPhaseCommit};
-use crate::bank::{Account, Coins, views_and_metrics};
+use crate::bank::views_and_metrics::{log_strip, money_gauge, node_logs};
+use crate::bank::{Account, Coins};
 use sim::kit::inspector::*;
 
 pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, log: &TransactionLog, view: &mut ActorView) {
@@ -25,10 +26,7 @@ pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, log: &Transacti
 fn describe_coordinator(coordinator: &Coordinator, view: &mut ActorView) {
     view.introduce(COORDINATOR_ROLE, "Coordinator");
     let open = coordinator.open_transactions();
-    let undecided = open
-        .values()
-        .filter(|open| matches!(open.phase, TransactionPhase::Executing | TransactionPhase::Voting))
-        .count();
+    let undecided = open.values().filter(|open| open.is_undecided()).count();
     let untold = open.values().filter(|open| matches!(open.phase, TransactionPhase::Telling(_))).count();
     view.subline = match (undecided, untold) {
         (0, 0) => "No open transactions".to_owned(),
@@ -103,24 +101,19 @@ pub(super) fn state_strips(cluster: &Cluster<'_, TwoPhaseCommit>) -> Vec<StatePa
 }
 
 fn money_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
+    let logs = || node_logs(cluster, Actor::log_and_durable_count);
     let known = |id: &TransactionId| {
-        let mut logs = views_and_metrics::node_logs(cluster, Actor::log_and_durable_count);
-        logs.any(|(_, log, _)| log.unfinished.contains_key(id) || log.committed.contains(id))
+        logs().any(|(_, it, _)| it.unfinished.contains_key(id) || it.committed.contains(id))
     };
-    let money = money_totals(cluster, known);
+    let (in_accounts, in_transit) = money_totals(cluster, known);
     let total = cluster.settings.account_placement().total_money();
     let legend = "Money in accounts, plus committed transfers that a participant has not applied yet.";
-    StatePanel::gauges(
-        "All money",
-        legend,
-        [views_and_metrics::money_gauge(money.in_accounts, money.in_transit, total)],
-    )
+    StatePanel::gauges("All money", legend, [money_gauge(in_accounts, in_transit, total)])
 }
 
 fn logs_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
-    let logs = views_and_metrics::node_logs(cluster, Actor::log_and_durable_count)
-        .map(|(node, log, durable_count)| (node, log.records(), durable_count));
-    views_and_metrics::log_strip(logs, |record| {
+    let logs = node_logs(cluster, Actor::log_and_durable_count);
+    log_strip(logs.map(|(node, log, durable_count)| (node, log.records(), durable_count)), |record| {
         (record.transaction_id().map_or(0, TransactionId::log_colour_index), record.to_string())
     })
 }
@@ -130,7 +123,7 @@ fn accounts_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
     let shards = cluster.nodes_with_disks(Actor::shard).filter(|(id, ..)| branches.is_shard(*id));
     let rows = shards.map(|(id, shard, disk)| {
         let entry = |account: Account| match branches.shard_of(account) == id {
-            true => account_table_cell(account, shard, shard.map_or(disk, Shard::log), branches.opening),
+            true => account_cell(account, shard, shard.map_or(disk, Shard::log), branches.opening),
             false => TableEntry::default(),
         };
         TableRow::for_actor(id, branches.accounts().map(entry))
@@ -141,18 +134,12 @@ fn accounts_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
 
 /// An account's table cell: `100`, `100 → 80` while a writer is active, or `100 or 80?` while the writer is
 /// in doubt.
-fn account_table_cell(
-    account: Account,
-    shard: Option<&Shard>,
-    log: &TransactionLog,
-    initial_balance: Coins,
-) -> TableEntry {
-    let balance = log.balance(account, initial_balance);
+fn account_cell(account: Account, shard: Option<&Shard>, log: &TransactionLog, opening: Coins) -> TableEntry {
+    let balance = log.balance(account, opening);
     let Some(shard) = shard else { return crashed_account_cell(account, log, balance) };
     let Some(lock) = shard.locks().get(account) else { return TableEntry::new(balance.to_string()) };
-    let writer =
-        lock.holders.iter().find(|claim| claim.mode == LockMode::Exclusive).map(|claim| claim.age.id);
-    let task = writer.and_then(|id| shard.transactions().get(&id));
+    let writer = lock.holders.iter().find(|claim| claim.mode == LockMode::Exclusive);
+    let task = writer.and_then(|claim| shard.transactions().get(&claim.age.id));
     let after = task.and_then(|task| {
         let change = task.changes.iter().find(|change| change.account == account)?;
         Some((change.after, task.stage == ParticipantStage::InDoubt))
@@ -162,9 +149,8 @@ fn account_table_cell(
         Some((after, false)) => format!("{balance} → {after}"),
         Some((after, true)) => format!("{balance} or {after}?"),
     };
-    TableEntry::new(text)
-        .emphasised(Emphasis::InTransition)
-        .with_tooltip(describe_lock(lock, after.is_some_and(|(_, in_doubt)| in_doubt)))
+    let tooltip = describe_lock(lock, after.is_some_and(|(_, in_doubt)| in_doubt));
+    TableEntry::new(text).emphasised(Emphasis::InTransition).with_tooltip(tooltip)
 }
 
 fn describe_lock(lock: &Lock, in_doubt: bool) -> String {
@@ -174,17 +160,13 @@ fn describe_lock(lock: &Lock, in_doubt: bool) -> String {
         (false, Some(LockMode::Shared)) => " (shared lock)",
         _ => "",
     };
-    let mut text = format!("locked by {}{how}", names(&lock.holders));
-    if !lock.waiters.is_empty() {
-        text.push_str(&format!(", with {} waiting", names(&lock.waiters)));
-    }
-    text
+    let waiting = (!lock.waiters.is_empty()).then(|| format!(", with {} waiting", names(&lock.waiters)));
+    format!("locked by {}{how}{}", names(&lock.holders), waiting.unwrap_or_default())
 }
 
 /// An account's table cell for a participant that is down, showing what it will recover.
 fn crashed_account_cell(account: Account, log: &TransactionLog, balance: Coins) -> TableEntry {
-    let mut prepared =
-        log.prepared.iter().flat_map(|(id, prepared)| prepared.changes.iter().map(move |c| (id, c)));
+    let mut prepared = log.prepared.iter().flat_map(|(id, it)| it.changes.iter().map(move |c| (id, c)));
     match prepared.find(|(_, change)| change.account == account) {
         None => TableEntry::new(balance.to_string()).emphasised(Emphasis::Faint),
         Some((id, change)) => TableEntry::new(format!("{balance} or {}?", change.after))

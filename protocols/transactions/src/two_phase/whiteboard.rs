@@ -2,19 +2,19 @@
 //! locks.
 
 use super::fact::{AbortCause, format_changes};
-use super::{
-    Actor, BalanceChange, Fact, Invariant, Settings, TransactionId, TransactionLog, TwoPhaseCommit, Vote,
-};
+use super::{Actor, BalanceChange, Fact, Invariant, Settings, TransactionId, TransactionLog};
+use super::{TwoPhaseCommit, Vote};
 use crate::bank::response::total_balance;
 use crate::bank::{Account, views_and_metrics};
-use crate::whiteboard_helpers::{self, SequenceDiagram};
+use crate::whiteboard_helpers::{SequenceDiagram, add_violation_note, diagram_time_range};
 use sim::prelude::drawing::*;
+use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
 type RecordedFacts<'a> = [(Time, ActorId, &'a Fact)];
 
 /// A transaction that went wrong.
 struct Anomaly {
-    transaction: TransactionId,
+    id: TransactionId,
     /// The node at which the anomaly occurred.
     node: ActorId,
     /// When the node restarted without its vote, or overwrote a commit.
@@ -23,29 +23,23 @@ struct Anomaly {
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, TwoPhaseCommit>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let facts: Vec<_> = past.facts::<Fact>(whiteboard_helpers::diagram_time_range(past)).collect();
-    let logs: Vec<(ActorId, &TransactionLog)> =
-        views_and_metrics::node_logs(cluster, Actor::log_and_durable_count)
-            .map(|(node, log, _)| (node, log))
-            .collect();
-    let in_doubt = logs.iter().flat_map(|(node, log)| {
-        log.prepared.iter().map(move |(transaction, it)| (it.age, *transaction, *node))
-    });
-    let in_doubt = in_doubt.min().map(|(_, transaction, node)| (transaction, node));
+    let facts: Vec<_> = past.facts::<Fact>(diagram_time_range(past)).collect();
+    let logs = views_and_metrics::node_logs(cluster, Actor::log_and_durable_count);
+    let logs: Vec<_> = logs.map(|(node, log, _)| (node, log)).collect();
+    let votes = logs.iter().flat_map(|(node, log)| log.prepared.iter().map(|(id, it)| (it.age, *id, *node)));
+    let in_doubt = votes.min().map(|(_, id, node)| (id, node));
     let anomaly = past.violation().and_then(|violation| {
         let stuck = in_doubt.filter(|_| violation.id == Invariant::InDoubtResolved.name());
-        find_first_anomaly(&facts, cluster.settings).or(stuck.map(|(transaction, node)| {
-            let description = format!(
-                "Participant {node} is stuck in doubt about transaction {transaction}, and keeps its locks."
-            );
-            Anomaly { transaction, node, occurred_at: None, description }
+        find_first_anomaly(&facts, cluster.settings).or(stuck.map(|(id, node)| {
+            let description =
+                format!("Participant {node} is stuck in doubt about transaction {id}, and keeps its locks.");
+            Anomaly { id, node, occurred_at: None, description }
         }))
     });
-    let transaction =
-        anomaly.as_ref().map(|it| it.transaction).or(in_doubt.map(|(transaction, _)| transaction));
+    let transaction = anomaly.as_ref().map(|it| it.id).or(in_doubt.map(|(id, _)| id));
     let transaction = transaction.or_else(|| newest_transaction(&facts, cluster.settings.load));
     let mut phases = sequence_panel(cluster, past, &facts, &logs, transaction, anomaly.as_ref());
-    whiteboard_helpers::add_violation_note(&mut phases, anomaly.as_ref().map(|it| &*it.description), past);
+    add_violation_note(&mut phases, anomaly.as_ref().map(|it| &*it.description), past);
     Whiteboard { panels: vec![phases, accounts_panel(cluster, &logs)] }
 }
 
@@ -58,8 +52,8 @@ fn newest_transaction(facts: &RecordedFacts<'_>, is_under_load: bool) -> Option<
 
 /// A participant's yes vote that has no outcome yet.
 struct YesVote<'a> {
-    transaction: TransactionId,
-    participant: ActorId,
+    id: TransactionId,
+    node: ActorId,
     changes: &'a [BalanceChange],
     /// When the participant voted, or last found the vote in its log.
     prepared_since: Time,
@@ -67,66 +61,48 @@ struct YesVote<'a> {
 
 /// The first transaction in these facts that was split, lost or overwritten, or that saw a wrong total.
 fn find_first_anomaly(facts: &RecordedFacts<'_>, settings: &Settings) -> Option<Anomaly> {
-    let (total, announces_before_logging) =
-        (settings.account_placement().total_money(), settings.potholes.tell_before_logging);
+    let total = settings.account_placement().total_money();
+    let tells_early = settings.potholes.tell_before_logging;
     let (mut votes, mut commits, mut aborts): (Vec<YesVote<'_>>, _, _) = (Vec::new(), Vec::new(), Vec::new());
     let (mut written, mut first) = (Vec::new(), None);
-    for &(prepared_since, participant, fact) in facts {
-        let index = votes.iter().position(|vote| {
-            vote.participant == participant && Some(vote.transaction) == transaction_of_fact(fact)
-        });
+    for &(at, node, fact) in facts {
+        let index =
+            votes.iter().position(|vote| vote.node == node && Some(vote.id) == transaction_of_fact(fact));
+        let vote = |id, changes| YesVote { id, node, changes, prepared_since: at };
         let mut found = None;
         match (fact, index) {
-            (Fact::Prepared { id: transaction, changes }, None) => {
-                votes.push(YesVote { transaction: *transaction, participant, changes, prepared_since })
-            }
-            (Fact::Recovered { id: transaction }, None) => {
-                votes.push(YesVote { transaction: *transaction, participant, changes: &[], prepared_since })
-            }
-            (Fact::Recovered { .. }, Some(index)) => votes[index].prepared_since = prepared_since,
+            (Fact::Prepared { id, changes }, None) => votes.push(vote(*id, &changes[..])),
+            (Fact::Recovered { id }, None) => votes.push(vote(*id, &[])),
+            (Fact::Recovered { .. }, Some(index)) => votes[index].prepared_since = at,
             // A decision binds once it is durable, or once anybody has been told.
-            (Fact::Decided { id: transaction, commit: true, .. }, _) if announces_before_logging => {
-                commits.push((*transaction, participant))
-            }
-            (Fact::Logged { id: transaction }, _) => commits.push((*transaction, participant)),
-            (Fact::Committed { id: transaction, .. }, _) => {
-                commits.push((*transaction, participant));
+            (Fact::Decided { id, commit: true, .. }, _) if tells_early => commits.push((*id, node)),
+            (Fact::Logged { id }, _) => commits.push((*id, node)),
+            (Fact::Committed { id, .. }, _) => {
+                commits.push((*id, node));
                 let changes = index.map_or(&[][..], |index| votes.swap_remove(index).changes);
-                found = track_lost_update(*transaction, changes, &mut written)
-                    .map(|description| (*transaction, description));
+                found = track_lost_update(*id, changes, &mut written).map(|text| (*id, text));
             }
-            (Fact::Aborted { why, .. }, Some(index)) => {
-                aborts.push((votes.swap_remove(index).transaction, participant, *why))
+            (Fact::Aborted { id, why }, Some(index)) => {
+                votes.swap_remove(index);
+                aborts.push((*id, node, *why));
             }
             (Fact::Keeps { .. }, _) => {
-                found = votes.iter().find(|vote| vote.participant == participant && vote.prepared_since != prepared_since).map(|YesVote { transaction, .. }| {
-                    (*transaction, format!("Participant {participant} voted yes on {transaction}, then lost its prepare record in a crash."))
-                });
+                let lost = votes.iter().find(|vote| vote.node == node && vote.prepared_since != at);
+                let describe = |id| {
+                    format!("Participant {node} voted yes on {id}, then lost its prepare record in a crash.")
+                };
+                found = lost.map(|vote| (vote.id, describe(vote.id)));
             }
-            (Fact::Read { id: transaction, balances }, _) if total_balance(balances) != total => {
-                found = Some((
-                    *transaction,
-                    format!(
-                        "Audit {transaction} read a total of {} instead of {total}.",
-                        total_balance(balances)
-                    ),
-                ));
+            (Fact::Read { id, balances }, _) if total_balance(balances) != total => {
+                let read = total_balance(balances);
+                found = Some((*id, format!("Audit {id} read a total of {read} instead of {total}.")));
             }
             _ => {}
         }
-        first = first.or(found.map(|(transaction, description)| Anomaly {
-            transaction,
-            node: participant,
-            occurred_at: Some(prepared_since),
-            description,
-        }));
+        first =
+            first.or(found.map(|(id, description)| Anomaly { id, node, occurred_at: Some(at), description }));
     }
-    aborts
-        .iter()
-        .find_map(|(transaction, participant, why)| {
-            find_partial_commit(*transaction, *participant, *why, &commits)
-        })
-        .or(first)
+    aborts.iter().find_map(|&(id, node, why)| find_partial_commit(id, node, why, &commits)).or(first)
 }
 
 /// Records a commit in `last_changes`, the last change of each account, and describes any earlier commit that it overwrote.
@@ -138,9 +114,8 @@ fn track_lost_update(
     let mut text = None;
     for change @ BalanceChange { account, before, after } in changes {
         let index = last_changes.iter().position(|(_, last)| last.account == *account);
-        if let Some((other, last)) =
-            index.map(|it| last_changes.swap_remove(it)).filter(|it| it.1.after != *before)
-        {
+        let previous = index.map(|index| last_changes.swap_remove(index));
+        if let Some((other, last)) = previous.filter(|(_, last)| last.after != *before) {
             text = Some(format!(
                 "Lost update: {other} set {account} to {}, but {id} had read {before} and overwrote it with {after}.",
                 last.after
@@ -153,35 +128,27 @@ fn track_lost_update(
 
 /// What is wrong with a participant's abort after its yes vote, if anything.
 fn find_partial_commit(
-    transaction: TransactionId,
+    id: TransactionId,
     node: ActorId,
-    abort_cause: AbortCause,
+    why: AbortCause,
     commits: &[(TransactionId, ActorId)],
 ) -> Option<Anomaly> {
-    let committed =
-        commits.iter().rfind(|(other, by)| *other == transaction && *by != node).map(|(_, by)| *by);
-    let cause = match abort_cause {
-        AbortCause::AbortReceivedFrom(by) if by == transaction.coordinator => {
-            "when the coordinator answered ABORT"
-        }
+    let committed = commits.iter().rfind(|(other, by)| *other == id && *by != node).map(|(_, by)| *by);
+    let cause = match why {
+        AbortCause::AbortReceivedFrom(by) if by == id.coordinator => "when the coordinator answered ABORT",
         AbortCause::TimedOutInDoubt => "on its own after voting yes",
         _ => "when another participant answered ABORT",
     };
+    let aborted = || format!("participant {node} aborted it {cause}");
     let description = match committed {
-        Some(by) if by != transaction.coordinator => format!(
-            "Partial commit: participant {by} committed {transaction}, but participant {node} aborted it {cause}."
-        ),
-        Some(by) => {
-            format!(
-                "Coordinator {by} decided to commit {transaction}, but participant {node} aborted it {cause}."
-            )
+        Some(by) if by == id.coordinator => {
+            format!("Coordinator {by} decided to commit {id}, but {}.", aborted())
         }
-        None if abort_cause == AbortCause::TimedOutInDoubt => {
-            format!("Participant {node} aborted {transaction} {cause}.")
-        }
+        Some(by) => format!("Partial commit: participant {by} committed {id}, but {}.", aborted()),
+        None if why == AbortCause::TimedOutInDoubt => format!("Participant {node} aborted {id} {cause}."),
         None => return None,
     };
-    Some(Anomaly { transaction, node, occurred_at: None, description })
+    Some(Anomaly { id, node, occurred_at: None, description })
 }
 
 /// The sequence diagram of a transaction.
@@ -195,9 +162,7 @@ fn sequence_panel(
 ) -> Panel {
     let mut sequence = SequenceDiagram::new(past);
     let mut title = "Two-phase commit".to_owned();
-    let own: Vec<_> =
-        facts.iter().filter(|(.., fact)| id.is_some() && transaction_of_fact(fact) == id).collect();
-    let own = || own.iter().copied();
+    let own = || facts.iter().filter(|(.., fact)| id.is_some() && transaction_of_fact(fact) == id);
     if let Some((.., Fact::Begun { id, client, text, reads })) = own().next() {
         title = format!("{title} of {id}: {}{text}", if *reads { "" } else { "transfer " });
         sequence.add_lane(*client, &format!("client {client}"));
@@ -211,31 +176,17 @@ fn sequence_panel(
             Fact::Prepared { changes, .. } if actor == node => Some(changes),
             _ => None,
         });
-        match voted.or(prepared.map(|it| &it.changes)) {
-            Some(changes) => {
-                sequence.add_lane(*node, &format!("participant {node}\n{}", format_changes(changes)))
-            }
-            None if id.is_none() || own().any(|(_, actor, _)| actor == node) => {
-                sequence.add_lane(*node, &format!("participant {node}"));
-            }
-            None => {}
+        if let Some(changes) = voted.or(prepared.map(|it| &it.changes)) {
+            sequence.add_lane(*node, &format!("participant {node}\n{}", format_changes(changes)));
+        } else if id.is_none() || own().any(|(_, actor, _)| actor == node) {
+            sequence.add_lane(*node, &format!("participant {node}"));
         }
-        if prepared.is_some()
-            && voted.is_none()
-            && own().all(|(.., fact)| !matches!(fact, Fact::Begun { .. }))
-        {
-            sequence.enter_state(
-                whiteboard_helpers::diagram_time_range(past).0,
-                *node,
-                "in doubt",
-                ItemStyle::InTransition,
-            );
+        if prepared.is_some() && voted.is_none() && !own().any(|(.., it)| matches!(it, Fact::Begun { .. })) {
+            sequence.enter_state(diagram_time_range(past).0, *node, "in doubt", InTransition);
         }
         open |= prepared.is_some();
     }
-    if let Some(id) = id {
-        open |= !add_node_states(&mut sequence, facts, id, anomaly);
-    }
+    open |= id.is_some_and(|id| !add_node_states(&mut sequence, facts, id, anomaly));
     Panel::new(&title, Diagram::Lanes(sequence.into_lane_diagram(open && anomaly.is_none(), arrow_label)))
 }
 
@@ -252,26 +203,24 @@ fn add_node_states(
     for &(at, node, fact) in facts {
         let here = anomaly.filter(|it| it.node == node);
         let is_now = here.is_some_and(|it| it.occurred_at == Some(at));
-        let blamed = |style| if here.is_some() { ItemStyle::Violation } else { style };
+        let blamed = |style| if here.is_some() { Violation } else { style };
         let (text, style) = match fact {
-            Fact::Coordinates { .. } if node == id.coordinator && volatile => {
-                ("record lost", ItemStyle::Faint)
-            }
-            Fact::Keeps { .. } if is_now => ("vote lost", ItemStyle::Violation),
+            Fact::Coordinates { .. } if node == id.coordinator && volatile => ("record lost", Faint),
+            Fact::Keeps { .. } if is_now => ("vote lost", Violation),
             _ if transaction_of_fact(fact) != Some(id) => continue,
-            Fact::Begun { .. } => ("executing", ItemStyle::Faint),
-            Fact::Asks { .. } => ("voting", ItemStyle::Plain),
-            Fact::Decided { commit: true, .. } => ("logging commit", ItemStyle::Pending),
-            Fact::Logged { .. } => ("decision: commit", ItemStyle::Leader),
-            Fact::Decided { .. } => ("decision: abort", ItemStyle::Plain),
-            Fact::Read { .. } => ("audit done", blamed(ItemStyle::Plain)),
-            Fact::Waits { .. } => ("waits for a lock", ItemStyle::Pending),
-            Fact::Worked { locked, .. } => (if *locked { "locked" } else { "no locks" }, ItemStyle::Faint),
-            Fact::Voted { vote: Vote::ReadOnly, .. } => ("read-only", ItemStyle::Plain),
-            Fact::Prepared { .. } | Fact::Recovered { .. } => ("in doubt", ItemStyle::InTransition),
-            Fact::Committed { .. } if is_now => ("overwrote a commit", ItemStyle::Violation),
-            Fact::Committed { .. } => ("committed", ItemStyle::Leader),
-            Fact::Died { .. } | Fact::Aborted { .. } => ("aborted", blamed(ItemStyle::Plain)),
+            Fact::Begun { .. } => ("executing", Faint),
+            Fact::Asks { .. } => ("voting", Plain),
+            Fact::Decided { commit: true, .. } => ("logging commit", Pending),
+            Fact::Logged { .. } => ("decision: commit", Leader),
+            Fact::Decided { .. } => ("decision: abort", Plain),
+            Fact::Read { .. } => ("audit done", blamed(Plain)),
+            Fact::Waits { .. } => ("waits for a lock", Pending),
+            Fact::Worked { locked, .. } => (if *locked { "locked" } else { "no locks" }, Faint),
+            Fact::Voted { vote: Vote::ReadOnly, .. } => ("read-only", Plain),
+            Fact::Prepared { .. } | Fact::Recovered { .. } => ("in doubt", InTransition),
+            Fact::Committed { .. } if is_now => ("overwrote a commit", Violation),
+            Fact::Committed { .. } => ("committed", Leader),
+            Fact::Died { .. } | Fact::Aborted { .. } => ("aborted", blamed(Plain)),
             _ => {
                 sequence.record_actor_activity(at, node);
                 continue;
@@ -289,23 +238,12 @@ fn add_node_states(
 
 /// The transaction that a fact is about.
 fn transaction_of_fact(fact: &Fact) -> Option<TransactionId> {
+    use Fact::*;
     match fact {
-        Fact::Begun { id, .. }
-        | Fact::Worked { id, .. }
-        | Fact::Waits { id, .. }
-        | Fact::Died { id, .. }
-        | Fact::Asks { id }
-        | Fact::Voted { id, .. }
-        | Fact::Prepared { id, .. }
-        | Fact::Decided { id, .. }
-        | Fact::Logged { id }
-        | Fact::Read { id, .. }
-        | Fact::Committed { id, .. }
-        | Fact::Aborted { id, .. }
-        | Fact::Recovered { id }
-        | Fact::Inquires { id }
-        | Fact::Presumed { id, .. }
-        | Fact::Helped { id, .. } => Some(*id),
+        Begun { id, .. } | Asks { id } | Decided { id, .. } | Logged { id } | Read { id, .. } => Some(*id),
+        Worked { id, .. } | Waits { id, .. } | Died { id, .. } | Voted { id, .. } => Some(*id),
+        Prepared { id, .. } | Committed { id, .. } | Aborted { id, .. } | Recovered { id } => Some(*id),
+        Inquires { id } | Presumed { id, .. } | Helped { id, .. } => Some(*id),
         _ => None,
     }
 }
@@ -330,24 +268,23 @@ fn accounts_panel(cluster: &Cluster<'_, TwoPhaseCommit>, logs: &[(ActorId, &Tran
     for (node, log) in logs.iter().filter(|(node, _)| branches.is_shard(*node)) {
         let shard = cluster.actor_state(*node).and_then(Actor::shard);
         let cell = |account: Account| {
+            let is_locked = shard.is_some_and(|it| it.locks().get(account).is_some());
             let balance = log.balance(account, branches.opening);
             let mut changes = log.prepared.values().flat_map(|prepared| prepared.changes.iter());
             let (state, style) = match changes.find(|change| change.account == account) {
-                Some(change) => (format!("{} if it commits", change.after), ItemStyle::InTransition),
-                None if shard.is_none() => ("on disk".to_owned(), ItemStyle::Down),
-                None if shard.is_some_and(|it| it.locks().get(account).is_some()) => {
-                    ("locked".to_owned(), ItemStyle::Pending)
-                }
-                None => ("unlocked".to_owned(), ItemStyle::Plain),
+                Some(change) => (format!("{} if it commits", change.after), InTransition),
+                None if shard.is_none() => ("on disk".to_owned(), Down),
+                None if is_locked => ("locked".to_owned(), Pending),
+                None => ("unlocked".to_owned(), Plain),
             };
             Some(DiagramItem::new(&format!("{account} {balance}\n{state}"), style))
         };
-        let style = if shard.is_some() { ItemStyle::Plain } else { ItemStyle::Down };
+        let style = if shard.is_some() { Plain } else { Down };
         let cells: Vec<_> = branches.accounts_on(*node).map(cell).collect();
         grid.column_headings.resize(grid.column_headings.len().max(cells.len()), String::new());
         grid.push_row(DiagramItem::new(&format!("participant {node}"), style).selecting(*node), cells);
     }
     let note =
         "A participant that has voted yes is in doubt, and keeps its locks until it learns the decision.";
-    Panel::new("Account balances and locks", Diagram::Grid(grid)).with_note(note, ItemStyle::Faint)
+    Panel::new("Account balances and locks", Diagram::Grid(grid)).with_note(note, Faint)
 }
