@@ -45,17 +45,13 @@ impl Bank for Saga {
             return ShopRequest::AuditBalances;
         }
         let mut pick = |of: u8| u8::try_from(draw.random_range(0..u64::from(of))).unwrap_or_default();
-        ShopRequest::Seat {
-            show: TheatreShow(pick(settings.shows)),
-            account: Account(pick(settings.accounts)),
-        }
+        let show = TheatreShow(pick(settings.shows));
+        ShopRequest::Seat { show, account: Account(pick(settings.accounts)) }
     }
 
     fn input(wanted: &ShopRequest) -> Vec<Value> {
-        match wanted {
-            ShopRequest::Seat { show, account } => vec![show.name().into(), account.to_value()],
-            ShopRequest::AuditBalances => Vec::new(),
-        }
+        let ShopRequest::Seat { show, account } = wanted else { return Vec::new() };
+        vec![show.name().into(), account.to_value()]
     }
 
     fn request(number: u64, life: u32, ask: ShopRequest) -> Message {
@@ -63,10 +59,7 @@ impl Bank for Saga {
     }
 
     fn reply(message: Message) -> Option<(u64, BankResponse)> {
-        match message {
-            Message::Reply { number, answer } => Some((number, answer)),
-            _ => None,
-        }
+        if let Message::Reply { number, answer } = message { Some((number, answer)) } else { None }
     }
 }
 

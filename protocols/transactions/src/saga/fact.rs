@@ -2,14 +2,14 @@
 //! lesson conditions all read them.
 
 use super::message::describe_rejection;
-use super::{IdempotencyKey, OrderId, OrderOutcome, Purchase, SagaStep};
+use super::order::SagaStep::{BookSeat, ChargeBuyer, PaySeller};
+use super::{IdempotencyKey, OrderId, OrderOutcome, Purchase};
 use crate::bank::{ClientFact, Coins, RejectionReason};
 use sim::kit::ordinal;
 use sim::prelude::*;
 
-pub(super) const ORCHESTRATOR_ROLE: Role =
-    Role { rank: RoleCategory::Leader, label: "orchestrator", version: 0 };
-pub(super) const PARTICIPANT_ROLE: Role = Role { rank: RoleCategory::Follower, label: "shard", version: 0 };
+pub(super) const ORCHESTRATOR_ROLE: Role = Role::new(RoleCategory::Leader, "orchestrator", 0);
+pub(super) const PARTICIPANT_ROLE: Role = Role::new(RoleCategory::Follower, "shard", 0);
 
 /// An event in a saga run. A fact about an order has the order ID as its first value, which duration measures
 /// use to match facts.
@@ -97,17 +97,11 @@ fn describe_order_outcome(ending: OrderOutcome) -> String {
 fn describe_applied_step(key: IdempotencyKey, item: Purchase) -> String {
     let (Purchase { show, account, price }, order) = (item, key.order);
     match (key.step, key.undo) {
-        (SagaStep::ChargeBuyer, false) => format!("charges {price} to account “{account}” for order {order}"),
-        (SagaStep::ChargeBuyer, true) => {
-            format!("refunds {price} to account “{account}” to compensate order {order}")
-        }
-        (SagaStep::BookSeat, false) => format!("books a seat at the “{show}” show for order {order}"),
-        (SagaStep::BookSeat, true) => {
-            format!("releases a seat at the “{show}” show to compensate order {order}")
-        }
-        (SagaStep::PaySeller, false) => {
-            format!("pays {price} into the seller's account (the till) for order {order}")
-        }
-        (SagaStep::PaySeller, true) => format!("applies {}", key.describe()),
+        (ChargeBuyer, false) => format!("charges {price} to account “{account}” for order {order}"),
+        (ChargeBuyer, true) => format!("refunds {price} to account “{account}” to compensate order {order}"),
+        (BookSeat, false) => format!("books a seat at the “{show}” show for order {order}"),
+        (BookSeat, true) => format!("releases a seat at the “{show}” show to compensate order {order}"),
+        (PaySeller, false) => format!("pays {price} into the seller's account (the till) for order {order}"),
+        (PaySeller, true) => format!("applies {}", key.describe()),
     }
 }

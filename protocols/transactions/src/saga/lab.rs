@@ -58,11 +58,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 
 /// Lays out clients, the orchestrator and participants in columns, in the order that requests flow.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
-    ClusterLayout::Columns(vec![
-        client_ids(settings.clients),
-        vec![Settings::ORCHESTRATOR],
-        settings.account_placement().shards().collect(),
-    ])
+    let shards = settings.account_placement().shards().collect();
+    ClusterLayout::Columns(vec![client_ids(settings.clients), vec![Settings::ORCHESTRATOR], shards])
 }
 
 /// Every message goes to or comes from the orchestrator.

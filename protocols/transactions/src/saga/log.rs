@@ -4,6 +4,8 @@
 //! Each entry is one local transaction. It holds both a state change and the message that the change causes,
 //! so a crash can never preserve one without the other.
 
+use self::ParticipantChange::{Balance, Seats};
+use super::order::SagaStep::{BookSeat, ChargeBuyer};
 use super::{IdempotencyKey, OrderId, Purchase, SagaStep, StepOutcome, TheatreShow};
 use crate::bank::response::RejectionReason;
 use crate::bank::{Account, Coins, Fold};
@@ -99,11 +101,10 @@ pub struct AtomicLogWrite {
 
 impl LogRecord {
     pub fn order_id(&self) -> OrderId {
+        use LogRecord::*;
         match self {
-            LogRecord::Begin { order, .. } | LogRecord::Move { order, .. } | LogRecord::End { order, .. } => {
-                *order
-            }
-            LogRecord::Step { key, .. } | LogRecord::Arrived(key) => key.order,
+            Begin { order, .. } | Move { order, .. } | End { order, .. } => *order,
+            Step { key, .. } | Arrived(key) => key.order,
         }
     }
 }
@@ -185,7 +186,7 @@ impl Fold for SagaLog {
             LogRecord::Begin { order, client, number, item } => {
                 self.begun = self.begun.max(order.0);
                 self.sessions.insert(client, ClientSession { number, ending: None });
-                let stage = OrderStage::Doing(SagaStep::ChargeBuyer);
+                let stage = OrderStage::Doing(ChargeBuyer);
                 self.open.insert(order, OpenOrder { client, number, item, stage });
             }
             // Any message for the previous stage has either arrived or become obsolete.
@@ -198,8 +199,8 @@ impl Fold for SagaLog {
             LogRecord::End { order, ending } => {
                 self.clear_outbox(order);
                 if let Some(open) = self.open.remove(&order)
-                    && let Some(session) =
-                        self.sessions.get_mut(&open.client).filter(|s| s.number == open.number)
+                    && let Some(session) = self.sessions.get_mut(&open.client)
+                    && session.number == open.number
                 {
                     session.ending = Some(ending);
                 }
@@ -209,21 +210,15 @@ impl Fold for SagaLog {
                 mark.outcome = outcome;
                 mark.times += u32::from(change.is_some());
                 match change {
-                    Some(ParticipantChange::Balance(account, coins)) => {
-                        self.balances.insert(account, coins);
-                    }
-                    Some(ParticipantChange::Seats(show, seats)) => {
-                        self.free_seats_by_show.insert(show, seats);
-                    }
+                    Some(Balance(account, coins)) => _ = self.balances.insert(account, coins),
+                    Some(Seats(show, seats)) => _ = self.free_seats_by_show.insert(show, seats),
                     None => {}
                 }
                 self.discard_keys_before(settled);
             }
             LogRecord::Arrived(key) => drop(self.outbox.remove(&key)),
         }
-        if let Some((key, parcel)) = entry.parcel {
-            self.outbox.insert(key, parcel);
-        }
+        self.outbox.extend(entry.parcel);
     }
 }
 
@@ -239,12 +234,9 @@ impl SagaLog {
             return;
         }
         self.settled = settled;
-        let bookings =
-            self.keys.keys().filter(|key| key.step == SagaStep::BookSeat && !key.undo && key.order < settled);
-        let is_sold = |order| {
-            self.times_step_applied(order, SagaStep::BookSeat, false) > 0
-                && self.times_step_applied(order, SagaStep::BookSeat, true) == 0
-        };
+        let was_applied = |order, undo| self.times_step_applied(order, BookSeat, undo) > 0;
+        let is_sold = |order| order < settled && was_applied(order, false) && !was_applied(order, true);
+        let bookings = self.keys.keys().filter(|key| key.step == BookSeat && !key.undo);
         self.sold += bookings.filter(|key| is_sold(key.order)).count() as u64;
         self.keys.retain(|key, _| key.order >= settled);
     }

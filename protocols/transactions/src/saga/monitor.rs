@@ -4,12 +4,13 @@
 //! participant's total money and free seats. Any money missing from the accounts must belong to an open
 //! order.
 
+use super::Invariant::*;
+use super::order::SagaStep::{BookSeat, ChargeBuyer, PaySeller};
 use super::shard::{balances, free_seats};
-use super::{
-    Actor, Fact, IdempotencyKey, Invariant, OrderId, OrderOutcome, Purchase, Saga, SagaLog, SagaStep,
-    Settings, Shard,
-};
-use crate::bank::{AccountPlacement, Coins};
+use super::{Actor, Fact, IdempotencyKey, Invariant, OrderId, OrderOutcome, Purchase};
+use super::{SAGA_STEPS, Saga, SagaLog, SagaStep, Settings, Shard};
+use crate::bank::{AccountPlacement, Coins, describe_overdraft, describe_wrong_total};
+use crate::collections::keys_where;
 use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
 use sim::protocol::MonitorEvent;
@@ -27,6 +28,21 @@ struct TrackedOrder {
 }
 
 impl TrackedOrder {
+    fn new(purchase: Purchase, accepted_at: Time) -> Self {
+        Self { purchase, accepted_at, outcome: None, times_applied_by_step: SortedMap::new() }
+    }
+
+    /// Records that a step or compensation has been applied `times` times, and checks that this is allowed.
+    fn record_step(&mut self, key: IdempotencyKey, times: u32, report: &mut MonitorReport) {
+        self.times_applied_by_step.insert((key.step, key.undo), times);
+        report.violation_if(times > 1, StepAppliedAtMostOnce, || {
+            format!("{} was applied {}", key.describe(), format_repeat_count(times))
+        });
+        report.violation_if(!self.matches_outcome(), Atomicity, || {
+            format!("{} was applied after the order had finished", key.describe())
+        });
+    }
+
     fn was_step_applied(&self, step: SagaStep, is_compensation: bool) -> bool {
         self.times_applied_by_step.get(&(step, is_compensation)).is_some_and(|times| *times > 0)
     }
@@ -38,27 +54,28 @@ impl TrackedOrder {
 
     /// The money that this order has charged but not yet paid or refunded.
     fn money_in_transit(&self) -> Coins {
-        let is_in_transit = self.outcome.is_none()
-            && self.is_step_in_effect(SagaStep::ChargeBuyer)
-            && !self.was_step_applied(SagaStep::PaySeller, false);
-        if is_in_transit { self.purchase.price } else { Coins(0) }
+        let is_held = self.is_step_in_effect(ChargeBuyer) && !self.was_step_applied(PaySeller, false);
+        if self.outcome.is_none() && is_held { self.purchase.price } else { Coins(0) }
     }
 
     /// Whether the order occupies a seat, either held while it is open or sold once it completes.
     fn occupies_seat(&self) -> bool {
-        self.is_step_in_effect(SagaStep::BookSeat) && !matches!(self.outcome, Some(OrderOutcome::Undone(_)))
+        self.is_step_in_effect(BookSeat) && !matches!(self.outcome, Some(OrderOutcome::Undone(_)))
     }
 
     /// Whether the steps in effect match the order's outcome: all if it completed, none if it was rolled
     /// back.
-    fn is_consistent_with_outcome(&self) -> bool {
-        let in_effect = [SagaStep::ChargeBuyer, SagaStep::BookSeat, SagaStep::PaySeller]
-            .map(|step| self.is_step_in_effect(step));
+    fn matches_outcome(&self) -> bool {
+        let in_effect = SAGA_STEPS.map(|step| self.is_step_in_effect(step));
         match self.outcome {
             None => true,
             Some(OrderOutcome::Completed) => in_effect == [true; 3],
             Some(OrderOutcome::Undone(_)) => in_effect == [false; 3],
         }
+    }
+
+    fn check_outcome(&self, order: OrderId, report: &mut MonitorReport) {
+        report.violation_if(!self.matches_outcome(), Atomicity, || describe_partial_order(order, self));
     }
 }
 
@@ -134,10 +151,8 @@ impl sim::Monitor<Saga> for Monitor {
             MonitorEvent::Started => self.on_node_started(actor, state, report),
             _ => {}
         }
-        if let Some(written) =
-            state.and_then(Actor::log_and_durable_count).map(|(log, _)| log.records().len())
-        {
-            self.log_record_count_by_node.insert(actor, written);
+        if let Some((log, _)) = state.and_then(Actor::log_and_durable_count) {
+            self.log_record_count_by_node.insert(actor, log.records().len());
         }
     }
 
@@ -155,134 +170,86 @@ impl Monitor {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Begun { order, item, .. } => {
-                let tracked = TrackedOrder {
-                    purchase: *item,
-                    accepted_at: at,
-                    outcome: None,
-                    times_applied_by_step: SortedMap::new(),
-                };
-                Arc::make_mut(&mut self.orders).insert(*order, tracked);
+                Arc::make_mut(&mut self.orders).insert(*order, TrackedOrder::new(*item, at));
             }
-            Fact::Did { key, item, times } => self.on_step_applied(at, *key, *item, *times, report),
+            Fact::Did { key, item, times } => {
+                let orders = Arc::make_mut(&mut self.orders);
+                let tracked = orders.entry(key.order).or_insert_with(|| TrackedOrder::new(*item, at));
+                tracked.record_step(*key, *times, report);
+            }
             Fact::Ended { order, ending, .. } => self.on_order_ended(*order, *ending, report),
             Fact::Audited { total, .. } if *total < self.placement.total_money() => {
-                report.goal_reached(Invariant::AuditShortfallObserved)
+                report.goal_reached(AuditShortfallObserved)
             }
             _ => {}
         }
-    }
-
-    fn on_step_applied(
-        &mut self,
-        at: Time,
-        key: IdempotencyKey,
-        purchase: Purchase,
-        times: u32,
-        report: &mut MonitorReport,
-    ) {
-        let new = || TrackedOrder {
-            purchase,
-            accepted_at: at,
-            outcome: None,
-            times_applied_by_step: SortedMap::new(),
-        };
-        let tracked = Arc::make_mut(&mut self.orders).entry(key.order).or_insert_with(new);
-        tracked.times_applied_by_step.insert((key.step, key.undo), times);
-        if times > 1 {
-            report.violation(
-                Invariant::StepAppliedAtMostOnce,
-                format!("{} was applied {}", key.describe(), format_repeat_count(times)),
-            );
-        }
-        report.violation_if(!tracked.is_consistent_with_outcome(), Invariant::Atomicity, || {
-            format!("{} was applied after the order had finished", key.describe())
-        });
     }
 
     fn on_order_ended(&mut self, order: OrderId, ending: OrderOutcome, report: &mut MonitorReport) {
         let orders = Arc::make_mut(&mut self.orders);
         let Some(tracked) = orders.get_mut(&order) else { return };
         tracked.outcome = Some(ending);
-        if !tracked.is_consistent_with_outcome() {
-            report.violation(Invariant::Atomicity, describe_partial_order(order, tracked));
-        }
+        tracked.check_outcome(order, report);
+        let has_steps = !tracked.times_applied_by_step.is_empty();
         match ending {
-            OrderOutcome::Completed => report.goal_reached(Invariant::CompletedOrderObserved),
-            OrderOutcome::Undone(_) if !tracked.times_applied_by_step.is_empty() => {
-                report.goal_reached(Invariant::CompensatedOrderObserved)
-            }
-            OrderOutcome::Undone(_) => {}
+            OrderOutcome::Completed => report.goal_reached(CompletedOrderObserved),
+            OrderOutcome::Undone(_) => report.goal_reached_if(has_steps, CompensatedOrderObserved),
         }
         // Stop tracking the oldest finished orders, but keep counting their seats as sold.
-        let finished: Vec<OrderId> =
-            orders.iter().filter(|(_, tracked)| tracked.outcome.is_some()).map(|(order, _)| *order).collect();
-        for order in finished.iter().take(finished.len().saturating_sub(MAX_RETAINED_ORDERS)) {
-            if let Some(tracked) = orders.remove(order) {
-                self.untracked_seats_sold += u64::from(tracked.occupies_seat());
-            }
-        }
+        let finished = keys_where(orders, |tracked| tracked.outcome.is_some());
+        let oldest = finished.iter().take(finished.len().saturating_sub(MAX_RETAINED_ORDERS));
+        let removed = oldest.filter_map(|order| orders.remove(order));
+        self.untracked_seats_sold += removed.filter(TrackedOrder::occupies_seat).count() as u64;
     }
 
     /// Updates the applied steps and accepted orders from the log that a node recovered.
     fn on_node_started(&mut self, node: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         let Some((log, _)) = state.and_then(Actor::log_and_durable_count) else { return };
         let written = self.log_record_count_by_node.get(&node).copied().unwrap_or(0);
-        report.goal_reached_if(log.records().len() < written, Invariant::UnsyncedRecordLossObserved);
-        let branches = self.placement;
+        report.goal_reached_if(log.records().len() < written, UnsyncedRecordLossObserved);
         let orders = Arc::make_mut(&mut self.orders);
         match state {
             Some(Actor::Shard(shard)) => {
                 for (order, tracked) in orders.iter_mut().filter(|(order, _)| **order >= log.settled) {
-                    let item = tracked.purchase;
                     for ((step, undo), times) in &mut tracked.times_applied_by_step {
-                        if step.executing_shard(&item, &branches) == node {
+                        if step.executing_shard(&tracked.purchase, &self.placement) == node {
                             *times = log.times_step_applied(*order, *step, *undo);
                         }
                     }
-                    if !tracked.is_consistent_with_outcome() {
-                        report.violation(Invariant::Atomicity, describe_partial_order(*order, tracked));
-                    }
+                    tracked.check_outcome(*order, report);
                 }
                 self.check_shard_balances(node, shard, report);
             }
             // An order whose begin record was lost counts as never accepted, unless one of its steps was
             // applied.
-            _ => orders.retain(|order, tracked| {
-                tracked.outcome.is_some()
-                    || log.open.contains_key(order)
-                    || !tracked.times_applied_by_step.is_empty()
+            _ => orders.retain(|order, it| {
+                it.outcome.is_some() || log.open.contains_key(order) || !it.times_applied_by_step.is_empty()
             }),
         }
     }
 
     /// Records a participant's total money and free seats, and checks it for overdrafts.
     fn check_shard_balances(&mut self, node: ActorId, shard: &Shard, report: &mut MonitorReport) {
-        let mut held = ShardTotals::default();
-        for (account, coins) in shard.balances() {
-            held.coins += coins;
-            report.violation_if(coins < Coins(0), Invariant::NoAccountOverdrawn, || {
-                format!("account “{account}” at participant {node} has a balance of {coins}")
-            });
+        for (account, coins) in shard.balances().filter(|(_, coins)| *coins < Coins(0)) {
+            report.violation(NoAccountOverdrawn, describe_overdraft(node, account, coins));
         }
-        held.free_seats = shard.free_seats().map(|(_, seats)| seats).sum();
-        self.shard_totals.insert(node, held);
+        let coins = shard.balances().map(|(_, coins)| coins).sum();
+        let free_seats = shard.free_seats().map(|(_, seats)| seats).sum();
+        self.shard_totals.insert(node, ShardTotals { coins, free_seats });
     }
 
     fn check_conservation(&mut self, at: Time, report: &mut MonitorReport) {
         let in_accounts: Coins = self.shard_totals.values().map(|held| held.coins).sum();
         let on_its_way: Coins = self.orders.values().map(TrackedOrder::money_in_transit).sum();
-        let (found, total) = (in_accounts + on_its_way, self.placement.total_money());
-        report.violation_if(found != total, Invariant::MoneyAndSeatsConserved, || {
-            format!(
-                "the bank's total is {found} instead of {total} ({in_accounts} in accounts, \
-                 {on_its_way} in transit)"
-            )
+        let total = self.placement.total_money();
+        report.violation_if(in_accounts + on_its_way != total, MoneyAndSeatsConserved, || {
+            describe_wrong_total(in_accounts, on_its_way, total)
         });
         let free: u64 = self.shard_totals.values().map(|held| held.free_seats).sum();
-        let taken = self.untracked_seats_sold
-            + self.orders.values().filter(|tracked| tracked.occupies_seat()).count() as u64;
+        let taken =
+            self.untracked_seats_sold + self.orders.values().filter(|it| it.occupies_seat()).count() as u64;
         let (seats, all) = (free + taken, self.total_seats);
-        report.violation_if(seats != all, Invariant::MoneyAndSeatsConserved, || {
+        report.violation_if(seats != all, MoneyAndSeatsConserved, || {
             format!("the seat count is {seats} instead of {all} ({free} free, {taken} held or sold)")
         });
         self.check_deadlines(at, report);
@@ -293,14 +260,13 @@ impl Monitor {
         self.deadlines_checked_at = at;
         let Some(healthy_since) = self.health.healthy_since() else { return };
         for (order, tracked) in self.orders.iter().filter(|(_, tracked)| tracked.outcome.is_none()) {
-            if at > healthy_since.max(tracked.accepted_at) + self.max_order_duration {
-                let sentence = format!(
-                    "order {order} was accepted at {} and is still open, although all faults have \
-                         healed",
-                    tracked.accepted_at
-                );
-                report.violation(Invariant::EveryOrderEnds, sentence);
-            }
+            let since = tracked.accepted_at;
+            let is_late = at > healthy_since.max(since) + self.max_order_duration;
+            report.violation_if(is_late, EveryOrderEnds, || {
+                format!(
+                    "order {order} was accepted at {since} and is still open, although all faults have healed"
+                )
+            });
         }
     }
 }
@@ -311,7 +277,7 @@ pub(super) fn format_repeat_count(times: u32) -> String {
 }
 
 fn describe_partial_order(order: OrderId, tracked: &TrackedOrder) -> String {
-    let clauses = [SagaStep::ChargeBuyer, SagaStep::BookSeat, SagaStep::PaySeller].map(|step| {
+    let clauses = SAGA_STEPS.map(|step| {
         let key = IdempotencyKey { order, step, undo: false };
         match (tracked.was_step_applied(step, false), tracked.was_step_applied(step, true)) {
             (true, false) => format!("its {} was applied", key.step_noun()),
@@ -320,7 +286,7 @@ fn describe_partial_order(order: OrderId, tracked: &TrackedOrder) -> String {
         }
     });
     let how = if tracked.outcome == Some(OrderOutcome::Completed) { "completed" } else { "rolled back" };
-    format!("order {order} was reported as {how}, but {}", sim::kit::join_and(clauses))
+    format!("order {order} was reported as {how}, but {}", join_and(clauses))
 }
 
 #[cfg(test)]

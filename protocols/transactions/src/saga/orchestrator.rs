@@ -5,11 +5,13 @@
 //! be rejected, and is retried until it succeeds. The state of every order, and every pending request, is in
 //! its log.
 
+use super::OrderOutcome::{Completed, Undone};
+use super::OrderStage::{Doing, Undoing};
+use super::StepOutcome::{Refused, Succeeded};
+use super::order::SagaStep::{BookSeat, ChargeBuyer, PaySeller};
 use super::outbox::Outbox;
-use super::{
-    Context, Event, Fact, IdempotencyKey, LogRecord, Message, OrderId, OrderOutcome, OrderStage,
-    OutboxMessage, OutboxPayload, Purchase, SagaLog, SagaStep, ShopRequest, StepOutcome, Timer,
-};
+use super::{Context, Event, Fact, IdempotencyKey, LogRecord, Message, OrderId, OrderOutcome, OrderStage};
+use super::{OutboxMessage, OutboxPayload, Purchase, SagaLog, ShopRequest, StepOutcome, Timer};
 use crate::bank::deadline_timer::due_keys;
 use crate::bank::response::total_balance;
 use crate::bank::{Account, BankResponse, Coins, DeadlineTimer, RejectionReason};
@@ -20,7 +22,7 @@ use std::sync::Arc;
 const MAX_OPEN_ORDERS: usize = 100;
 
 /// An audit in progress, with the balances that participants have reported so far.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Default, Serialize)]
 struct PendingAudit {
     request_number: u64,
     balances_by_shard: SortedMap<ActorId, Arc<[(Account, Coins)]>>,
@@ -46,7 +48,7 @@ impl Orchestrator {
         context.report_fact(Fact::Orchestrates { open: log.open.len() as u64, records: log.records().len() });
         if !log.open.is_empty() {
             context.rule("recover", || {
-                let orders = sim::kit::pluralize(log.open.len() as u64, "open order");
+                let orders = pluralize(log.open.len() as u64, "open order");
                 format!("resumes {orders} from its saga log, with a new deadline")
             });
         }
@@ -68,18 +70,24 @@ impl Orchestrator {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message } => match message {
-                Message::Request { number, ask, .. } => self.on_request(from, number, ask, context),
-                Message::Came { key, outcome } => self.on_step_result(from, key, outcome, context),
+                Message::Request { number, ask: ShopRequest::Seat { show, account }, .. } => {
+                    let item = Purchase { show, account, price: context.settings().price };
+                    self.on_order(from, number, item, context);
+                }
+                Message::Request { number, .. } => self.start_balance_audit(from, number, context),
+                Message::Came { key, outcome } => {
+                    self.on_step_result(key, outcome, context);
+                    // Acknowledge only once the result is durable in the saga log, because the participant then stops
+                    // resending it.
+                    self.outbox.send_when_durable(from, Message::Got { key }, context);
+                }
                 Message::Seen { client, number, balances } => {
                     self.on_audit_balances(from, client, number, balances, context)
                 }
                 _ => {}
             },
             Event::Timer(Timer::OutboxResend) => self.outbox.on_resend_timer(context),
-            Event::Timer(Timer::SagaDeadline) => {
-                self.deadline_timer.mark_fired();
-                self.on_deadline(context);
-            }
+            Event::Timer(Timer::SagaDeadline) => self.on_deadline(context),
             Event::Synced(sync) => self.outbox.on_synced(sync),
             _ => {}
         }
@@ -88,28 +96,14 @@ impl Orchestrator {
 
     // --- requests ---
 
-    fn on_request(&mut self, from: ActorId, number: u64, request: ShopRequest, context: &mut Context<'_>) {
-        match request {
-            ShopRequest::AuditBalances => self.start_balance_audit(from, number, context),
-            ShopRequest::Seat { show, account } => {
-                let item = Purchase { show, account, price: context.settings().price };
-                self.on_order(from, number, item, context);
-            }
-        }
-    }
-
     /// Handles a purchase. The request number serves as an idempotency key, so a retry starts no second
     /// order.
     fn on_order(&mut self, client: ActorId, number: u64, item: Purchase, context: &mut Context<'_>) {
         let session = self.log().sessions.get(&client).copied();
         match session.filter(|session| session.number >= number) {
-            Some(session) if session.number > number => {
-                context.rule("begin", || {
-                    format!(
-                        "ignores request {number} because client {client} has already sent a newer request"
-                    )
-                });
-            }
+            Some(session) if session.number > number => context.rule("begin", || {
+                format!("ignores request {number} because client {client} has already sent a newer request")
+            }),
             Some(session) => {
                 context.report_fact(Fact::Recognised { client, number });
                 context.rule("begin", || {
@@ -122,14 +116,12 @@ impl Orchestrator {
                 }
             }
             None => match self.rejection_reason(item, context) {
-                Some(reason) => self.reply_to_client(client, number, OrderOutcome::Undone(reason), context),
+                Some(reason) => self.reply_to_client(client, number, Undone(reason), context),
                 // Without a limit, clients that keep giving up and sending new requests would pile up open
                 // orders.
-                None if self.log().open.len() >= MAX_OPEN_ORDERS => {
-                    context.rule("begin", || {
-                        format!("drops the request because {MAX_OPEN_ORDERS} orders are already open")
-                    });
-                }
+                None if self.log().open.len() >= MAX_OPEN_ORDERS => context.rule("begin", || {
+                    format!("drops the request because {MAX_OPEN_ORDERS} orders are already open")
+                }),
                 None => self.begin_order(client, number, item, context),
             },
         }
@@ -149,81 +141,45 @@ impl Orchestrator {
         context.rule("begin", || {
             format!("logs order {order} for request {number} from {client}, and requests the charge")
         });
-        let key = IdempotencyKey { order, step: SagaStep::ChargeBuyer, undo: false };
+        let key = IdempotencyKey { order, step: ChargeBuyer, undo: false };
         self.order_deadlines.insert(order, context.monotonic_time() + context.settings().patience);
-        let parcel = self.build_step_outbox_message(key, item, context);
-        self.outbox.commit_with_message(
-            LogRecord::Begin { order, client, number, item },
-            Some(parcel),
-            context,
-        );
+        self.request(LogRecord::Begin { order, client, number, item }, key, item, context);
     }
 
-    fn build_step_outbox_message(
-        &self,
-        key: IdempotencyKey,
-        item: Purchase,
-        context: &Context<'_>,
-    ) -> (IdempotencyKey, OutboxMessage) {
-        (
-            key,
-            OutboxMessage {
-                to: key.step.executing_shard(&item, &context.settings().account_placement()),
-                what: OutboxPayload::Do(item),
-            },
-        )
+    /// Logs `record` together with the request for the step or compensation `key`.
+    fn request(&mut self, record: LogRecord, key: IdempotencyKey, item: Purchase, context: &mut Context<'_>) {
+        let to = key.step.executing_shard(&item, &context.settings().account_placement());
+        let parcel = OutboxMessage { to, what: OutboxPayload::Do(item) };
+        self.outbox.commit_with_message(record, Some((key, parcel)), context);
     }
 
     fn reply_to_client(&self, client: ActorId, number: u64, ending: OrderOutcome, context: &mut Context<'_>) {
         let answer = match ending {
-            OrderOutcome::Completed => BankResponse::Succeeded,
-            OrderOutcome::Undone(reason) => BankResponse::Refused(reason),
+            Completed => BankResponse::Succeeded,
+            Undone(reason) => BankResponse::Refused(reason),
         };
         self.outbox.send_when_durable(client, Message::Reply { number, answer }, context);
     }
 
     // --- steps ---
 
-    fn on_step_result(
-        &mut self,
-        from: ActorId,
-        key: IdempotencyKey,
-        outcome: StepOutcome,
-        context: &mut Context<'_>,
-    ) {
-        if self.log().open.get(&key.order).is_some_and(|open| open.stage.awaited_key(key.order) == key) {
-            self.advance_order(key, outcome, context);
-        } else {
-            context.rule("advance", || format!("is no longer waiting for the result of {}", key.describe()));
-        }
-        // Acknowledge only once the result is durable in the saga log, because the participant then stops
-        // resending it.
-        self.outbox.send_when_durable(from, Message::Got { key }, context);
-    }
-
     /// Advances an order, given the result of its current step.
-    fn advance_order(&mut self, key: IdempotencyKey, outcome: StepOutcome, context: &mut Context<'_>) {
-        let Some(open) = self.log().open.get(&key.order).copied() else { return };
-        let next_stage = match (open.stage, outcome) {
-            (OrderStage::Doing(SagaStep::ChargeBuyer), StepOutcome::Succeeded) => {
-                OrderStage::Doing(SagaStep::BookSeat)
-            }
-            (OrderStage::Doing(SagaStep::BookSeat), StepOutcome::Succeeded) => {
-                OrderStage::Doing(SagaStep::PaySeller)
-            }
-            (OrderStage::Doing(SagaStep::PaySeller), StepOutcome::Succeeded) => {
-                return self.end_order(key.order, OrderOutcome::Completed, context);
-            }
+    fn on_step_result(&mut self, key: IdempotencyKey, outcome: StepOutcome, context: &mut Context<'_>) {
+        let stage = self.log().open.get(&key.order).map(|open| open.stage);
+        let Some(stage) = stage.filter(|stage| stage.awaited_key(key.order) == key) else {
+            return context
+                .rule("advance", || format!("is no longer waiting for the result of {}", key.describe()));
+        };
+        let next_stage = match (stage, outcome) {
+            (Doing(ChargeBuyer), Succeeded) => Doing(BookSeat),
+            (Doing(BookSeat), Succeeded) => Doing(PaySeller),
+            (Doing(PaySeller), Succeeded) => return self.end_order(key.order, Completed, context),
             // Compensations run in reverse order.
-            (OrderStage::Doing(SagaStep::BookSeat), StepOutcome::Refused(reason))
-            | (OrderStage::Undoing(SagaStep::BookSeat, reason), _) => {
-                OrderStage::Undoing(SagaStep::ChargeBuyer, reason)
+            (Doing(BookSeat), Refused(why)) | (Undoing(BookSeat, why), _) => Undoing(ChargeBuyer, why),
+            (Doing(ChargeBuyer), Refused(why)) | (Undoing(_, why), _) => {
+                return self.end_order(key.order, Undone(why), context);
             }
-            (OrderStage::Doing(SagaStep::ChargeBuyer), StepOutcome::Refused(reason))
-            | (OrderStage::Undoing(_, reason), _) => {
-                return self.end_order(key.order, OrderOutcome::Undone(reason), context);
-            }
-            (OrderStage::Doing(SagaStep::PaySeller), StepOutcome::Refused(reason)) => {
+            (Doing(PaySeller), Refused(reason)) => {
                 return context.rule("advance", || {
                     let (step, reason) = (key.describe(), reason.describe());
                     format!("cannot continue because {step} must succeed, but was rejected ({reason})")
@@ -236,20 +192,19 @@ impl Orchestrator {
     fn enter_stage(&mut self, order: OrderId, stage: OrderStage, context: &mut Context<'_>) {
         let Some(open) = self.log().open.get(&order).copied() else { return };
         let key = stage.awaited_key(order);
-        if key.undo || key.step == SagaStep::PaySeller {
+        if key.undo || key.step == PaySeller {
             self.order_deadlines.remove(&order);
         }
         context.report_fact(Fact::Goes { key });
         match stage {
-            OrderStage::Doing(_) => context.rule("advance", || {
+            Doing(_) => context.rule("advance", || {
                 format!("requests {}, because the previous step succeeded", key.describe())
             }),
-            OrderStage::Undoing(_, reason) => context.rule("compensate", || {
+            Undoing(_, reason) => context.rule("compensate", || {
                 format!("requests {}, because the order failed ({})", key.describe(), reason.describe())
             }),
         }
-        let parcel = self.build_step_outbox_message(key, open.item, context);
-        self.outbox.commit_with_message(LogRecord::Move { order, stage }, Some(parcel), context);
+        self.request(LogRecord::Move { order, stage }, key, open.item, context);
     }
 
     fn end_order(&mut self, order: OrderId, ending: OrderOutcome, context: &mut Context<'_>) {
@@ -257,9 +212,9 @@ impl Orchestrator {
         self.order_deadlines.remove(&order);
         context.report_fact(Fact::Ended { order, item: open.item, ending });
         match ending {
-            OrderOutcome::Completed => context
+            Completed => context
                 .rule("advance", || format!("completes order {order}, because all three steps succeeded")),
-            OrderOutcome::Undone(_) => context.rule("compensate", || {
+            Undone(_) => context.rule("compensate", || {
                 format!("reports that order {order} failed, because no step is left to compensate")
             }),
         }
@@ -270,16 +225,17 @@ impl Orchestrator {
     /// Cancels the overdue orders that can still be compensated. The current step may or may not have run, so
     /// it is compensated anyway. The participant records the compensation in case the step arrives later.
     fn on_deadline(&mut self, context: &mut Context<'_>) {
+        self.deadline_timer.mark_fired();
         for order in due_keys(self.order_deadlines.clone(), context.monotonic_time()) {
             self.order_deadlines.remove(&order);
             let stage = self.log().open.get(&order).map(|open| open.stage);
-            if let Some(OrderStage::Doing(step @ (SagaStep::ChargeBuyer | SagaStep::BookSeat))) = stage {
+            if let Some(Doing(step @ (ChargeBuyer | BookSeat))) = stage {
                 context.report_fact(Fact::Cancelled { order });
                 context.rule("deadline", || {
                     let step = IdempotencyKey { order, step, undo: false }.step_noun();
                     format!("cancels order {order} without knowing whether the {step} was applied")
                 });
-                self.enter_stage(order, OrderStage::Undoing(step, RejectionReason::Cancelled), context);
+                self.enter_stage(order, Undoing(step, RejectionReason::Cancelled), context);
             }
         }
     }
@@ -289,22 +245,16 @@ impl Orchestrator {
     /// Asks every participant for its balances. They read at different moments, so money in transit can be
     /// missed or counted twice.
     fn start_balance_audit(&mut self, client: ActorId, request_number: u64, context: &mut Context<'_>) {
-        let audit = self
-            .pending_audits
-            .entry(client)
-            .or_insert_with(|| PendingAudit { request_number, balances_by_shard: SortedMap::new() });
-        match audit.request_number.cmp(&request_number) {
-            std::cmp::Ordering::Less => {
-                *audit = PendingAudit { request_number, balances_by_shard: SortedMap::new() }
-            }
-            std::cmp::Ordering::Equal => {}
-            std::cmp::Ordering::Greater => return,
+        let audit = self.pending_audits.entry(client).or_default();
+        if request_number < audit.request_number {
+            return;
         }
-        for shard in context.settings().account_placement().shards() {
-            if !audit.balances_by_shard.contains_key(&shard) {
-                context.send(shard, Message::Look { client, number: request_number });
-            }
+        if request_number > audit.request_number {
+            *audit = PendingAudit { request_number, ..PendingAudit::default() };
         }
+        let shards = context.settings().account_placement().shards();
+        let missing = shards.filter(|shard| !audit.balances_by_shard.contains_key(shard));
+        context.broadcast(missing, &Message::Look { client, number: request_number });
     }
 
     fn on_audit_balances(
@@ -315,21 +265,14 @@ impl Orchestrator {
         balances: Arc<[(Account, Coins)]>,
         context: &mut Context<'_>,
     ) {
-        let Some(audit) = self.pending_audits.get_mut(&client).filter(|audit| audit.request_number == number)
-        else {
-            return;
-        };
+        let audit = self.pending_audits.get_mut(&client);
+        let Some(audit) = audit.filter(|audit| audit.request_number == number) else { return };
         audit.balances_by_shard.insert(from, balances);
-        if context
-            .settings()
-            .account_placement()
-            .shards()
-            .any(|shard| !audit.balances_by_shard.contains_key(&shard))
-        {
+        let mut shards = context.settings().account_placement().shards();
+        if shards.any(|shard| !audit.balances_by_shard.contains_key(&shard)) {
             return;
         }
-        let mut all: Vec<(Account, Coins)> =
-            audit.balances_by_shard.values().flat_map(|seen| seen.iter().copied()).collect();
+        let mut all: Vec<_> = audit.balances_by_shard.values().flat_map(|it| it.iter().copied()).collect();
         all.sort_unstable();
         self.pending_audits.remove(&client);
         let total = total_balance(&all);
@@ -345,9 +288,8 @@ impl Orchestrator {
     fn rearm_timer_and_report(&mut self, context: &mut Context<'_>) {
         self.deadline_timer.set(Timer::SagaDeadline, self.order_deadlines.values().min().copied(), context);
         let open = &self.log().open;
-        let undoing =
-            open.values().filter(|open| matches!(open.stage, OrderStage::Undoing(..))).count() as u64;
-        let charged = open.values().filter(|open| open.stage != OrderStage::Doing(SagaStep::ChargeBuyer));
+        let undoing = open.values().filter(|open| matches!(open.stage, Undoing(..))).count() as u64;
+        let charged = open.values().filter(|open| open.stage != Doing(ChargeBuyer));
         let reported_counts = (open.len() as u64, undoing, charged.map(|open| open.item.price).sum());
         if reported_counts != self.reported_order_stats {
             self.reported_order_stats = reported_counts;

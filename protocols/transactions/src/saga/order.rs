@@ -1,6 +1,7 @@
 //! Types shared by the orchestrator and participants: an order's ID, its purchase, its steps and their
 //! idempotency keys.
 
+use self::SagaStep::{BookSeat, ChargeBuyer, PaySeller};
 use crate::bank::{Account, AccountPlacement, Coins};
 use sim::client::excerpt;
 use sim::prelude::*;
@@ -21,12 +22,10 @@ impl TheatreShow {
     }
 
     pub fn parse(text: &str) -> Result<Self, String> {
-        match SHOW_NAMES.iter().position(|known| *known == text).and_then(|at| u8::try_from(at).ok()) {
-            Some(at) => Ok(TheatreShow(at)),
-            None => {
-                Err(format!("there is no show “{}”. The shows are {}", excerpt(text), SHOW_NAMES.join(", ")))
-            }
-        }
+        let index = SHOW_NAMES.iter().position(|known| *known == text).and_then(|at| u8::try_from(at).ok());
+        index.map(TheatreShow).ok_or_else(|| {
+            format!("there is no show “{}”. The shows are {}", excerpt(text), SHOW_NAMES.join(", "))
+        })
     }
 
     /// The shard that sells this show's seats. It is offset by one from the shard of the account with the
@@ -83,15 +82,15 @@ pub enum SagaStep {
     PaySeller,
 }
 
-pub const SAGA_STEPS: [SagaStep; 3] = [SagaStep::ChargeBuyer, SagaStep::BookSeat, SagaStep::PaySeller];
+pub const SAGA_STEPS: [SagaStep; 3] = [ChargeBuyer, BookSeat, PaySeller];
 
 impl SagaStep {
     /// The participant that runs this step.
     pub fn executing_shard(self, item: &Purchase, branches: &AccountPlacement) -> ActorId {
         match self {
-            SagaStep::ChargeBuyer => branches.shard_of(item.account),
-            SagaStep::BookSeat => item.show.selling_shard(branches),
-            SagaStep::PaySeller => branches.shard_of(Account::SELLER),
+            ChargeBuyer => branches.shard_of(item.account),
+            BookSeat => item.show.selling_shard(branches),
+            PaySeller => branches.shard_of(Account::SELLER),
         }
     }
 }
@@ -115,24 +114,24 @@ impl IdempotencyKey {
 
     pub(super) fn step_noun(self) -> &'static str {
         match (self.step, self.undo) {
-            (SagaStep::ChargeBuyer, false) => "charge",
-            (SagaStep::ChargeBuyer, true) => "refund",
-            (SagaStep::BookSeat, false) => "seat booking",
-            (SagaStep::BookSeat, true) => "seat release",
-            (SagaStep::PaySeller, false) => "payment",
-            (SagaStep::PaySeller, true) => "payment reversal",
+            (ChargeBuyer, false) => "charge",
+            (ChargeBuyer, true) => "refund",
+            (BookSeat, false) => "seat booking",
+            (BookSeat, true) => "seat release",
+            (PaySeller, false) => "payment",
+            (PaySeller, true) => "payment reversal",
         }
     }
 
     /// A one-word name for the step or compensation, such as `refund`.
     pub fn step_verb(self) -> &'static str {
         match (self.step, self.undo) {
-            (SagaStep::ChargeBuyer, false) => "charge",
-            (SagaStep::ChargeBuyer, true) => "refund",
-            (SagaStep::BookSeat, false) => "book",
-            (SagaStep::BookSeat, true) => "unbook",
-            (SagaStep::PaySeller, false) => "pay",
-            (SagaStep::PaySeller, true) => "unpay",
+            (ChargeBuyer, false) => "charge",
+            (ChargeBuyer, true) => "refund",
+            (BookSeat, false) => "book",
+            (BookSeat, true) => "unbook",
+            (PaySeller, false) => "pay",
+            (PaySeller, true) => "unpay",
         }
     }
 }

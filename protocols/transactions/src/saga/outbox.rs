@@ -4,11 +4,10 @@
 //! A dual write fails in either order. If the node sends first and then crashes, others act on a change that
 //! never happened. If it writes first and then crashes, the message is never sent.
 
+use super::OutboxPayload::{Came, Do};
 use super::settings::Potholes;
-use super::{
-    AtomicLogWrite, Context, IdempotencyKey, LogRecord, Message, OrderId, OutboxMessage, OutboxPayload,
-    SagaLog, Timer,
-};
+use super::{AtomicLogWrite, Context, IdempotencyKey, LogRecord, Message, OrderId, OutboxMessage};
+use super::{SagaLog, Timer};
 use crate::bank::deadline_timer::due_keys;
 use crate::bank::{DeadlineTimer, WriteAheadLog};
 use sim::prelude::*;
@@ -86,8 +85,8 @@ impl Outbox {
     /// Removes an acknowledged message from the outbox.
     pub fn on_acknowledged(&mut self, key: IdempotencyKey, context: &mut Context<'_>) {
         if self.log().outbox.contains_key(&key) {
-            self.wal
-                .append_unsynced(AtomicLogWrite { record: LogRecord::Arrived(key), parcel: None }, context);
+            let write = AtomicLogWrite { record: LogRecord::Arrived(key), parcel: None };
+            self.wal.append_unsynced(write, context);
             self.arm_resend_timer(context);
         }
     }
@@ -109,20 +108,17 @@ impl Outbox {
         let (now, resend) = (context.monotonic_time(), context.settings().resend);
         self.resend_time_by_key.retain(|key, _| self.wal.log().outbox.contains_key(key));
         for key in due_keys(self.resend_time_by_key.clone(), now) {
-            let once = key.undo && context.settings().potholes.undo_once;
-            if once {
+            if key.undo && context.settings().potholes.undo_once {
                 context.rule("relay", || {
                     format!("does not resend its unacknowledged message about {}", key.describe())
                 });
-            }
-            let Some(parcel) = self.log().outbox.get(&key).filter(|_| !once) else {
                 self.resend_time_by_key.remove(&key);
                 continue;
-            };
+            }
             context.rule("relay", || {
                 format!("resends an unacknowledged outbox message about {}", key.describe())
             });
-            self.wal.send_when_durable(parcel.to, self.build_message(key, *parcel), context);
+            self.resend_now(key, context);
             self.resend_time_by_key.insert(key, now + resend);
         }
         self.arm_resend_timer(context);
@@ -130,10 +126,8 @@ impl Outbox {
 
     fn build_message(&self, key: IdempotencyKey, parcel: OutboxMessage) -> Message {
         match parcel.what {
-            OutboxPayload::Do(item) => {
-                Message::Do { key, item, settled: orchestrator_low_water_mark(self.log()) }
-            }
-            OutboxPayload::Came(outcome) => Message::Came { key, outcome },
+            Do(item) => Message::Do { key, item, settled: orchestrator_low_water_mark(self.log()) },
+            Came(outcome) => Message::Came { key, outcome },
         }
     }
 
@@ -147,11 +141,7 @@ impl Outbox {
 impl Outbox {
     /// Builds an outbox for this log without sending anything.
     pub(super) fn from_log(log: &SagaLog) -> Self {
-        Self {
-            wal: WriteAheadLog::new(log),
-            resend_time_by_key: SortedMap::new(),
-            resend_timer: DeadlineTimer::default(),
-        }
+        Self { wal: WriteAheadLog::new(log), ..Self::default() }
     }
 }
 

@@ -1,9 +1,10 @@
 //! Checks the invariants by scanning the whole cluster, reading the applied steps from the participants'
 //! idempotency keys. It is slow, and independent of the monitor, which is tested against it.
 
+use super::order::SagaStep::{BookSeat, ChargeBuyer};
 use super::outbox::orchestrator_low_water_mark;
-use super::{Actor, Invariant, OrderId, SAGA_STEPS, Saga, SagaLog, SagaStep, Settings, shard};
-use crate::bank::Coins;
+use super::{Actor, Invariant, OrderId, SAGA_STEPS, Saga, SagaLog, Settings, shard};
+use crate::bank::{Coins, describe_overdraft};
 use sim::prelude::*;
 
 /// The cluster's totals of money and seats.
@@ -18,36 +19,27 @@ pub(super) struct MoneyAndSeatTotals {
 }
 
 pub(super) fn node_logs<'a>(cluster: &'a Cluster<'_, Saga>) -> Vec<(ActorId, &'a SagaLog)> {
-    crate::bank::views_and_metrics::node_logs(cluster, Actor::log_and_durable_count)
-        .map(|(node, log, _)| (node, log))
-        .collect()
+    let logs = crate::bank::views_and_metrics::node_logs(cluster, Actor::log_and_durable_count);
+    logs.map(|(node, log, _)| (node, log)).collect()
 }
 
+pub(super) type LogsByNode<'a> = [(ActorId, &'a SagaLog)];
+
 /// For each order whose keys are still stored, which of its three steps are applied and not compensated.
-pub(super) fn steps_in_effect(logs: &[(ActorId, &SagaLog)]) -> SortedMap<OrderId, [bool; 3]> {
-    let mut orders: SortedMap<OrderId, [bool; 3]> = SortedMap::new();
-    for key in logs.iter().flat_map(|(_, log)| log.keys.keys()) {
-        orders.entry(key.order).or_insert_with(|| {
-            SAGA_STEPS.map(|step| {
-                let times = |undo| {
-                    logs.iter().map(|(_, log)| log.times_step_applied(key.order, step, undo)).sum::<u32>()
-                };
-                times(false) > 0 && times(true) == 0
-            })
-        });
-    }
-    orders
+pub(super) fn steps_in_effect(logs: &LogsByNode<'_>) -> SortedMap<OrderId, [bool; 3]> {
+    let orders = SortedSet::from_iter(logs.iter().flat_map(|(_, log)| log.keys.keys()).map(|key| key.order));
+    let ran = |order, step, undo| logs.iter().any(|(_, log)| log.times_step_applied(order, step, undo) > 0);
+    let is_in_effect = |order, step| ran(order, step, false) && !ran(order, step, true);
+    orders.into_iter().map(|order| (order, SAGA_STEPS.map(|step| is_in_effect(order, step)))).collect()
 }
 
 /// Totals the money and seats, counting what open orders hold.
 pub(super) fn money_and_seat_totals(cluster: &Cluster<'_, Saga>) -> MoneyAndSeatTotals {
     let (logs, settings) = (node_logs(cluster), cluster.settings);
-    let mut totals = MoneyAndSeatTotals::default();
+    let (mut totals, placement) = (MoneyAndSeatTotals::default(), &settings.account_placement());
     for (node, log) in &logs {
-        totals.money_in_accounts +=
-            shard::balances(*node, &settings.account_placement(), log).map(|(_, coins)| coins).sum();
-        let seats =
-            shard::free_seats(*node, &settings.account_placement(), (settings.shows, settings.seats), log);
+        totals.money_in_accounts += shard::balances(*node, placement, log).map(|(_, coins)| coins).sum();
+        let seats = shard::free_seats(*node, placement, (settings.shows, settings.seats), log);
         totals.free_seats += seats.map(|(_, seats)| seats).sum::<u64>();
         totals.taken_seats += log.sold;
     }
@@ -62,11 +54,12 @@ pub(super) fn money_and_seat_totals(cluster: &Cluster<'_, Saga>) -> MoneyAndSeat
 }
 
 /// The highest low-water mark in any log: all earlier orders have finished.
-fn low_water_mark(logs: &[(ActorId, &SagaLog)]) -> OrderId {
-    let mark = |node, log: &SagaLog| {
-        if node == Settings::ORCHESTRATOR { orchestrator_low_water_mark(log) } else { log.settled }
-    };
-    logs.iter().map(|(node, log)| mark(*node, log)).max().unwrap_or_default()
+fn low_water_mark(logs: &LogsByNode<'_>) -> OrderId {
+    let marks = logs.iter().map(|(node, log)| match *node == Settings::ORCHESTRATOR {
+        true => orchestrator_low_water_mark(log),
+        false => log.settled,
+    });
+    marks.max().unwrap_or_default()
 }
 
 /// Returns the invariants that are violated now. Conservation is not checked while a node is down, because
@@ -80,11 +73,9 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Saga>) -> Vec<(Invariant, St
             let sentence = format!("participant {node} applied {step} {times}");
             violations.push((Invariant::StepAppliedAtMostOnce, sentence));
         }
-        for (account, coins) in shard::balances(*node, &settings.account_placement(), log) {
-            if coins < Coins(0) {
-                let sentence = format!("account “{account}” at participant {node} has a balance of {coins}");
-                violations.push((Invariant::NoAccountOverdrawn, sentence));
-            }
+        let balances = shard::balances(*node, &settings.account_placement(), log);
+        for (account, coins) in balances.filter(|(_, coins)| *coins < Coins(0)) {
+            violations.push((Invariant::NoAccountOverdrawn, describe_overdraft(*node, account, coins)));
         }
     }
     if cluster.actors.iter().any(|(_, actor, _)| actor.is_none()) {
@@ -104,15 +95,13 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Saga>) -> Vec<(Invariant, St
         );
         violations.push((Invariant::MoneyAndSeatsConserved, sentence));
     }
-    for (order, in_effect) in
-        steps_in_effect(&logs).into_iter().filter(|(order, _)| *order < low_water_mark(&logs))
-    {
+    let settled = low_water_mark(&logs);
+    for (order, in_effect) in steps_in_effect(&logs).into_iter().filter(|(order, _)| *order < settled) {
         // Some participants may have discarded a finished order's keys, so judge only the steps that are
         // still recorded.
         let paid_for_nothing = in_effect == [false, false, true];
-        let known =
-            |step: SagaStep| logs.iter().any(|(_, log)| log.times_step_applied(order, step, false) > 0);
-        if paid_for_nothing && known(SagaStep::ChargeBuyer) && known(SagaStep::BookSeat) {
+        let known = |step| logs.iter().any(|(_, log)| log.times_step_applied(order, step, false) > 0);
+        if paid_for_nothing && known(ChargeBuyer) && known(BookSeat) {
             let sentence =
                 format!("the seller was paid for order {order}, although its other steps were compensated");
             violations.push((Invariant::Atomicity, sentence));
@@ -125,7 +114,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Saga>) -> Vec<(Invariant, St
 mod tests {
     use super::super::log::{AtomicLogWrite, LogRecord, ParticipantChange};
     use super::super::message::StepOutcome;
-    use super::super::order::IdempotencyKey;
+    use super::super::order::{IdempotencyKey, SagaStep};
     use super::super::shard::Shard;
     use super::*;
     use crate::bank::{Account, Fold};

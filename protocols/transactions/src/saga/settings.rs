@@ -1,6 +1,6 @@
 //! The lab's settings, its injectable bugs, and the time bounds derived from them.
 
-use super::Invariant;
+use super::Invariant::*;
 use crate::bank::{AccountPlacement, Coins};
 use sim::{ActorId, Parameters, Span};
 
@@ -63,35 +63,31 @@ pub struct Potholes {
     /// Participants ignore idempotency keys, so a step that is retried runs twice.
     #[breaks(
         "No idempotency keys",
-        Invariant::StepAppliedAtMostOnce,
-        Invariant::MoneyAndSeatsConserved,
-        Invariant::NoAccountOverdrawn,
-        Invariant::Atomicity
+        StepAppliedAtMostOnce,
+        MoneyAndSeatsConserved,
+        NoAccountOverdrawn,
+        Atomicity
     )]
     pub no_keys: bool,
     /// Compensations have no idempotency key, so a retried compensation refunds the money or releases the seat twice.
-    #[breaks(
-        "Non-idempotent compensation",
-        Invariant::StepAppliedAtMostOnce,
-        Invariant::MoneyAndSeatsConserved
-    )]
+    #[breaks("Non-idempotent compensation", StepAppliedAtMostOnce, MoneyAndSeatsConserved)]
     pub undo_without_key: bool,
     /// The orchestrator sends each compensation only once and does not retry if it gets no response.
-    #[breaks("Compensation is never retried", Invariant::EveryOrderEnds, "progress")]
+    #[breaks("Compensation is never retried", EveryOrderEnds, "progress")]
     pub undo_once: bool,
     /// A participant does not record a compensation that arrives before its step, so the late step still runs. Orders
     /// also time out sooner, to expose the bug.
-    #[breaks("Early compensation is forgotten", Invariant::Atomicity, Invariant::MoneyAndSeatsConserved)]
+    #[breaks("Early compensation is forgotten", Atomicity, MoneyAndSeatsConserved)]
     pub forgets_undo: bool,
     /// A node sends each message immediately and only once, instead of logging it in an outbox together with the state
     /// change.
     #[breaks(
         "Dual write without an outbox",
-        Invariant::EveryOrderEnds,
-        Invariant::Atomicity,
-        Invariant::MoneyAndSeatsConserved,
-        Invariant::StepAppliedAtMostOnce,
-        Invariant::NoAccountOverdrawn,
+        EveryOrderEnds,
+        Atomicity,
+        MoneyAndSeatsConserved,
+        StepAppliedAtMostOnce,
+        NoAccountOverdrawn,
         "progress"
     )]
     pub outbox_apart: bool,

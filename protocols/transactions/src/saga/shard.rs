@@ -5,15 +5,16 @@
 //! is resent. A compensation with nothing to undo is logged too, because its step may still be in flight and
 //! must then be rejected.
 
-use super::log::ParticipantChange;
+use super::StepOutcome::{Refused, Succeeded};
+use super::log::ParticipantChange::{self, Balance, Seats};
 use super::message::describe_rejection;
+use super::order::SagaStep::{BookSeat, ChargeBuyer, PaySeller};
 use super::outbox::Outbox;
 use super::settings::Potholes;
-use super::{
-    Context, Event, Fact, IdempotencyKey, LogRecord, Message, OrderId, OutboxMessage, OutboxPayload,
-    Purchase, SagaLog, SagaStep, StepOutcome, TheatreShow, Timer,
-};
-use crate::bank::{Account, AccountPlacement, Coins, RejectionReason};
+use super::{Context, Event, Fact, IdempotencyKey, LogRecord, Message, OrderId, OutboxMessage};
+use super::{OutboxPayload, Purchase, SagaLog, StepOutcome, TheatreShow, Timer};
+use crate::bank::RejectionReason::{Cancelled, NotEnough, SoldOut};
+use crate::bank::{Account, AccountPlacement, Coins};
 use sim::prelude::*;
 
 #[derive(Clone, Debug, Serialize)]
@@ -29,11 +30,10 @@ impl Shard {
     /// Starts or recovers a participant from its log.
     pub fn start(log: &SagaLog, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         context.assert_or_abort(!recovery.corrupt, || "a log record is corrupt".to_owned());
-        let settings = context.settings();
-        let (placement, shows_and_seats_each) =
-            (settings.account_placement(), (settings.shows, settings.seats));
+        let (settings, id) = (context.settings(), context.me());
+        let (placement, shows) = (settings.account_placement(), (settings.shows, settings.seats));
         context.report_fact(Fact::Keeps { records: log.records().len() });
-        Self { id: context.me(), placement, shows_and_seats_each, outbox: Outbox::new(log, context) }
+        Self { id, placement, shows_and_seats_each: shows, outbox: Outbox::new(log, context) }
     }
 
     pub fn outbox(&self) -> &Outbox {
@@ -60,8 +60,7 @@ impl Shard {
                 Message::Do { key, item, settled } => self.on_step_request(from, key, item, settled, context),
                 Message::Got { key } => self.outbox.on_acknowledged(key, context),
                 Message::Look { client, number } => {
-                    let balances = self.balances().collect();
-                    context.send(from, Message::Seen { client, number, balances });
+                    context.send(from, Message::Seen { client, number, balances: self.balances().collect() });
                 }
                 _ => {}
             },
@@ -104,22 +103,18 @@ impl Shard {
             context.rule("undo", || format!("reports success without recording {}", key.describe()));
             return context.send(from, Message::Came { key, outcome });
         }
-        if change.is_some() || outcome != StepOutcome::Succeeded {
-            context
-                .rule(if key.undo { "undo" } else { "step" }, || describe_step_result(key, outcome, change));
+        if change.is_some() || outcome != Succeeded {
+            context.rule(if key.undo { "undo" } else { "step" }, || describe_result(key, outcome, change));
         }
-        self.outbox.commit_with_message(
-            LogRecord::Step { key, outcome, change, settled: low_water_mark },
-            Some((key, parcel)),
-            context,
-        );
+        let record = LogRecord::Step { key, outcome, change, settled: low_water_mark };
+        self.outbox.commit_with_message(record, Some((key, parcel)), context);
         match outcome {
-            StepOutcome::Succeeded if change.is_some() => {
+            Succeeded if change.is_some() => {
                 let times = self.log().times_step_applied(key.order, key.step, key.undo);
                 context.report_fact(Fact::Did { key, item, times });
             }
-            StepOutcome::Succeeded => context.report_fact(Fact::Nothing { key }),
-            StepOutcome::Refused(reason) => context.report_fact(Fact::Refused { key, reason }),
+            Succeeded => context.report_fact(Fact::Nothing { key }),
+            Refused(reason) => context.report_fact(Fact::Refused { key, reason }),
         }
     }
 
@@ -130,65 +125,43 @@ impl Shard {
         item: Purchase,
         context: &mut Context<'_>,
     ) -> (StepOutcome, Option<ParticipantChange>) {
-        let undone = self.log().keys.contains_key(&IdempotencyKey { undo: true, ..key });
-        if !key.undo && undone {
-            return (StepOutcome::Refused(RejectionReason::Cancelled), None);
+        if !key.undo && self.log().keys.contains_key(&IdempotencyKey { undo: true, ..key }) {
+            return (Refused(Cancelled), None);
         }
         if key.undo && self.log().times_step_applied(key.order, key.step, false) == 0 {
             context.rule("undo", || {
                 format!("receives {}, but the step that it compensates has not been applied", key.describe())
             });
-            return (StepOutcome::Succeeded, None);
+            return (Succeeded, None);
         }
+        let Purchase { show, account, price } = item;
         let balance = |account| self.log().balance(account, self.placement.opening);
-        match (key.step, key.undo) {
-            (SagaStep::ChargeBuyer, false) => {
-                let left = balance(item.account) - item.price;
-                if left < Coins(0) {
-                    return (StepOutcome::Refused(RejectionReason::NotEnough(item.account)), None);
-                }
-                (StepOutcome::Succeeded, Some(ParticipantChange::Balance(item.account, left)))
+        let seats = || self.log().free_seats(show, self.shows_and_seats_each.1);
+        let change = match (key.step, key.undo) {
+            (ChargeBuyer, false) if balance(account) - price < Coins(0) => {
+                return (Refused(NotEnough(account)), None);
             }
-            (SagaStep::ChargeBuyer, true) => (
-                StepOutcome::Succeeded,
-                Some(ParticipantChange::Balance(item.account, balance(item.account) + item.price)),
-            ),
-            (SagaStep::BookSeat, undo) => {
-                let seats = self.log().free_seats(item.show, self.shows_and_seats_each.1);
-                match (undo, seats.checked_sub(1)) {
-                    (true, _) => {
-                        (StepOutcome::Succeeded, Some(ParticipantChange::Seats(item.show, seats + 1)))
-                    }
-                    (false, Some(left)) => {
-                        (StepOutcome::Succeeded, Some(ParticipantChange::Seats(item.show, left)))
-                    }
-                    (false, None) => (StepOutcome::Refused(RejectionReason::SoldOut(item.show.name())), None),
-                }
-            }
-            (SagaStep::PaySeller, undo) => {
-                let by = if undo { -item.price } else { item.price };
-                (
-                    StepOutcome::Succeeded,
-                    Some(ParticipantChange::Balance(Account::SELLER, balance(Account::SELLER) + by)),
-                )
-            }
-        }
+            (ChargeBuyer, false) => Balance(account, balance(account) - price),
+            (ChargeBuyer, true) => Balance(account, balance(account) + price),
+            (BookSeat, false) if seats() == 0 => return (Refused(SoldOut(show.name())), None),
+            (BookSeat, false) => Seats(show, seats() - 1),
+            (BookSeat, true) => Seats(show, seats() + 1),
+            (PaySeller, false) => Balance(Account::SELLER, balance(Account::SELLER) + price),
+            (PaySeller, true) => Balance(Account::SELLER, balance(Account::SELLER) - price),
+        };
+        (Succeeded, Some(change))
     }
 }
 
 /// What a participant did with a step or a compensation, as a clause.
-fn describe_step_result(
-    key: IdempotencyKey,
-    outcome: StepOutcome,
-    change: Option<ParticipantChange>,
-) -> String {
+fn describe_result(key: IdempotencyKey, outcome: StepOutcome, change: Option<ParticipantChange>) -> String {
     let step = key.describe();
     match (outcome, change) {
-        (StepOutcome::Refused(reason), _) => format!("rejects {step} because {}", describe_rejection(reason)),
-        (_, Some(ParticipantChange::Balance(account, coins))) => {
+        (Refused(reason), _) => format!("rejects {step} because {}", describe_rejection(reason)),
+        (_, Some(Balance(account, coins))) => {
             format!("applies {step}, which leaves {coins} in account “{account}”")
         }
-        (_, Some(ParticipantChange::Seats(show, seats))) => {
+        (_, Some(Seats(show, seats))) => {
             format!("applies {step}, which leaves {} for “{show}”", pluralize(seats, "free seat"))
         }
         (_, None) => format!("records {step}"),
@@ -223,12 +196,8 @@ impl Shard {
     /// Builds a participant with this log, without sending anything.
     pub(super) fn from_log(id: ActorId, settings: &super::settings::Settings, log: &SagaLog) -> Self {
         let shows_and_seats_each = (settings.shows, settings.seats);
-        Self {
-            id,
-            placement: settings.account_placement(),
-            shows_and_seats_each,
-            outbox: Outbox::from_log(log),
-        }
+        let placement = settings.account_placement();
+        Self { id, placement, shows_and_seats_each, outbox: Outbox::from_log(log) }
     }
 }
 

@@ -5,11 +5,9 @@
 //! `queue`.
 
 use super::fact::{ORCHESTRATOR_ROLE, PARTICIPANT_ROLE};
-use super::scan::{money_and_seat_totals, node_logs};
-use super::{
-    Actor, IdempotencyKey, Orchestrator, OrderId, OrderStage, SAGA_STEPS, Saga, SagaLog, SagaStep, Settings,
-    Shard, StepOutcome, TheatreShow,
-};
+use super::scan::{LogsByNode, money_and_seat_totals, node_logs};
+use super::{Actor, IdempotencyKey, Orchestrator, OrderId, OrderStage, SAGA_STEPS, Saga, SagaLog, SagaStep};
+use super::{Settings, Shard, StepOutcome, TheatreShow};
 use crate::bank::{Account, views_and_metrics as drawn};
 use sim::kit::inspector::*;
 use sim::view::Gauge;
@@ -79,24 +77,18 @@ pub(super) fn state_strips(cluster: &Cluster<'_, Saga>) -> Vec<StatePanel> {
 /// A table of the newest orders and the state of their three steps.
 fn orders_strip(cluster: &Cluster<'_, Saga>) -> StatePanel {
     let logs = node_logs(cluster);
-    let mut known: SortedSet<OrderId> =
-        logs.iter().flat_map(|(_, log)| log.keys.keys().map(|key| key.order)).collect();
-    known.extend(logs.iter().flat_map(|(_, log)| log.open.keys().copied()));
+    let keyed = logs.iter().flat_map(|(_, log)| log.keys.keys().map(|key| &key.order));
+    let known = SortedSet::from_iter(keyed.chain(logs.iter().flat_map(|(_, log)| log.open.keys())).copied());
     let rows = known.iter().skip(known.len().saturating_sub(MAX_SHOWN_ORDERS)).map(|order| {
         let stage = logs.iter().find_map(|(_, log)| log.open.get(order)).map(|open| open.stage);
-        let entries = SAGA_STEPS.map(|step| step_table_cell(*order, step, stage, &logs));
+        let entries = SAGA_STEPS.map(|step| step_cell(*order, step, stage, &logs));
         TableRow::with_label(Some(Settings::ORCHESTRATOR), format!("order {order}"), entries)
     });
     let legend = "The state of each step in the participants' logs. A coloured step is in progress.";
     StatePanel::table("Orders", legend, ["charge", "book", "pay"], rows)
 }
 
-fn step_table_cell(
-    order: OrderId,
-    step: SagaStep,
-    stage: Option<OrderStage>,
-    logs: &[(ActorId, &SagaLog)],
-) -> TableEntry {
+fn step_cell(order: OrderId, step: SagaStep, stage: Option<OrderStage>, logs: &LogsByNode<'_>) -> TableEntry {
     let mark = |undo| logs.iter().find_map(|(_, log)| log.keys.get(&IdempotencyKey { order, step, undo }));
     let asked = stage.is_some_and(|stage| stage.awaited_key(order).step == step);
     let text = match (mark(false).map(|mark| mark.outcome), mark(true).map(|mark| mark.times)) {
@@ -117,29 +109,19 @@ fn accounts_strip(cluster: &Cluster<'_, Saga>) -> StatePanel {
     let settings = cluster.settings;
     let (branches, shows) = (&settings.account_placement(), settings.shows);
     let accounts: Vec<Account> = branches.accounts().chain([Account::SELLER]).collect();
-    let columns =
-        accounts.iter().map(|account| account.name()).chain((0..shows).map(|show| TheatreShow(show).name()));
-    let rows =
-        node_logs(cluster).into_iter().filter(|(node, _)| branches.is_shard(*node)).map(|(node, log)| {
-            let up = cluster.actor_state(node).is_some();
-            let entry = |here: bool, text: String| {
-                let tone = if up { Emphasis::Plain } else { Emphasis::Faint };
-                if here { TableEntry::new(text).emphasised(tone) } else { TableEntry::default() }
-            };
-            let money = accounts.iter().map(|account| {
-                entry(
-                    branches.shard_of(*account) == node,
-                    log.balance(*account, branches.opening).to_string(),
-                )
-            });
-            let seats = (0..shows).map(TheatreShow).map(|show| {
-                entry(
-                    show.selling_shard(branches) == node,
-                    format!("{} free", log.free_seats(show, settings.seats)),
-                )
-            });
-            TableRow::for_actor(node, money.chain(seats))
-        });
+    let columns = accounts.iter().map(|it| it.name()).chain((0..shows).map(|it| TheatreShow(it).name()));
+    let shards = node_logs(cluster).into_iter().filter(|(node, _)| branches.is_shard(*node));
+    let rows = shards.map(|(node, log)| {
+        let tone = if cluster.actor_state(node).is_some() { Emphasis::Plain } else { Emphasis::Faint };
+        let entry = |owner: ActorId, text: String| {
+            if owner == node { TableEntry::new(text).emphasised(tone) } else { TableEntry::default() }
+        };
+        let balance = |account| log.balance(account, branches.opening).to_string();
+        let free = |show| format!("{} free", log.free_seats(show, settings.seats));
+        let money = accounts.iter().map(|account| entry(branches.shard_of(*account), balance(*account)));
+        let seats = (0..shows).map(TheatreShow).map(|show| entry(show.selling_shard(branches), free(show)));
+        TableRow::for_actor(node, money.chain(seats))
+    });
     let legend = "The balances and free seats that each participant stores, excluding anything in transit.";
     StatePanel::table("Accounts and seats", legend, columns, rows)
 }
@@ -149,11 +131,8 @@ fn totals_strip(cluster: &Cluster<'_, Saga>) -> StatePanel {
     let detail = format!("{} free, {} held or sold", books.free_seats, books.taken_seats);
     let seats = Gauge::new("total seats", (books.free_seats + books.taken_seats) as f64, "seats", &detail)
         .with_expected((u64::from(settings.shows) * settings.seats) as f64);
-    let money = drawn::money_gauge(
-        books.money_in_accounts,
-        books.money_in_transit,
-        settings.account_placement().total_money(),
-    );
+    let total = settings.account_placement().total_money();
+    let money = drawn::money_gauge(books.money_in_accounts, books.money_in_transit, total);
     let legend = "The totals include money in transit and seats that are held or sold.";
     StatePanel::gauges("All money, all seats", legend, [money, seats])
 }

@@ -1,13 +1,13 @@
 //! The whiteboard: one order's steps and compensations, beside a sequence diagram of its messages.
 
-use super::scan::node_logs;
-use super::{
-    Fact, IdempotencyKey, Invariant, LogRecord, OrderId, OrderOutcome, OrderStage, Purchase, SAGA_STEPS,
-    Saga, SagaLog, SagaStep, Settings,
-};
+use super::order::SagaStep::{BookSeat, ChargeBuyer, PaySeller};
+use super::scan::{LogsByNode, node_logs};
+use super::{Fact, IdempotencyKey, Invariant, LogRecord, OrderId, OrderOutcome, OrderStage, Purchase};
+use super::{SAGA_STEPS, Saga, SagaLog, SagaStep, Settings};
 use crate::bank::{Account, RejectionReason};
 use crate::whiteboard_helpers::{self, SequenceDiagram};
 use sim::prelude::drawing::*;
+use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Pending, Plain, Violation};
 
 /// How many of a participant's newest log records are searched for an order's steps.
 const MAX_SEARCHED_RECORDS: u64 = 600;
@@ -15,7 +15,6 @@ const MAX_SEARCHED_RECORDS: u64 = 600;
 const MAX_SUSPECT_ORDERS: usize = 16;
 
 type RecordedFacts<'a> = [(Time, ActorId, &'a Fact)];
-type LogsByNode<'a> = [(ActorId, &'a SagaLog)];
 
 /// An order, reconstructed from the facts and the logs.
 struct ShownOrder {
@@ -44,23 +43,16 @@ impl ShownOrder {
             let records = log.records();
             let searched = if id < log.settled { MAX_SEARCHED_RECORDS } else { 0 };
             for record in records.range(records.len().saturating_sub(searched), records.len()) {
-                if let LogRecord::Step { key, change: Some(_), .. } = record
-                    && key.order == id
-                {
-                    applied_counts_by_step[key.step as usize][usize::from(key.undo)] += 1;
-                }
+                let LogRecord::Step { key, change: Some(_), .. } = record else { continue };
+                applied_counts_by_step[key.step as usize][usize::from(key.undo)] +=
+                    u32::from(key.order == id);
             }
             for (key, mark) in log.keys.iter().filter(|(key, _)| key.order == id && id >= log.settled) {
                 applied_counts_by_step[key.step as usize][usize::from(key.undo)] += mark.times;
             }
         }
-        Some(Self {
-            id,
-            purchase: purchase?,
-            stage: open.map(|open| open.stage),
-            outcome,
-            applied_counts_by_step,
-        })
+        let stage = open.map(|open| open.stage);
+        Some(Self { id, purchase: purchase?, stage, outcome, applied_counts_by_step })
     }
 
     /// The step or compensation that the orchestrator is waiting for.
@@ -69,12 +61,10 @@ impl ShownOrder {
     }
 
     /// The step or compensation that a stuck order is waiting for, and a sentence about it.
-    fn describe_missing_result(&self) -> Option<(IdempotencyKey, String)> {
+    fn describe_stall(&self) -> Option<(IdempotencyKey, String)> {
         let (id, key) = (self.id, self.awaited_step()?);
-        Some((
-            key,
-            format!("Order {id} is stuck: the orchestrator never gets a result for the {}.", key.step_noun()),
-        ))
+        let step = key.step_noun();
+        Some((key, format!("Order {id} is stuck: the orchestrator never gets a result for the {step}.")))
     }
 
     /// The step or compensation that went wrong, and how.
@@ -84,7 +74,7 @@ impl ShownOrder {
             let key = IdempotencyKey { order: id, step, undo: undone > 1 };
             let (noun, times) = (key.step_noun(), done.max(undone));
             let text = match self.outcome {
-                _ if times > 1 && step == SagaStep::ChargeBuyer => format!(
+                _ if times > 1 && step == ChargeBuyer => format!(
                     "Duplicate {noun}: a retry applied it again, so account “{account}” got {times} {noun}s of {price} for one seat."
                 ),
                 _ if times > 1 => format!("Duplicate {noun}: a retry applied it again for order {id}."),
@@ -105,23 +95,19 @@ pub(super) fn draw(cluster: &Cluster<'_, Saga>, past: &TraceSoFar<'_>) -> Whiteb
     let read = |id| ShownOrder::reconstruct(id, &facts, &logs);
     let oldest = logs.first().and_then(|(_, log)| read(*log.open.keys().next()?));
     let mut suspects: Vec<OrderId> = Vec::new();
-    for (.., fact) in facts.iter().rev().filter(|(at, ..)| *at <= past.focus_time()) {
-        if let Some(id) =
-            order_of_fact(fact).filter(|id| suspects.len() < MAX_SUSPECT_ORDERS && !suspects.contains(id))
-        {
+    let earlier = facts.iter().rev().filter(|(at, ..)| *at <= past.focus_time());
+    for id in earlier.filter_map(|(.., fact)| order_of_fact(fact)) {
+        if suspects.len() < MAX_SUSPECT_ORDERS && !suspects.contains(&id) {
             suspects.push(id);
         }
     }
     let violation = past.violation();
-    let wrong = violation
-        .and_then(|_| suspects.iter().filter_map(|id| read(*id)).find(|it| it.find_anomaly().is_some()));
-    let order = wrong.or(oldest).or_else(|| read(*suspects.first()?));
-    let is_stuck = past
-        .shown_violation()
-        .is_some_and(|it| [Invariant::EveryOrderEnds.name(), "progress"].contains(&it.id));
-    let anomaly = order.as_ref().filter(|_| violation.is_some()).and_then(|order| {
-        order.find_anomaly().or_else(|| order.describe_missing_result().filter(|_| is_stuck))
-    });
+    let find_wrong = |_| suspects.iter().filter_map(|id| read(*id)).find(|it| it.find_anomaly().is_some());
+    let order = violation.and_then(find_wrong).or(oldest).or_else(|| read(*suspects.first()?));
+    let liveness = [Invariant::EveryOrderEnds.name(), "progress"];
+    let is_stuck = past.shown_violation().is_some_and(|it| liveness.contains(&it.id));
+    let diagnose = |it: &ShownOrder| it.find_anomaly().or_else(|| it.describe_stall().filter(|_| is_stuck));
+    let anomaly = order.as_ref().filter(|_| violation.is_some()).and_then(diagnose);
     let culprit = anomaly.as_ref().map(|(key, _)| *key);
     let mut messages = sequence_panel(cluster, past, &facts, order.as_ref(), culprit);
     whiteboard_helpers::add_violation_note(&mut messages, anomaly.as_ref().map(|(_, text)| &**text), past);
@@ -130,13 +116,11 @@ pub(super) fn draw(cluster: &Cluster<'_, Saga>, past: &TraceSoFar<'_>) -> Whiteb
 
 /// The order that a fact is about.
 fn order_of_fact(fact: &Fact) -> Option<OrderId> {
+    use Fact::*;
     match fact {
-        Fact::Begun { order, .. } | Fact::Cancelled { order } | Fact::Ended { order, .. } => Some(*order),
-        Fact::Goes { key }
-        | Fact::Did { key, .. }
-        | Fact::Refused { key, .. }
-        | Fact::Nothing { key }
-        | Fact::Known { key } => Some(key.order),
+        Begun { order, .. } | Cancelled { order } | Ended { order, .. } => Some(*order),
+        Goes { key } | Did { key, .. } | Refused { key, .. } => Some(key.order),
+        Nothing { key } | Known { key } => Some(key.order),
         _ => None,
     }
 }
@@ -156,55 +140,34 @@ fn sequence_panel(
         sequence.add_lane(*client, &format!("client {client}"));
     }
     sequence.add_lane(Settings::ORCHESTRATOR, &format!("orchestrator {}", Settings::ORCHESTRATOR));
-    for node in branches.shards() {
-        if order.is_none_or(|order| {
-            SAGA_STEPS.iter().any(|step| step.executing_shard(&order.purchase, &branches) == node)
-        }) {
-            sequence.add_lane(node, &format!("participant {node}"));
-        }
+    let shards = order.map(|order| SAGA_STEPS.map(|step| step.executing_shard(&order.purchase, &branches)));
+    for node in branches.shards().filter(|node| shards.is_none_or(|shards| shards.contains(node))) {
+        sequence.add_lane(node, &format!("participant {node}"));
     }
     for &(at, node, fact) in own() {
-        let item = match fact {
-            Fact::Did { key, times: 2.., .. } => {
-                DiagramItem::new(&format!("{} again", key.step_noun()), ItemStyle::Violation)
-            }
-            Fact::Did { key, .. } => DiagramItem::new(
-                key.step_noun(),
-                if key.undo { ItemStyle::InTransition } else { ItemStyle::Leader },
-            ),
-            Fact::Refused { reason, .. } => {
-                DiagramItem::new(rejection_label(*reason), ItemStyle::InTransition)
-            }
-            Fact::Nothing { .. } => DiagramItem::new("nothing to undo", ItemStyle::Plain),
-            Fact::Known { .. } => DiagramItem::new("duplicate skipped", ItemStyle::Plain),
-            Fact::Cancelled { .. } => DiagramItem::new("deadline", ItemStyle::InTransition),
-            Fact::Ended { ending: OrderOutcome::Completed, .. } => {
-                DiagramItem::new("completed", ItemStyle::Leader)
-            }
-            Fact::Ended { .. } => DiagramItem::new("rolled back", ItemStyle::InTransition),
+        let (text, style) = match fact {
+            Fact::Did { key, times: 2.., .. } => (&*format!("{} again", key.step_noun()), Violation),
+            Fact::Did { key, .. } => (key.step_noun(), if key.undo { InTransition } else { Leader }),
+            Fact::Refused { reason: RejectionReason::SoldOut(_), .. } => ("sold out", InTransition),
+            Fact::Refused { reason: RejectionReason::NotEnough(_), .. } => ("low balance", InTransition),
+            Fact::Refused { .. } => ("rejected", InTransition),
+            Fact::Nothing { .. } => ("nothing to undo", Plain),
+            Fact::Known { .. } => ("duplicate skipped", Plain),
+            Fact::Cancelled { .. } => ("deadline", InTransition),
+            Fact::Ended { ending: OrderOutcome::Completed, .. } => ("completed", Leader),
+            Fact::Ended { .. } => ("rolled back", InTransition),
             _ => {
                 sequence.record_actor_activity(at, node);
                 continue;
             }
         };
-        sequence.add_point(at, node, item);
+        sequence.add_point(at, node, DiagramItem::new(text, style));
     }
     let is_open = culprit.is_none() && order.is_some_and(|order| order.outcome.is_none());
-    let title = match order {
-        Some(ShownOrder { id, purchase, .. }) => {
-            format!("Saga for order {id}: one “{}” seat for {} coins", purchase.show, purchase.price)
-        }
-        None => "Saga for an order".to_owned(),
-    };
+    let title = order.map_or("Saga for an order".to_owned(), |ShownOrder { id, purchase, .. }| {
+        format!("Saga for order {id}: one “{}” seat for {} coins", purchase.show, purchase.price)
+    });
     Panel::new(&title, Diagram::Lanes(sequence.into_lane_diagram(is_open, arrow_label)))
-}
-
-fn rejection_label(reason: RejectionReason) -> &'static str {
-    match reason {
-        RejectionReason::SoldOut(_) => "sold out",
-        RejectionReason::NotEnough(_) => "low balance",
-        _ => "rejected",
-    }
 }
 
 /// Arrows do not name the step, because the participant's lane does.
@@ -225,52 +188,45 @@ fn steps_panel(
     culprit: Option<IdempotencyKey>,
 ) -> Panel {
     const STEP_AND_COMPENSATION_CARDS: [(SagaStep, bool, &str); 5] = [
-        (SagaStep::ChargeBuyer, false, "1. Charge account"),
-        (SagaStep::BookSeat, false, "2. Book seat"),
-        (SagaStep::PaySeller, false, "3. Pay seller"),
-        (SagaStep::BookSeat, true, "Release seat"),
-        (SagaStep::ChargeBuyer, true, "Refund"),
+        (ChargeBuyer, false, "1. Charge account"),
+        (BookSeat, false, "2. Book seat"),
+        (PaySeller, false, "3. Pay seller"),
+        (BookSeat, true, "Release seat"),
+        (ChargeBuyer, true, "Refund"),
     ];
     let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
     for (step, undo, name) in STEP_AND_COMPENSATION_CARDS {
-        let mut card = GraphCard::new(DiagramItem::new(name, ItemStyle::Faint));
+        let mut card = GraphCard::new(DiagramItem::new(name, Faint));
         if let Some(order) = order {
             let key = IdempotencyKey { order: order.id, step, undo };
             let node = step.executing_shard(&order.purchase, &settings.account_placement());
             let (state, style) = match order.applied_counts_by_step[step as usize][usize::from(undo)] {
-                0 if order.awaited_step() == Some(key) => ("requested".to_owned(), ItemStyle::Pending),
-                0 => ("not applied".to_owned(), ItemStyle::Faint),
-                1 => ("applied".to_owned(), if undo { ItemStyle::InTransition } else { ItemStyle::Leader }),
-                times => (format!("applied {times} times"), ItemStyle::Violation),
+                0 if order.awaited_step() == Some(key) => ("requested".to_owned(), Pending),
+                0 => ("not applied".to_owned(), Faint),
+                1 => ("applied".to_owned(), if undo { InTransition } else { Leader }),
+                times => (format!("applied {times} times"), Violation),
             };
-            let style = if culprit == Some(key) { ItemStyle::Violation } else { style };
+            let style = if culprit == Some(key) { Violation } else { style };
             card.heading = DiagramItem::new(&format!("{name}\n{state} at {node}"), style).selecting(node);
             let log = logs.iter().find(|(of, _)| *of == node).filter(|_| !undo);
             let value = log.map(|(_, log)| describe_step_target(settings, log, step, order.purchase));
-            card.lines.extend(value.map(|value| DiagramItem::new(&value, ItemStyle::Plain)));
+            card.lines.extend(value.map(|value| DiagramItem::new(&value, Plain)));
         }
         graph.cards.push(card.placed_at(undo.into(), step as u16));
     }
-    for (from, to, style) in [
-        (0, 1, ItemStyle::Plain),
-        (1, 2, ItemStyle::Plain),
-        (1, 3, ItemStyle::Pending),
-        (3, 4, ItemStyle::Pending),
-    ] {
+    for (from, to, style) in [(0, 1, Plain), (1, 2, Plain), (1, 3, Pending), (3, 4, Pending)] {
         graph.add_edge(from, to, DiagramItem::new("", style));
     }
     Panel::new("Steps and compensations", Diagram::Graph(graph))
-        .with_note("After a failure, compensations run in reverse order.", ItemStyle::Faint)
+        .with_note("After a failure, compensations run in reverse order.", Faint)
 }
 
 /// Describes the current balance or seat count that a step changes.
 fn describe_step_target(settings: &Settings, log: &SagaLog, step: SagaStep, purchase: Purchase) -> String {
     let Purchase { show, account, .. } = purchase;
     match step {
-        SagaStep::ChargeBuyer => format!("“{account}” balance: {}", log.balance(account, settings.opening)),
-        SagaStep::BookSeat => format!("free “{show}” seats: {}", log.free_seats(show, settings.seats)),
-        SagaStep::PaySeller => {
-            format!("seller's balance: {}", log.balance(Account::SELLER, settings.opening))
-        }
+        ChargeBuyer => format!("“{account}” balance: {}", log.balance(account, settings.opening)),
+        BookSeat => format!("free “{show}” seats: {}", log.free_seats(show, settings.seats)),
+        PaySeller => format!("seller's balance: {}", log.balance(Account::SELLER, settings.opening)),
     }
 }
