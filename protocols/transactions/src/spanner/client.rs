@@ -2,12 +2,11 @@
 //! transaction reads under locks at the leaders, and then asks all groups to commit. A read-only transaction
 //! takes no locks and may use any replica.
 
+use self::AttemptPhase::{Committing, Declining, Locking, SnapshotRead};
 use super::groups::{GroupLayout, LeaderCache};
 use super::message::CommitRequest;
-use super::{
-    AttemptResponse, Ballot, Context, Fact, LockSet, Message, ReadMode, Settings, Spanner, Timer,
-    TransactionAttempt, truetime_now,
-};
+use super::{AttemptResponse, Ballot, Context, Fact, LockSet, Message, ReadMode, Settings, Spanner, Timer};
+use super::{TransactionAttempt, truetime_now};
 use crate::bank::{self, ClientFact, Coins};
 use crate::household::names::operation_label;
 use crate::household::{Account, HouseholdWorkload, LedgerEntries, TransactionRequest};
@@ -70,8 +69,8 @@ impl Requests for HouseholdClient {
     }
 
     fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<Request> {
-        let (habits, draw) = (context.settings().workload_mix(), context.new_rng());
-        Some(Request { ask: client.memory.workload.random_transaction(habits, draw), node: None })
+        let (mix, draw) = (context.settings().workload_mix(), context.new_rng());
+        Some(Request { ask: client.memory.workload.random_transaction(mix, draw), node: None })
     }
 
     fn begin(&mut self, request: &Request, context: &mut Context<'_>) -> (OperationId, ActorId) {
@@ -79,8 +78,8 @@ impl Requests for HouseholdClient {
         let groups = settings.group_layout();
         self.workload.assign_next_request_name(context.me(), settings.workload_mix());
         // Spread clients over the replicas, unless the command names one.
-        let read_replica_index =
-            request.node.map_or(context.me().number() - 1, |node| groups.index_in_group(node));
+        let own_index = context.me().number() - 1;
+        let read_replica_index = request.node.map_or(own_index, |node| groups.index_in_group(node));
         let (phase, node) = if order.is_read_only() {
             let now = truetime_now(context);
             let at = match settings.looks {
@@ -91,31 +90,22 @@ impl Requests for HouseholdClient {
                 format!("picks read timestamp {at}, while TT.now() is {} to {}", now.earliest, now.latest)
             });
             let first = order.looks.first().map_or(0, |account| groups.group_storing(*account));
-            (
-                AttemptPhase::SnapshotRead(at),
-                request.node.unwrap_or(groups.member_at_index(first, read_replica_index)),
-            )
+            (SnapshotRead(at), request.node.unwrap_or(groups.member_at_index(first, read_replica_index)))
         } else {
-            (AttemptPhase::Locking, self.leader_cache.leader(coordinator_group(order, groups), groups))
+            (Locking, self.leader_cache.leader(coordinator_group(order, groups), groups))
         };
         let (since, client, what) = (context.wall_time(), context.me(), Arc::clone(&self.workload.what));
         let txn = TransactionAttempt { since, client, number: self.attempt_count, what };
-        let (awaited_groups, values_read, lock_ballot_by_group) = Default::default();
         self.current_attempt = Some(ClientAttempt {
             txn,
             phase,
             read_replica_index,
-            awaited_groups,
-            values_read,
-            lock_ballot_by_group,
+            awaited_groups: SortedSet::new(),
+            values_read: SortedMap::new(),
+            lock_ballot_by_group: SortedMap::new(),
         });
-        let text = order.to_string();
-        let id = context.invoke_operation(
-            "txn",
-            "",
-            order.to_history_ops(&self.workload.what, None),
-            operation_label(&text),
-        );
+        let (text, steps) = (order.to_string(), order.to_history_ops(&self.workload.what, None));
+        let id = context.invoke_operation("txn", "", steps, operation_label(&text));
         context.report_fact(Fact::Client(ClientFact::Asked { text: text.into(), node }));
         (id, node)
     }
@@ -132,21 +122,17 @@ impl Requests for HouseholdClient {
         if is_retry {
             let (text, node) = (order.to_string().into(), open.node);
             context.report_fact(Fact::Client(ClientFact::Retried { text, node }));
-            match current.phase {
-                AttemptPhase::SnapshotRead(_) => {
-                    current.read_replica_index =
-                        groups.index_in_group(groups.member_at_index(0, current.read_replica_index + 1))
-                }
-                _ => current
-                    .awaited_groups
-                    .iter()
-                    .for_each(|group| self.leader_cache.try_next_replica(*group, groups)),
+            if let SnapshotRead(_) = current.phase {
+                let next = groups.member_at_index(0, current.read_replica_index + 1);
+                current.read_replica_index = groups.index_in_group(next);
+            } else {
+                current.awaited_groups.iter().for_each(|it| self.leader_cache.try_next_replica(*it, groups));
             }
         } else {
             self.attempt_count += 1;
             current.txn.number = self.attempt_count;
-            if !matches!(current.phase, AttemptPhase::SnapshotRead(_)) {
-                current.phase = AttemptPhase::Locking;
+            if !matches!(current.phase, SnapshotRead(_)) {
+                current.phase = Locking;
             }
             (current.values_read, current.lock_ballot_by_group) = Default::default();
             current.awaited_groups = participant_groups(order, groups);
@@ -156,84 +142,72 @@ impl Requests for HouseholdClient {
     }
 
     fn gave_up(&mut self, open: &OpenRequest<Request>, context: &mut Context<'_>) {
-        let text = open.request.ask.to_string().into();
-        context.report_fact(Fact::Client(ClientFact::GaveUp { text }));
-        if let Some(current) =
-            self.current_attempt.as_mut().filter(|current| current.phase == AttemptPhase::Locking)
-        {
-            current.phase = AttemptPhase::Declining(Coins(0));
-            current.awaited_groups = participant_groups(&open.request.ask, context.settings().group_layout());
-            self.send_requests(&open.request.ask, context);
-        }
+        let order = &open.request.ask;
+        context.report_fact(Fact::Client(ClientFact::GaveUp { text: order.to_string().into() }));
+        let Some(current) = self.current_attempt.as_mut().filter(|it| it.phase == Locking) else { return };
+        current.phase = Declining(Coins(0));
+        current.awaited_groups = participant_groups(order, context.settings().group_layout());
+        self.send_requests(order, context);
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
+        use AttemptResponse::*;
         let Message::Reply { number, answer } = message else { return };
         let Some(open) = client.open_request() else { return };
         let order = open.request.ask.clone();
-        let (groups, habits) = (context.settings().group_layout(), context.settings().workload_mix());
+        let (groups, mix) = (context.settings().group_layout(), context.settings().workload_mix());
         let HouseholdClient { current_attempt, leader_cache, workload, .. } = &mut client.memory;
-        let Some(current_attempt) =
-            current_attempt.as_mut().filter(|current_attempt| current_attempt.txn.number == number)
-        else {
+        let Some(attempt) = current_attempt.as_mut().filter(|it| it.txn.number == number) else {
             return context.note_decision(|| format!("ignores a late response to attempt {number}"));
         };
         let group = groups.group_of_node(from);
-        match (answer, current_attempt.phase) {
-            (AttemptResponse::Seen { cells }, AttemptPhase::SnapshotRead(_)) => {
-                current_attempt.values_read.extend(cells.iter().cloned())
+        match (answer, attempt.phase) {
+            (Seen { cells }, SnapshotRead(_)) => attempt.values_read.extend(cells.iter().cloned()),
+            (Locked { held, cells }, Locking) => {
+                attempt.values_read.extend(cells.iter().cloned());
+                attempt.lock_ballot_by_group.insert(group, held);
             }
-            (AttemptResponse::Locked { held, cells }, AttemptPhase::Locking) => {
-                current_attempt.values_read.extend(cells.iter().cloned());
-                current_attempt.lock_ballot_by_group.insert(group, held);
-            }
-            (AttemptResponse::LocksReleased, AttemptPhase::Declining(_)) => {}
-            (AttemptResponse::Committed { .. }, AttemptPhase::Committing) => {
-                current_attempt.awaited_groups.clear()
-            }
-            (AttemptResponse::Wounded, AttemptPhase::Locking)
-            | (AttemptResponse::Aborted, AttemptPhase::Declining(_) | AttemptPhase::Committing) => {
+            (LocksReleased, Declining(_)) => {}
+            (Committed { .. }, Committing) => attempt.awaited_groups.clear(),
+            (Wounded, Locking) | (Aborted, Declining(_) | Committing) => {
                 context.rule("transact", || {
-                    let txn = &current_attempt.txn;
+                    let txn = &attempt.txn;
                     format!("retries transaction “{txn}” with its original age, because {from} aborted it")
                 });
                 return client.send_open_request(false, context);
             }
             _ => return,
         }
-        if !matches!(current_attempt.phase, AttemptPhase::SnapshotRead(_)) {
+        if !matches!(attempt.phase, SnapshotRead(_)) {
             leader_cache.record_leader(from, groups);
         }
-        current_attempt.awaited_groups.remove(&group);
-        if !current_attempt.awaited_groups.is_empty() {
+        attempt.awaited_groups.remove(&group);
+        if !attempt.awaited_groups.is_empty() {
             return;
         }
-        let seen: Vec<(Account, LedgerEntries)> = current_attempt.values_read.clone().into_iter().collect();
-        let (outcome, output, response) = match current_attempt.phase {
-            AttemptPhase::Locking => {
-                let lacks = order.overdrawn_balance(&current_attempt.values_read, habits.opening);
-                current_attempt.phase = lacks.map_or(AttemptPhase::Committing, AttemptPhase::Declining);
+        let seen: Vec<(Account, LedgerEntries)> = attempt.values_read.clone().into_iter().collect();
+        let (outcome, (output, response)) = match attempt.phase {
+            Locking => {
+                let lacks = order.overdrawn_balance(&attempt.values_read, mix.opening);
+                attempt.phase = lacks.map_or(Committing, Declining);
+                let txn = &attempt.txn;
                 context.rule("transact", || match lacks {
                     None => format!(
-                        "holds all locks for transaction “{}”, and asks group {} to coordinate the commit",
-                        current_attempt.txn,
+                        "holds all locks for transaction “{txn}”, and asks group {} to coordinate the commit",
                         coordinator_group(&order, groups) + 1
                     ),
                     Some(left) => format!(
-                        "releases the locks of transaction “{}”, because the combined balance is only {left}",
-                        current_attempt.txn
+                        "releases the locks of transaction “{txn}”, because the combined balance is only {left}"
                     ),
                 });
-                current_attempt.awaited_groups = participant_groups(&order, groups);
+                attempt.awaited_groups = participant_groups(&order, groups);
                 return client.memory.send_requests(&order, context);
             }
-            AttemptPhase::Declining(left) => {
-                let (output, response) = workload.record_insufficient_funds(&order, left, &seen, habits);
-                (OperationOutcome::Failed, output, response)
+            Declining(left) => {
+                (OperationOutcome::Failed, workload.record_insufficient_funds(&order, left, &seen, mix))
             }
-            AttemptPhase::SnapshotRead(_) | AttemptPhase::Committing => {
-                let (steps, response) = workload.record_success(&order, &seen, habits);
-                (OperationOutcome::Ok, steps, response)
+            SnapshotRead(_) | Committing => {
+                (OperationOutcome::Ok, workload.record_success(&order, &seen, mix))
             }
         };
         let Some(open) = client.take_open_request() else { return };
@@ -257,43 +231,31 @@ fn participant_groups(order: &TransactionRequest, groups: GroupLayout) -> Sorted
 impl HouseholdClient {
     /// Sends each group its request for the current phase.
     fn send_requests(&self, order: &TransactionRequest, context: &mut Context<'_>) {
-        let Some(ClientAttempt {
-            txn, phase, read_replica_index, awaited_groups, lock_ballot_by_group, ..
-        }) = &self.current_attempt
-        else {
-            return;
-        };
+        let Some(attempt) = &self.current_attempt else { return };
+        let ClientAttempt { txn, phase, read_replica_index, awaited_groups, .. } = attempt;
         let groups = context.settings().group_layout();
         let (first, all) = (coordinator_group(order, groups), participant_groups(order, groups));
         let others = all.iter().copied().filter(|group| *group != first);
         let part: Arc<[u16]> = [first].into_iter().chain(others).collect();
         // While it holds locks, the client contacts every group, which keeps the locks from timing out.
-        let holds = matches!(phase, AttemptPhase::Locking | AttemptPhase::Committing);
+        let holds = matches!(phase, Locking | Committing);
         for group in all.into_iter().filter(|group| holds || awaited_groups.contains(group)) {
             let here = |account: &Account| groups.group_storing(*account) == group;
             let accounts = order.looks.iter().copied().filter(here).collect();
             let books = order.books.iter().filter(|(account, _)| here(account));
-            let (txn, lock_ballot_by_group) =
-                (txn.clone(), lock_ballot_by_group.get(&group).copied().unwrap_or_default());
+            let held = attempt.lock_ballot_by_group.get(&group).copied().unwrap_or_default();
+            let txn = txn.clone();
             let message = match (phase, order.books.first()) {
-                (AttemptPhase::SnapshotRead(at), _) => {
+                (SnapshotRead(at), _) => {
                     let look = Message::Look { number: txn.number, at: *at, accounts };
                     context.send(groups.member_at_index(group, *read_replica_index), look);
                     continue;
                 }
-                (AttemptPhase::Committing, Some((primary, _))) => {
-                    let (books, primary, to) =
-                        (books.copied().collect(), *primary, self.leader_cache.leader(first, groups));
-                    Message::Commit(CommitRequest {
-                        txn,
-                        held: lock_ballot_by_group,
-                        books,
-                        primary,
-                        groups: Arc::clone(&part),
-                        to,
-                    })
+                (Committing, Some(&(primary, _))) => {
+                    let (books, to) = (books.copied().collect(), self.leader_cache.leader(first, groups));
+                    Message::Commit(CommitRequest { txn, held, books, primary, groups: part.clone(), to })
                 }
-                (AttemptPhase::Declining(_), _) => Message::Release { txn, held: lock_ballot_by_group },
+                (Declining(_), _) => Message::Release { txn, held },
                 _ => {
                     let books = books.map(|(account, _)| *account).collect();
                     Message::Read { txn, claim: LockSet { looks: accounts, books } }

@@ -6,10 +6,9 @@ use crate::bank::{ClientFact, Coins};
 use crate::household::Account;
 use sim::prelude::*;
 
-pub(super) const LEADER_ROLE: Role = Role { rank: RoleCategory::Leader, label: "leader", version: 0 };
-pub(super) const CANDIDATE_ROLE: Role =
-    Role { rank: RoleCategory::Candidate, label: "candidate", version: 0 };
-pub(super) const REPLICA_ROLE: Role = Role { rank: RoleCategory::Follower, label: "replica", version: 0 };
+pub(super) const LEADER_ROLE: Role = Role::new(RoleCategory::Leader, "leader", 0);
+pub(super) const CANDIDATE_ROLE: Role = Role::new(RoleCategory::Candidate, "candidate", 0);
+pub(super) const REPLICA_ROLE: Role = Role::new(RoleCategory::Follower, "replica", 0);
 
 /// An event in a Spanner run. Transactions are named after a purchase, such as “milk”. Times in a fact's
 /// values are in microseconds.

@@ -1,5 +1,6 @@
 //! The lab's metadata: its description, commands, fault model, guarantees and layout.
 
+use super::Invariant::{Atomicity, SnapshotsAreStable, TimestampsIncrease};
 use super::{Invariant, ReadMode, Settings};
 use sim::prelude::*;
 
@@ -46,17 +47,13 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let fresh = (settings.looks == ReadMode::Strong).then_some("strict-serializable");
-    let invariants = [Invariant::Atomicity, Invariant::SnapshotsAreStable, Invariant::TimestampsIncrease]
-        .map(Invariant::name);
+    let invariants = [Atomicity, SnapshotsAreStable, TimestampsIncrease].map(Invariant::name);
     let names = fresh.into_iter().chain(["serializable"]).chain(invariants);
     let mut claims: Vec<GuaranteeClaim> = names.map(|name| GuaranteeClaim::always(name, faults)).collect();
     if settings.timeouts_allow_progress() {
         // A client that has just given up waits for its think time before it sends another request.
-        claims.push(GuaranteeClaim::liveness(
-            settings.recovery_time_bound() + settings.think * 2,
-            false,
-            faults,
-        ));
+        let within = settings.recovery_time_bound() + settings.think * 2;
+        claims.push(GuaranteeClaim::liveness(within, false, faults));
     }
     claims
 }

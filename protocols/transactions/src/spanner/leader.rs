@@ -46,21 +46,14 @@ impl Leader {
     /// higher ballot.
     pub fn from_election_win(base: &mut ReplicaCore, context: &mut Context<'_>) -> Self {
         let (groups, me, disk) = (context.settings().group_layout(), context.me(), &base.disk);
-        let (log_len_at_election, applied, ballot, group) =
-            (disk.log.len(), disk.applied, disk.accepted, groups.group_of_node(me));
-        let peer = |node| {
-            let durable_log_len = if node == me { log_len_at_election } else { 0 };
-            (
-                node,
-                ReplicaProgress {
-                    durable_log_len,
-                    matched_log_len: applied,
-                    next_index: applied,
-                    lease_vote_expiry: Time::ZERO,
-                },
-            )
+        let (log_len_at_election, ballot, group) = (disk.log.len(), disk.accepted, groups.group_of_node(me));
+        let progress = |node| ReplicaProgress {
+            durable_log_len: if node == me { log_len_at_election } else { 0 },
+            matched_log_len: disk.applied,
+            next_index: disk.applied,
+            lease_vote_expiry: Time::ZERO,
         };
-        let replica_progress = groups.members(group).map(peer).collect();
+        let replica_progress = groups.members(group).map(|node| (node, progress(node))).collect();
         let waits = !context.settings().potholes.old_lease_ignored;
         let max_inherited_timestamp = if waits { base.last } else { Time::ZERO };
         base.last = base.last.max(truetime_now(context).latest);
@@ -93,27 +86,22 @@ impl Leader {
     // --- the log ---
 
     pub fn on_synced(&mut self, sync: SyncId, me: ActorId) {
-        while let Some((_, length)) = self.pending_log_syncs.front().copied().filter(|(of, _)| *of <= sync) {
-            self.pending_log_syncs.pop_front();
-            if let Some(peer) = self.replica_progress.get_mut(&me) {
-                peer.durable_log_len = length;
-            }
+        while let Some((_, length)) = self.pending_log_syncs.pop_front_if(|(of, _)| *of <= sync) {
+            self.replica_progress.entry(me).and_modify(|own| own.durable_log_len = length);
         }
     }
 
     pub fn on_append_ack(&mut self, from: ActorId, length: u64, sent_at: Time, context: &Context<'_>) {
-        if let Some(peer) = self.replica_progress.get_mut(&from) {
-            peer.durable_log_len = peer.durable_log_len.max(length);
-            peer.matched_log_len = peer.matched_log_len.max(length);
-            peer.next_index = peer.next_index.max(length);
-            peer.lease_vote_expiry = peer.lease_vote_expiry.max(sent_at + context.settings().lease);
-        }
+        let Some(peer) = self.replica_progress.get_mut(&from) else { return };
+        peer.durable_log_len = peer.durable_log_len.max(length);
+        peer.matched_log_len = peer.matched_log_len.max(length);
+        peer.next_index = peer.next_index.max(length);
+        peer.lease_vote_expiry = peer.lease_vote_expiry.max(sent_at + context.settings().lease);
     }
 
     pub fn on_missing_records(&mut self, from: ActorId, first_missing: u64) {
-        if let Some(peer) = self.replica_progress.get_mut(&from) {
-            (peer.matched_log_len, peer.next_index) = (first_missing, first_missing);
-        }
+        let Some(peer) = self.replica_progress.get_mut(&from) else { return };
+        (peer.matched_log_len, peer.next_index) = (first_missing, first_missing);
     }
 
     /// Sends a heartbeat, which renews the lease and resends unacknowledged records.
@@ -125,11 +113,8 @@ impl Leader {
                 peer.lease_vote_expiry = peer.lease_vote_expiry.max(own_vote);
             } else {
                 let length = base.disk.log.len();
-                peer.next_index = if length.saturating_sub(peer.matched_log_len) <= MAX_RESENT_RECORDS {
-                    peer.matched_log_len
-                } else {
-                    length
-                };
+                let is_close = length.saturating_sub(peer.matched_log_len) <= MAX_RESENT_RECORDS;
+                peer.next_index = if is_close { peer.matched_log_len } else { length };
             }
         }
         self.send_appends(true, base, context);
@@ -185,7 +170,7 @@ impl Leader {
         {
             self.is_serving = true;
             context.rule("lead", || {
-                let records = sim::kit::pluralize(self.log_len_at_election, "record");
+                let records = pluralize(self.log_len_at_election, "record");
                 format!("starts serving, because a majority has stored the log that it inherited ({records})")
             });
             for txn in base.disk.store.prepared.keys() {
@@ -197,23 +182,15 @@ impl Leader {
             due = self.transaction_manager.advance_all(term, base, context);
             base.serve_safe_reads(context);
         }
-        if let Some(sync) =
-            base.unsynced.pending_sync().filter(|_| self.synced_or_syncing_log_len() < base.disk.log.len())
-        {
+        // The number of records that are durable here or covered by a sync in progress.
+        let requested_len = self.pending_log_syncs.back().map_or(self.log_len_at_election, |(_, len)| *len);
+        if let Some(sync) = base.unsynced.pending_sync().filter(|_| requested_len < base.disk.log.len()) {
             self.pending_log_syncs.push_back((sync, base.disk.log.len()));
         }
         self.send_appends(false, base, context);
         let due = due.into_iter().chain(base.time_until_read_servable(context)).min();
-        self.wake_timer.set(
-            Timer::CommitWaitOrReadDue,
-            due.map(|left| context.monotonic_time() + left),
-            context,
-        );
-    }
-
-    /// The number of records that are durable here or covered by a sync in progress.
-    fn synced_or_syncing_log_len(&self) -> u64 {
-        self.pending_log_syncs.back().map_or(self.log_len_at_election, |(_, length)| *length)
+        let deadline = due.map(|left| context.monotonic_time() + left);
+        self.wake_timer.set(Timer::CommitWaitOrReadDue, deadline, context);
     }
 }
 

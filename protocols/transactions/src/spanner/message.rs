@@ -82,23 +82,11 @@ pub enum Message {
     /// A participant's vote, sent to the coordinator group by its leader `by`. `at` is the prepare timestamp,
     /// or `None` for a no vote.
     #[says("{}", if at.is_some() { "prepared" } else { "vote no" })]
-    #[detail(
-        "{}",
-        at.map_or_else(
-            || format!("cannot prepare transaction “{txn}” because its locks are not held"),
-            |at| format!("prepared transaction “{txn}” with prepare timestamp {at}")
-        )
-    )]
+    #[detail("{}", describe_prepare(txn, *at))]
     #[asks]
     Prepared { txn: TransactionAttempt, primary: Account, by: ActorId, at: Option<Time> },
     #[says("{}", if at.is_some() { "commit" } else { "abort" })]
-    #[detail(
-        "{}",
-        at.map_or_else(
-            || format!("abort transaction “{txn}”"),
-            |at| format!("commit transaction “{txn}” at timestamp {at}")
-        )
-    )]
+    #[detail("{}", describe_decision(txn, *at))]
     Settled { txn: TransactionAttempt, at: Option<Time> },
 
     /// Requests a vote in `ballot`, and the voter's log from index `from`. `holds` is the ballot that the
@@ -143,10 +131,23 @@ pub enum Message {
     Lacks { ballot: Ballot, from: u64 },
 }
 
+fn describe_prepare(txn: &TransactionAttempt, at: Option<Time>) -> String {
+    match at {
+        Some(at) => format!("prepared transaction “{txn}” with prepare timestamp {at}"),
+        None => format!("cannot prepare transaction “{txn}” because its locks are not held"),
+    }
+}
+
+fn describe_decision(txn: &TransactionAttempt, at: Option<Time>) -> String {
+    match at {
+        Some(at) => format!("commit transaction “{txn}” at timestamp {at}"),
+        None => format!("abort transaction “{txn}”"),
+    }
+}
+
 /// Formats records as `record 3 (commit milk)`.
 fn format_records(records: &[LogRecord], from: u64) -> String {
-    let numbered =
-        (from + 1..).zip(records).map(|(position, record)| format!("record {position} ({})", record.label()));
+    let numbered = (from + 1..).zip(records).map(|(index, it)| format!("record {index} ({})", it.label()));
     join_or(numbered, ", ", "no new records")
 }
 
@@ -156,10 +157,9 @@ pub(super) fn format_accounts(accounts: &[Account]) -> String {
 }
 
 fn describe_lock_modes(claim: &LockSet) -> String {
-    if claim.books.is_empty() {
-        "shared locks only".to_owned()
-    } else {
-        format!("exclusive locks on {}", format_accounts(&claim.books))
+    match &*claim.books {
+        [] => "shared locks only".to_owned(),
+        books => format!("exclusive locks on {}", format_accounts(books)),
     }
 }
 

@@ -138,16 +138,13 @@ impl Protocol for Spanner {
 
     /// Resolves `@leader` to the leader of the first group that has one.
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
-        let mut leaders =
-            cluster.running(Actor::replica).filter(|(_, replica)| replica.as_leader().is_some());
+        let mut leaders = cluster.running(Actor::replica).filter(|(_, it)| it.as_leader().is_some());
         leaders.next().map(|(id, _)| id).filter(|_| role == "leader")
     }
 
     fn check_verb_under(settings: &Settings, verb: &str, args: &[Arc<str>]) -> Result<(), String> {
-        sim::client::check_target_node(
-            HouseholdClient::read(verb, args)?.node,
-            1..=settings.group_layout().node_count(),
-        )
+        let node = HouseholdClient::read(verb, args)?.node;
+        sim::client::check_target_node(node, 1..=settings.group_layout().node_count())
     }
 }
 

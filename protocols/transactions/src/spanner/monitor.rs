@@ -36,7 +36,7 @@ impl sim::Monitor<Spanner> for Monitor {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Books { account, txn, at, .. } => {
-                self.record_write(*account, txn, *at, report);
+                self.on_write(*account, txn, *at, report);
                 self.record_outcome(txn, Some(*at), report);
             }
             Fact::Drops { txn } => self.record_outcome(txn, None, report),
@@ -57,13 +57,7 @@ impl Monitor {
         accounts.entry(account).or_default()
     }
 
-    fn record_write(
-        &mut self,
-        account: Account,
-        txn: &TransactionAttempt,
-        at: Time,
-        report: &mut MonitorReport,
-    ) {
+    fn on_write(&mut self, account: Account, txn: &TransactionAttempt, at: Time, report: &mut MonitorReport) {
         let known = self.commit_timestamp_by_attempt.contains_key(txn);
         let history = self.account_mut(account);
         if history.write_timestamps.contains(&at) && known {
@@ -87,22 +81,14 @@ impl Monitor {
         history.write_timestamps.push(at);
     }
 
-    fn record_outcome(
-        &mut self,
-        txn: &TransactionAttempt,
-        commit_timestamp: Option<Time>,
-        report: &mut MonitorReport,
-    ) {
+    fn record_outcome(&mut self, txn: &TransactionAttempt, at: Option<Time>, report: &mut MonitorReport) {
         let outcomes = Arc::make_mut(&mut self.commit_timestamp_by_attempt);
         keep_highest_keys(outcomes, MAX_TRACKED_ENTRIES);
-        let before = *outcomes.entry(txn.clone()).or_insert(commit_timestamp);
-        if before != commit_timestamp {
-            let describe = |commit_timestamp: Option<Time>| {
-                commit_timestamp.map_or("aborted".to_owned(), |commit_timestamp| {
-                    format!("committed at timestamp {commit_timestamp}")
-                })
-            };
-            let (first, second) = (describe(before), describe(commit_timestamp));
+        let before = *outcomes.entry(txn.clone()).or_insert(at);
+        if before != at {
+            let describe =
+                |at: Option<_>| at.map_or("aborted".into(), |at| format!("committed at timestamp {at}"));
+            let (first, second) = (describe(before), describe(at));
             let sentence = format!("transaction “{txn}” was {first} in one group but {second} in another");
             report.violation(Invariant::Atomicity, sentence);
         }

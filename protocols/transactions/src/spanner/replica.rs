@@ -10,10 +10,8 @@
 
 use super::leader::Leader;
 use super::replica_core::PendingRead;
-use super::{
-    Ballot, Context, DiskRecord, DurableState, Event, Fact, LogRecord, Message, ReplicaCore, Timer,
-    truetime_now,
-};
+use super::{Ballot, Context, DiskRecord, DurableState, Event, Fact, LogRecord, Message, Timer};
+use super::{ReplicaCore, truetime_now};
 use clocks::truetime::TrueTime;
 use sim::prelude::*;
 use std::sync::Arc;
@@ -78,13 +76,8 @@ impl Replica {
         let lease_vote_expiry = is_restart.then(|| truetime_now(context).latest + context.settings().lease);
         let group = groups.group_of_node(me);
         context.report_fact(Fact::Keeps { group });
-        let replica = Self {
-            group,
-            core: ReplicaCore::new(disk),
-            role: Role::Follows,
-            lease_vote_expiry,
-            highest_round_seen: 0,
-        };
+        let core = ReplicaCore::new(disk);
+        let replica = Self { group, core, role: Role::Follows, lease_vote_expiry, highest_round_seen: 0 };
         if groups.index_in_group(me) == 0 && !is_restart {
             context.set_timer(Timer::ElectionTimeout, Span::ZERO);
         } else {
@@ -98,10 +91,7 @@ impl Replica {
     }
 
     pub fn as_leader(&self) -> Option<&Leader> {
-        match &self.role {
-            Role::Leads(leader) => Some(leader),
-            _ => None,
-        }
+        if let Role::Leads(leader) = &self.role { Some(leader) } else { None }
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
@@ -111,20 +101,15 @@ impl Replica {
             Event::Timer(Timer::Heartbeat) => self.send_heartbeat(context),
             Event::Synced(sync) => {
                 self.core.unsynced.on_synced(sync);
+                let is_durable = self.core.unsynced.pending_sync().is_none();
                 match &mut self.role {
-                    Role::Stands(candidacy)
-                        if candidacy.has_won_election && self.core.unsynced.pending_sync().is_none() =>
-                    {
-                        self.become_leader(context);
-                    }
+                    Role::Stands(it) if it.has_won_election && is_durable => self.become_leader(context),
                     Role::Leads(leader) => leader.on_synced(sync, context.me()),
                     _ => {}
                 }
             }
-            Event::Timer(Timer::CommitWaitOrReadDue) => {
-                if let Role::Leads(leader) = &mut self.role {
-                    leader.on_wake_timer();
-                }
+            Event::Timer(Timer::CommitWaitOrReadDue) if let Role::Leads(it) = &mut self.role => {
+                it.on_wake_timer()
             }
             _ => {}
         }
@@ -135,34 +120,16 @@ impl Replica {
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
-            Message::Elect { ballot, holds, from: first_index } => {
-                self.on_vote_request(from, ballot, holds, first_index, context);
+            Message::Elect { ballot, holds, from: index } => {
+                self.on_elect(from, ballot, holds, index, context)
             }
             Message::Vote { ballot, accepted: accepted_ballot, length: record_count, records } => {
                 let first_index = record_count - records.len() as u64;
-                if let Role::Stands(candidacy) = &mut self.role
-                    && candidacy.ballot == ballot
-                {
-                    // The vote may answer a request from before a restart, when this replica's commit index
-                    // was higher.
-                    if first_index > self.core.disk.applied {
-                        return context.rule("elect", || {
-                            format!(
-                                "ignores a vote whose log starts at index {first_index}, because that would leave \
-                             a gap in its own log"
-                            )
-                        });
-                    }
-                    candidacy
-                        .votes
-                        .insert(from, VoterLog { accepted_ballot, record_count, first_index, records });
-                    self.count_votes(context);
-                }
+                let log = VoterLog { accepted_ballot, record_count, first_index, records };
+                self.on_vote(from, ballot, log, context);
             }
             Message::Later { until } => self.on_lease_vote_refusal(until, context),
-            Message::Outdated { promised, accepted: accepted_ballot } => {
-                self.on_stale_ballot(promised, accepted_ballot, context)
-            }
+            Message::Outdated { promised, accepted } => self.on_stale_ballot(promised, accepted, context),
             Message::Append { ballot, from: first_index, records, chosen, safe, sent } => {
                 if ballot < self.core.disk.promised {
                     return self.reject_stale_ballot(from, self.core.disk.promised, context);
@@ -174,15 +141,13 @@ impl Replica {
                     self.core.serve_safe_reads(context);
                 }
             }
-            Message::Stored { ballot, length: record_count, sent, .. } => {
-                if let Some(leader) = self.as_leader_in_ballot(ballot) {
-                    leader.on_append_ack(from, record_count, sent, context);
-                }
+            Message::Stored { ballot, length, sent, .. } => {
+                let Some(leader) = self.as_leader_in_ballot(ballot) else { return };
+                leader.on_append_ack(from, length, sent, context);
             }
             Message::Lacks { ballot, from: first_index } => {
-                if let Some(leader) = self.as_leader_in_ballot(ballot) {
-                    leader.on_missing_records(from, first_index);
-                }
+                let Some(leader) = self.as_leader_in_ballot(ballot) else { return };
+                leader.on_missing_records(from, first_index);
             }
             Message::Look { number, at, accounts } => {
                 self.core.serve_or_queue_read(PendingRead { client: from, number, at, accounts }, context);
@@ -196,10 +161,8 @@ impl Replica {
     }
 
     fn as_leader_in_ballot(&mut self, ballot: Ballot) -> Option<&mut Leader> {
-        match &mut self.role {
-            Role::Leads(leader) if self.core.disk.accepted == ballot => Some(leader),
-            _ => None,
-        }
+        let Role::Leads(leader) = &mut self.role else { return None };
+        (self.core.disk.accepted == ballot).then_some(leader)
     }
 
     /// Forwards a request to the presumed leader. A request is forwarded only once, because that replica may
@@ -217,9 +180,8 @@ impl Replica {
 
     /// How long the replica's lease vote remains in force, or `None` if it is free to vote.
     fn lease_vote_remaining(&self, context: &Context<'_>) -> Option<Span> {
-        let lease_vote_expiry =
-            self.lease_vote_expiry.filter(|_| !context.settings().potholes.old_lease_ignored)?;
-        TrueTime::remaining_commit_wait(truetime_now(context), lease_vote_expiry, 0)
+        let expiry = self.lease_vote_expiry.filter(|_| !context.settings().potholes.old_lease_ignored)?;
+        TrueTime::remaining_commit_wait(truetime_now(context), expiry, 0)
     }
 
     /// Resets the election timer to a random timeout of 4 to 8 heartbeat intervals.
@@ -260,7 +222,7 @@ impl Replica {
         self.count_votes(context);
     }
 
-    fn on_vote_request(
+    fn on_elect(
         &mut self,
         from: ActorId,
         ballot: Ballot,
@@ -282,9 +244,8 @@ impl Replica {
             // The current leader may move to a higher ballot at any time, because its timestamps keep
             // increasing.
             let is_its_own = held_ballot == Some(self.core.disk.accepted);
-            if let Some(until) =
-                self.lease_vote_expiry.filter(|_| !is_its_own && self.lease_vote_remaining(context).is_some())
-            {
+            let is_bound = !is_its_own && self.lease_vote_remaining(context).is_some();
+            if let Some(until) = self.lease_vote_expiry.filter(|_| is_bound) {
                 context.rule("vote", || {
                     format!(
                         "refuses to vote for {from}, because the lease that it granted lasts until {until}"
@@ -294,19 +255,16 @@ impl Replica {
             }
             let clock = truetime_now(context);
             context.rule("vote", || match self.lease_vote_expiry.filter(|until| !is_its_own && !clock.is_definitely_after(*until)) {
-Some(until) => format!("votes for {from} in ballot {ballot}, although the lease that it granted lasts until {until}"),
-None => format!("votes for {from} in ballot {ballot}, because no lease binds it to another leader"),
-});
+                Some(until) => format!("votes for {from} in ballot {ballot}, although the lease that it granted lasts until {until}"),
+                None => format!("votes for {from} in ballot {ballot}, because no lease binds it to another leader"),
+            });
             self.core.persist(DiskRecord::Promise(ballot), context);
             self.step_down(context);
         }
         let disk = &self.core.disk;
         let (accepted, length, records) = (disk.accepted, disk.log.len(), disk.records_from(first_index));
-        self.core.unsynced.send_after_sync(
-            from,
-            Message::Vote { ballot, accepted, length, records },
-            context,
-        );
+        let vote = Message::Vote { ballot, accepted, length, records };
+        self.core.unsynced.send_after_sync(from, vote, context);
     }
 
     fn reject_stale_ballot(&self, from: ActorId, promised: Ballot, context: &mut Context<'_>) {
@@ -319,11 +277,28 @@ None => format!("votes for {from} in ballot {ballot}, because no lease binds it 
             self.role = Role::Follows;
             context.cancel_timer(Timer::Heartbeat);
             context.cancel_timer(Timer::CommitWaitOrReadDue);
-            context.report_fact(Fact::Keeps {
-                group: context.settings().group_layout().group_of_node(context.me()),
-            });
+            context.report_fact(Fact::Keeps { group: self.group });
         }
         self.reset_election_timer(context);
+    }
+
+    fn on_vote(&mut self, from: ActorId, ballot: Ballot, log: VoterLog, context: &mut Context<'_>) {
+        let Role::Stands(candidacy) = &mut self.role else { return };
+        if candidacy.ballot != ballot {
+            return;
+        }
+        // The vote may answer a request from before a restart, when this replica's commit index
+        // was higher.
+        if log.first_index > self.core.disk.applied {
+            return context.rule("elect", || {
+                format!(
+                    "ignores a vote whose log starts at index {}, because that would leave a gap in its own log",
+                    log.first_index
+                )
+            });
+        }
+        candidacy.votes.insert(from, log);
+        self.count_votes(context);
     }
 
     /// Once the candidate has a majority, including itself, adopts the most up-to-date log, which holds
@@ -336,17 +311,14 @@ None => format!("votes for {from} in ballot {ballot}, because no lease binds it 
         }
         candidacy.has_won_election = true;
         context.rule("elect", || {
-            let (ballot, votes) =
-                (candidacy.ballot, sim::kit::pluralize(candidacy.votes.len() as u64 + 1, "vote"));
+            let (ballot, votes) = (candidacy.ballot, pluralize(candidacy.votes.len() as u64 + 1, "vote"));
             format!("wins ballot {ballot}, because it has {votes} and needs {majority}")
         });
         let (ballot, disk) = (candidacy.ballot, &self.core.disk);
         let best = candidacy.votes.values().max_by_key(|voted| voted.log_recency_key());
+        let newer = best.filter(|voted| voted.log_recency_key() > (disk.accepted, disk.log.len()));
         let (from, records) =
-            match best.filter(|voted| voted.log_recency_key() > (disk.accepted, disk.log.len())) {
-                Some(voted) => (voted.first_index, Arc::clone(&voted.records)),
-                None => (disk.log.len(), [].into()),
-            };
+            newer.map_or((disk.log.len(), [].into()), |it| (it.first_index, it.records.clone()));
         self.core.persist(DiskRecord::Append { ballot, from, records }, context);
     }
 
@@ -358,23 +330,20 @@ None => format!("votes for {from} in ballot {ballot}, because no lease binds it 
 
     /// Sends a heartbeat to renew the lease, after renewing the leader's own lease vote.
     fn send_heartbeat(&mut self, context: &mut Context<'_>) {
-        if let Role::Leads(leader) = &mut self.role {
-            self.lease_vote_expiry = Some(truetime_now(context).latest + context.settings().lease);
-            leader.send_heartbeat(&self.core, context);
-            context.set_timer(Timer::Heartbeat, context.settings().heartbeat);
-        }
+        let Role::Leads(leader) = &mut self.role else { return };
+        self.lease_vote_expiry = Some(truetime_now(context).latest + context.settings().lease);
+        leader.send_heartbeat(&self.core, context);
+        context.set_timer(Timer::Heartbeat, context.settings().heartbeat);
     }
 
     /// Handles a vote that was refused because of a lease, by postponing the election until the lease has
     /// expired.
-    fn on_lease_vote_refusal(&mut self, lease_expiry: Time, context: &mut Context<'_>) {
-        if matches!(self.role, Role::Stands(Candidacy { has_won_election: false, .. })) {
-            self.step_down(context);
-            let left =
-                TrueTime::remaining_commit_wait(truetime_now(context), lease_expiry, 0).unwrap_or_default();
-            let jitter = Span(context.new_rng().random_below(context.settings().heartbeat.0 * 2));
-            context.set_timer(Timer::ElectionTimeout, left + jitter);
-        }
+    fn on_lease_vote_refusal(&mut self, until: Time, context: &mut Context<'_>) {
+        let Role::Stands(Candidacy { has_won_election: false, .. }) = self.role else { return };
+        self.step_down(context);
+        let left = TrueTime::remaining_commit_wait(truetime_now(context), until, 0).unwrap_or_default();
+        let jitter = Span(context.new_rng().random_below(context.settings().heartbeat.0 * 2));
+        context.set_timer(Timer::ElectionTimeout, left + jitter);
     }
 
     /// Handles a rejection by a replica that has promised a higher ballot. A leader moves to a still higher
@@ -398,7 +367,7 @@ None => format!("votes for {from} in ballot {ballot}, because no lease binds it 
         ballot: Ballot,
         first_index: u64,
         records: &[LogRecord],
-        sent_at: Time,
+        sent: Time,
         context: &mut Context<'_>,
     ) {
         let disk = &self.core.disk;
@@ -416,18 +385,14 @@ None => format!("votes for {from} in ballot {ballot}, because no lease binds it 
         }
         if !idle {
             context.rule("replicate", || {
-                let records = sim::kit::pluralize(records.len() as u64, "log record");
+                let records = pluralize(records.len() as u64, "log record");
                 format!("stores {records} from leader {leader}, and extends its lease")
             });
             self.core.persist(DiskRecord::Append { ballot, from: known, records: records.into() }, context);
         }
         self.lease_vote_expiry = Some(truetime_now(context).latest + context.settings().lease);
         let length = self.core.disk.log.len();
-        self.core.unsynced.send_after_sync(
-            leader,
-            Message::Stored { ballot, length, sent: sent_at, idle },
-            context,
-        );
+        self.core.unsynced.send_after_sync(leader, Message::Stored { ballot, length, sent, idle }, context);
     }
 }
 

@@ -62,21 +62,20 @@ impl ReplicaCore {
     }
 
     fn report_facts_for_record(&self, record: &LogRecord, context: &mut Context<'_>) {
+        use LogRecord::{Commit, Prepare, Settle};
         let (txn, books, at) = match record {
-            LogRecord::Prepare { txn, part } => {
+            Prepare { txn, part } => {
                 return context.report_fact(Fact::Prepared { txn: txn.clone(), at: part.at });
             }
-            LogRecord::Settle { txn, at: None } => {
-                return context.report_fact(Fact::Drops { txn: txn.clone() });
-            }
-            LogRecord::Settle { txn, at: Some(at) } => match self.disk.store.prepared.get(txn) {
-                Some(part) => (txn, Arc::clone(&part.books), *at),
+            Settle { txn, at: None } => return context.report_fact(Fact::Drops { txn: txn.clone() }),
+            Settle { txn, at: Some(at) } => match self.disk.store.prepared.get(txn) {
+                Some(part) => (txn, &part.books, *at),
                 None => return,
             },
-            LogRecord::Commit { txn, books, at } => (txn, Arc::clone(books), *at),
+            Commit { txn, books, at } => (txn, books, *at),
         };
-        for (account, amount) in books.iter() {
-            context.report_fact(Fact::Books { account: *account, txn: txn.clone(), amount: *amount, at });
+        for &(account, amount) in books.iter() {
+            context.report_fact(Fact::Books { account, txn: txn.clone(), amount, at });
         }
     }
 
@@ -93,22 +92,17 @@ impl ReplicaCore {
         self.pending_reads.push(reader);
         self.serve_safe_reads(context);
         if self.pending_reads.iter().any(|reader| reader.client == client) {
-            context.report_fact(Fact::Later { client, at, safe: self.safe });
-            context.rule("read", || {
-                format!(
-                    "delays the read from {client}, because its timestamp ({at}) is after the safe time ({})",
-                    self.safe
-                )
-            });
+            let safe = self.safe;
+            context.report_fact(Fact::Later { client, at, safe });
+            context.rule("read", || format!("delays the read from {client}, because its timestamp ({at}) is after the safe time ({safe})"));
         }
     }
 
     /// Serves every queued read whose timestamp is at or before the safe time.
     pub fn serve_safe_reads(&mut self, context: &mut Context<'_>) {
         let safe = self.safe;
-        for PendingRead { client, number, at, accounts } in
-            self.pending_reads.extract_if(.., |reader| reader.at <= safe)
-        {
+        let servable = self.pending_reads.extract_if(.., |reader| reader.at <= safe);
+        for PendingRead { client, number, at, accounts } in servable {
             for account in accounts.iter() {
                 context.report_fact(Fact::Shows { account: *account, client, at });
             }

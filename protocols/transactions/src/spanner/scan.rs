@@ -21,17 +21,15 @@ fn disk_violations<'a>(disks: impl Iterator<Item = &'a DurableState> + Clone) ->
             violations.push((Invariant::TimestampsIncrease, sentence));
         }
         for version in versions {
-            let before = committed.insert(&version.txn, version.at);
-            if before.is_some_and(|before| before != version.at) {
+            if committed.insert(&version.txn, version.at).is_some_and(|before| before != version.at) {
                 let sentence = format!("transaction “{}” has two different commit timestamps", version.txn);
                 violations.push((Invariant::Atomicity, sentence));
             }
         }
     }
     for record in disks.flat_map(|disk| disk.log.range(0, disk.applied)) {
-        if let LogRecord::Settle { txn, at: None } = record
-            && committed.contains_key(txn)
-        {
+        let LogRecord::Settle { txn, at: None } = record else { continue };
+        if committed.contains_key(txn) {
             let sentence = format!("transaction “{txn}” was committed in one group but aborted in another");
             violations.push((Invariant::Atomicity, sentence));
         }

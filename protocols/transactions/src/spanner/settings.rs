@@ -1,6 +1,6 @@
 //! The lab's settings, its injectable bugs, and the time bounds derived from them.
 
-use super::Invariant;
+use super::Invariant::{Atomicity, SnapshotsAreStable, TimestampsIncrease};
 use super::groups::GroupLayout;
 use crate::bank::Coins;
 use crate::household::WorkloadMix;
@@ -96,9 +96,9 @@ pub struct Potholes {
         "Clock uncertainty is understated",
         "strict-serializable",
         "serializable",
-        Invariant::TimestampsIncrease,
-        Invariant::SnapshotsAreStable,
-        Invariant::Atomicity
+        TimestampsIncrease,
+        SnapshotsAreStable,
+        Atomicity
     )]
     pub doubt_too_small: bool,
     /// A new leader advances the safe time to the start of its lease, although a transaction prepared by an earlier
@@ -107,7 +107,7 @@ pub struct Potholes {
         "Safe time ignores prepared transactions",
         "strict-serializable",
         "serializable",
-        Invariant::SnapshotsAreStable
+        SnapshotsAreStable
     )]
     pub lease_start_is_safe: bool,
     /// Replicas vote for a new leader before the old leader's lease has expired.
@@ -115,9 +115,9 @@ pub struct Potholes {
         "Election during the old lease",
         "strict-serializable",
         "serializable",
-        Invariant::TimestampsIncrease,
-        Invariant::SnapshotsAreStable,
-        Invariant::Atomicity
+        TimestampsIncrease,
+        SnapshotsAreStable,
+        Atomicity
     )]
     pub old_lease_ignored: bool,
     /// A leader advances the safe time only when it has a record to log, so reads at an idle group are left waiting.

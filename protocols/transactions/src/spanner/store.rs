@@ -44,9 +44,7 @@ impl MultiVersionStore {
 
     pub fn apply(&mut self, record: &LogRecord) {
         match record {
-            LogRecord::Prepare { txn, part } => {
-                self.prepared.insert(txn.clone(), Arc::new(part.clone()));
-            }
+            LogRecord::Prepare { txn, part } => _ = self.prepared.insert(txn.clone(), Arc::new(part.clone())),
             LogRecord::Commit { txn, books, at } => self.add_versions(txn, books, *at),
             LogRecord::Settle { txn, at } => {
                 if let (Some(part), Some(at)) = (self.prepared.remove(txn), at) {

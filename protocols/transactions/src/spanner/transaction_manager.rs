@@ -14,12 +14,13 @@
 //! that timestamp has certainly passed (commit wait). Until then the writes are hidden, from read-write
 //! transactions by locks and from read-only ones by [safe time](TransactionManager::advance_safe_time).
 
+use self::TransactionPhase::{Commits, Decides, HoldingLocks, Prepares, WaitingForLocks};
+use super::AttemptResponse::{Aborted, Committed, Locked, LocksReleased, Wounded};
 use super::groups::LeaderCache;
 use super::message::CommitRequest;
-use super::{
-    AttemptResponse, BalanceChanges, Ballot, Context, Fact, LockSet, LogRecord, Message,
-    PreparedParticipantState, ReplicaCore, TransactionAttempt, truetime_now,
-};
+use super::{AttemptResponse, BalanceChanges, Ballot, Context, Fact, LockSet, LogRecord, Message};
+use super::{PreparedParticipantState, ReplicaCore, TransactionAttempt, truetime_now};
+use crate::collections::keys_where;
 use crate::household::Account;
 use clocks::truetime::TrueTime;
 use sim::prelude::*;
@@ -65,6 +66,11 @@ impl OpenTransaction {
     pub fn lock_set(&self) -> &LockSet {
         &self.lock_set
     }
+
+    /// Whether the transaction holds its locks but can still be aborted.
+    fn is_undecided(&self) -> bool {
+        matches!(self.phase, HoldingLocks | Decides { .. })
+    }
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -108,16 +114,24 @@ impl TransactionManager {
                 }
             }
             Message::Release { txn, held } => {
-                let had_it = self.holds_locks(&txn, held, term);
+                let answer = if self.holds_locks(&txn, held, term) { LocksReleased } else { Aborted };
                 self.end_attempt(&txn);
-                reply_to_client(
-                    &txn,
-                    if had_it { AttemptResponse::LocksReleased } else { AttemptResponse::Aborted },
-                    context,
-                );
+                reply_to_client(&txn, answer, context);
             }
+            // A participant's vote. A yes vote, which carries the prepare timestamp, also asks for the outcome.
             Message::Prepared { txn, primary, by, at } => {
-                self.on_vote(&txn, primary, by, at, base, context);
+                let group = context.settings().group_layout().group_of_node(by);
+                match (self.open_transactions.get_mut(&txn), at) {
+                    (Some(open), Some(at)) => _ = open.votes_by_group.insert(group, (at, by)),
+                    (Some(open), None) if open.is_undecided() => self.abort(&txn, context),
+                    // An unknown transaction has either committed or never will, because it cannot commit without its
+                    // locks.
+                    (None, Some(_)) => {
+                        let at = base.disk.commit_timestamp_of(primary, &txn);
+                        context.send(by, Message::Settled { txn, at });
+                    }
+                    _ => {}
+                }
             }
             Message::Settled { txn, at }
                 if base.disk.store.prepared.contains_key(&txn) && !base.disk.has_unapplied_decision(&txn) =>
@@ -144,7 +158,7 @@ impl TransactionManager {
         context: &mut Context<'_>,
     ) {
         if self.last_attempt_by_client.get(&txn.client).is_some_and(|finished| txn.number <= *finished) {
-            return reply_to_client(&txn, AttemptResponse::Wounded, context);
+            return reply_to_client(&txn, Wounded, context);
         }
         // A very late request may belong to a transaction that committed under an earlier leader.
         if lock_set.books.iter().any(|account| base.disk.commit_timestamp_of(*account, &txn).is_some()) {
@@ -153,20 +167,18 @@ impl TransactionManager {
         let last_heard_at = context.monotonic_time();
         if let Some(open) = self.open_transactions.get_mut(&txn) {
             open.last_heard_at = last_heard_at;
-            if open.phase == TransactionPhase::HoldingLocks {
-                self.send_locked_values(&txn, term, base, context);
+            if open.phase == HoldingLocks {
+                reply_to_client(&txn, locked_values(&open.lock_set, term, base), context);
             }
             return;
         }
         // A new attempt or request means that the client has abandoned its earlier ones.
-        self.open_transactions.retain(|other, open| {
-            other.client != txn.client
-                || !matches!(open.phase, TransactionPhase::WaitingForLocks | TransactionPhase::HoldingLocks)
-        });
+        let is_locking = |open: &OpenTransaction| matches!(open.phase, WaitingForLocks | HoldingLocks);
+        self.open_transactions.retain(|other, open| other.client != txn.client || !is_locking(open));
         self.last_attempt_by_client.insert(txn.client, txn.number - 1);
-        let (phase, votes_by_group) = (TransactionPhase::WaitingForLocks, SortedMap::new());
-        self.open_transactions
-            .insert(txn.clone(), OpenTransaction { lock_set, phase, last_heard_at, votes_by_group });
+        let (phase, votes_by_group) = (WaitingForLocks, SortedMap::new());
+        let open = OpenTransaction { lock_set, phase, last_heard_at, votes_by_group };
+        self.open_transactions.insert(txn.clone(), open);
         if let Some(holder) = self.try_grant_locks(&txn, term, base, context) {
             context.rule("lock", || format!("makes transaction “{txn}” wait, because transaction “{holder}” is older or already committing"));
             context.report_fact(Fact::Waits { txn, holder });
@@ -184,25 +196,14 @@ impl TransactionManager {
         context: &mut Context<'_>,
     ) -> Option<TransactionAttempt> {
         let claim = self.open_transactions.get(txn)?.lock_set.clone();
-        let prepared = base.disk.store.prepared.iter();
-        let mut holder = prepared
-            .filter(|(_, part)| part.claim.conflicts_with(&claim))
-            .map(|(other, _)| other)
-            .min()
-            .cloned();
-        let conflicts = |(other, open): &(&TransactionAttempt, &OpenTransaction)| {
-            *other != txn
-                && (open.phase != TransactionPhase::WaitingForLocks || *other < txn)
-                && open.lock_set.conflicts_with(&claim)
-        };
-        let can_wound = |other, phase: &TransactionPhase| {
-            other > txn && matches!(phase, TransactionPhase::HoldingLocks | TransactionPhase::Decides { .. })
-        };
-        let rivals = self.open_transactions.iter().filter(conflicts);
-        let rivals: Vec<_> =
-            rivals.map(|(other, open)| (other.clone(), can_wound(other, &open.phase))).collect();
-        for (other, can_wound) in rivals {
-            if can_wound {
+        let mut prepared = base.disk.store.prepared.iter();
+        let mut holder = prepared.find(|(_, it)| it.claim.conflicts_with(&claim)).map(|(id, _)| id.clone());
+        let others = self.open_transactions.iter().filter(|(other, _)| *other != txn);
+        let ahead = others.filter(|(other, open)| open.phase != WaitingForLocks || *other < txn);
+        let rivals = ahead.filter(|(_, open)| open.lock_set.conflicts_with(&claim));
+        let rivals: Vec<_> = rivals.map(|(other, open)| (other.clone(), open.is_undecided())).collect();
+        for (other, is_undecided) in rivals {
+            if other > *txn && is_undecided {
                 context.report_fact(Fact::Wounds { txn: other.clone(), by: txn.clone() });
                 context.rule("lock", || format!("wounds transaction “{other}”, because transaction “{txn}” is older and needs its locks"));
                 self.abort(&other, context);
@@ -210,30 +211,14 @@ impl TransactionManager {
                 holder.get_or_insert(other);
             }
         }
-        if holder.is_none()
-            && let Some(open) = self.open_transactions.get_mut(txn)
-        {
-            open.phase = TransactionPhase::HoldingLocks;
+        if holder.is_none() {
+            self.open_transactions.get_mut(txn)?.phase = HoldingLocks;
             context.rule("lock", || {
-                format!("grants transaction “{txn}” its locks on {}", sim::kit::join_and(claim.looks.iter()))
+                format!("grants transaction “{txn}” its locks on {}", join_and(claim.looks.iter()))
             });
-            self.send_locked_values(txn, term, base, context);
+            reply_to_client(txn, locked_values(&claim, term, base), context);
         }
         holder
-    }
-
-    /// Sends the client the current values of the accounts that it has locked.
-    fn send_locked_values(
-        &self,
-        txn: &TransactionAttempt,
-        term: BallotAndLease,
-        base: &ReplicaCore,
-        context: &mut Context<'_>,
-    ) {
-        if let Some(open) = self.open_transactions.get(txn) {
-            let cells = base.disk.store.snapshot_at(Time::MAX, &open.lock_set.looks);
-            reply_to_client(txn, AttemptResponse::Locked { held: term.ballot, cells }, context);
-        }
     }
 
     /// Removes a transaction and marks its attempt as finished, so that late messages do not restart it.
@@ -246,12 +231,8 @@ impl TransactionManager {
     /// Aborts a transaction, and notifies its client and the groups that have prepared it.
     fn abort(&mut self, txn: &TransactionAttempt, context: &mut Context<'_>) {
         let Some(open) = self.end_attempt(txn) else { return };
-        let decides = matches!(open.phase, TransactionPhase::Decides { .. });
-        reply_to_client(
-            txn,
-            if decides { AttemptResponse::Aborted } else { AttemptResponse::Wounded },
-            context,
-        );
+        let decides = matches!(open.phase, Decides { .. });
+        reply_to_client(txn, if decides { Aborted } else { Wounded }, context);
         let voters = open.votes_by_group.into_values().map(|(_, voter)| voter);
         context.broadcast(voters, &Message::Settled { txn: txn.clone(), at: None });
     }
@@ -261,11 +242,8 @@ impl TransactionManager {
     /// Whether the transaction still holds the locks granted in ballot `granted_ballot`. Locks from an earlier leader
     /// are lost.
     fn holds_locks(&self, txn: &TransactionAttempt, granted_ballot: Ballot, term: BallotAndLease) -> bool {
-        granted_ballot == term.ballot
-            && self
-                .open_transactions
-                .get(txn)
-                .is_some_and(|open| open.phase == TransactionPhase::HoldingLocks)
+        let open = self.open_transactions.get(txn);
+        granted_ballot == term.ballot && open.is_some_and(|open| open.phase == HoldingLocks)
     }
 
     /// Handles a commit request in the coordinator group.
@@ -276,29 +254,18 @@ impl TransactionManager {
         base: &ReplicaCore,
         context: &mut Context<'_>,
     ) {
-        let (heard, after, holds) = (
-            context.monotonic_time(),
-            truetime_now(context).latest,
-            self.holds_locks(&request.txn, request.held, term),
-        );
+        let (heard, after) = (context.monotonic_time(), truetime_now(context).latest);
+        let holds = self.holds_locks(&request.txn, request.held, term);
         let CommitRequest { txn, books, primary, groups, .. } = request;
         match (self.open_transactions.get_mut(&txn), base.disk.commit_timestamp_of(primary, &txn)) {
-            (None, Some(at)) => reply_to_client(&txn, AttemptResponse::Committed { at }, context),
-            (Some(open), _) if holds => {
-                (open.phase, open.last_heard_at) =
-                    (TransactionPhase::Decides { books, groups, after }, heard);
+            (None, Some(at)) => reply_to_client(&txn, Committed { at }, context),
+            (Some(it), _) if holds => {
+                (it.phase, it.last_heard_at) = (Decides { books, groups, after }, heard)
             }
-            (Some(open), _)
-                if matches!(
-                    open.phase,
-                    TransactionPhase::Decides { .. } | TransactionPhase::Commits { .. }
-                ) =>
-            {
-                open.last_heard_at = heard;
-            }
+            (Some(it), _) if matches!(it.phase, Decides { .. } | Commits { .. }) => it.last_heard_at = heard,
             _ => {
                 self.end_attempt(&txn);
-                reply_to_client(&txn, AttemptResponse::Aborted, context);
+                reply_to_client(&txn, Aborted, context);
             }
         }
     }
@@ -314,10 +281,8 @@ impl TransactionManager {
     ) {
         let holds = self.holds_locks(&request.txn, request.held, term);
         let CommitRequest { txn, books, primary, to, .. } = request;
-        let prepares = |open: &OpenTransaction| matches!(open.phase, TransactionPhase::Prepares { .. });
-        if base.disk.store.prepared.contains_key(&txn)
-            || self.open_transactions.get(&txn).is_some_and(prepares)
-        {
+        let phase = self.open_transactions.get(&txn).map(|open| &open.phase);
+        if matches!(phase, Some(Prepares { .. })) || base.disk.store.prepared.contains_key(&txn) {
             return;
         }
         if !holds {
@@ -325,48 +290,14 @@ impl TransactionManager {
                 format!("refuses to prepare transaction “{txn}”, which does not hold its locks here")
             });
             self.end_attempt(&txn);
-            let by = context.me();
-            return context.send(to, Message::Prepared { txn, primary, by, at: None });
+            return context.send(to, Message::Prepared { txn, primary, by: context.me(), at: None });
         }
-        if let (Some(at), Some(open)) =
-            (assign_timestamp(Time::ZERO, term, base), self.open_transactions.get_mut(&txn))
-        {
-            open.phase = TransactionPhase::Prepares { at };
-            context.rule("prepare", || format!("logs transaction “{txn}” as prepared at timestamp {at}, which is later than any that it has assigned"));
-            let part = PreparedParticipantState { claim: open.lock_set.clone(), books, primary, at };
-            base.append_record(LogRecord::Prepare { txn, part }, context);
-        }
-    }
-
-    /// Handles a participant's vote. A yes vote (`prepare_timestamp` is the prepare timestamp) also asks for the outcome.
-    fn on_vote(
-        &mut self,
-        txn: &TransactionAttempt,
-        primary: Account,
-        voter: ActorId,
-        prepare_timestamp: Option<Time>,
-        base: &ReplicaCore,
-        context: &mut Context<'_>,
-    ) {
-        let undecided = |open: &OpenTransaction| {
-            matches!(open.phase, TransactionPhase::HoldingLocks | TransactionPhase::Decides { .. })
-        };
-        match (self.open_transactions.get_mut(txn), prepare_timestamp) {
-            (Some(open), Some(prepare_timestamp)) => {
-                open.votes_by_group.insert(
-                    context.settings().group_layout().group_of_node(voter),
-                    (prepare_timestamp, voter),
-                );
-            }
-            (Some(open), None) if undecided(open) => self.abort(txn, context),
-            // An unknown transaction has either committed or never will, because it cannot commit without its
-            // locks.
-            (None, Some(_)) => {
-                let prepare_timestamp = base.disk.commit_timestamp_of(primary, txn);
-                context.send(voter, Message::Settled { txn: txn.clone(), at: prepare_timestamp });
-            }
-            _ => {}
-        }
+        let Some(at) = assign_timestamp(Time::ZERO, term, base) else { return };
+        let Some(open) = self.open_transactions.get_mut(&txn) else { return };
+        open.phase = Prepares { at };
+        context.rule("prepare", || format!("logs transaction “{txn}” as prepared at timestamp {at}, which is later than any that it has assigned"));
+        let part = PreparedParticipantState { claim: open.lock_set.clone(), books, primary, at };
+        base.append_record(LogRecord::Prepare { txn, part }, context);
     }
 
     // --- after each event ---
@@ -382,16 +313,14 @@ impl TransactionManager {
             self.advance_transaction(&txn, term, base, context);
         }
         // Grant locks to the oldest waiters first.
-        let waits =
-            self.open_transactions.iter().filter(|(_, open)| open.phase == TransactionPhase::WaitingForLocks);
-        for txn in waits.map(|(txn, _)| txn.clone()).collect::<Vec<_>>() {
+        for txn in keys_where(&self.open_transactions, |open| open.phase == WaitingForLocks) {
             self.try_grant_locks(&txn, term, base, context);
         }
         self.send_votes(base, context);
         self.advance_safe_time(term, base, context);
         let now = truetime_now(context);
         let left = |open: &OpenTransaction| match open.phase {
-            TransactionPhase::Commits { at, .. } => TrueTime::remaining_commit_wait(now, at, 0),
+            Commits { at, .. } => TrueTime::remaining_commit_wait(now, at, 0),
             _ => None,
         };
         self.open_transactions.values().filter_map(left).min()
@@ -407,28 +336,23 @@ impl TransactionManager {
         let Some(open) = self.open_transactions.get_mut(txn) else { return };
         let silent = context.monotonic_time().since(open.last_heard_at) >= context.settings().patience;
         match &open.phase {
-            TransactionPhase::Decides { books, groups, after }
+            Decides { books, groups, after }
                 if groups.iter().skip(1).all(|group| open.votes_by_group.contains_key(group)) =>
             {
                 let min_timestamp = open.votes_by_group.values().map(|(at, _)| *at).max().unwrap_or_default();
-                let Some(at) = assign_timestamp(min_timestamp.max(Time(after.0 + 1)), term, base) else {
-                    return;
-                };
+                let earliest = min_timestamp.max(Time(after.0 + 1));
+                let Some(at) = assign_timestamp(earliest, term, base) else { return };
                 let (txn, books, since) = (txn.clone(), Arc::clone(books), context.monotonic_time());
                 let Some((primary, _)) = books.first().copied() else { return };
                 context.rule("timestamp", || {
-let prepared = if open.votes_by_group.is_empty() { String::new() } else { format!(" and the latest prepare timestamp is {min_timestamp}") };
-format!("assigns timestamp {at} to transaction “{txn}”, because TT.now().latest was {after} when the request arrived{prepared}")
-});
-                open.phase = TransactionPhase::Commits { primary, at, since };
+                    let prepared = if open.votes_by_group.is_empty() { String::new() } else { format!(" and the latest prepare timestamp is {min_timestamp}") };
+                    format!("assigns timestamp {at} to transaction “{txn}”, because TT.now().latest was {after} when the request arrived{prepared}")
+                });
+                open.phase = Commits { primary, at, since };
                 context.report_fact(Fact::Stamps { txn: txn.clone(), at });
                 base.append_record(LogRecord::Commit { txn, books, at }, context);
             }
-            TransactionPhase::WaitingForLocks
-            | TransactionPhase::HoldingLocks
-            | TransactionPhase::Decides { .. }
-                if silent =>
-            {
+            WaitingForLocks | HoldingLocks | Decides { .. } if silent => {
                 context.report_fact(Fact::Silent { txn: txn.clone() });
                 context.rule("idle", || {
                     format!(
@@ -438,19 +362,17 @@ format!("assigns timestamp {at} to transaction “{txn}”, because TT.now().lat
                 });
                 self.abort(txn, context);
             }
-            TransactionPhase::Prepares { .. } if base.disk.store.prepared.contains_key(txn) => {
-                self.end_attempt(txn);
-            }
-            TransactionPhase::Commits { primary, at, since } => {
+            Prepares { .. } if base.disk.store.prepared.contains_key(txn) => _ = self.end_attempt(txn),
+            Commits { primary, at, since } => {
                 let has_passed = context.settings().potholes.no_commit_wait
                     || truetime_now(context).is_definitely_after(*at);
                 if has_passed && base.disk.commit_timestamp_of(*primary, txn).is_some() {
                     let (at, waited) = (*at, context.monotonic_time().since(*since));
                     let earliest = truetime_now(context).earliest;
                     context.rule("wait", || match earliest > at {
-true => format!("acknowledges transaction “{txn}”, because TT.now().earliest ({earliest}) has passed its timestamp ({at})"),
-false => format!("acknowledges transaction “{txn}”, although TT.now().earliest ({earliest}) has not passed its timestamp ({at})"),
-});
+                        true => format!("acknowledges transaction “{txn}”, because TT.now().earliest ({earliest}) has passed its timestamp ({at})"),
+                        false => format!("acknowledges transaction “{txn}”, although TT.now().earliest ({earliest}) has not passed its timestamp ({at})"),
+                    });
                     self.finish_commit(txn, at, waited, context);
                 }
             }
@@ -460,20 +382,12 @@ false => format!("acknowledges transaction “{txn}”, although TT.now().earlie
 
     /// Ends commit wait: acknowledges the commit to the client, tells the participants and releases the
     /// locks.
-    fn finish_commit(
-        &mut self,
-        txn: &TransactionAttempt,
-        commit_timestamp: Time,
-        waited: Span,
-        context: &mut Context<'_>,
-    ) {
+    fn finish_commit(&mut self, txn: &TransactionAttempt, at: Time, waited: Span, context: &mut Context<'_>) {
         context.report_fact(Fact::Released { txn: txn.clone(), waited });
-        reply_to_client(txn, AttemptResponse::Committed { at: commit_timestamp }, context);
+        reply_to_client(txn, Committed { at }, context);
         let voters = self.end_attempt(txn).into_iter().flat_map(|open| open.votes_by_group.into_values());
-        context.broadcast(
-            voters.map(|(_, voter)| voter),
-            &Message::Settled { txn: txn.clone(), at: Some(commit_timestamp) },
-        );
+        let settled = Message::Settled { txn: txn.clone(), at: Some(at) };
+        context.broadcast(voters.map(|(_, voter)| voter), &settled);
     }
 
     /// Sends the vote for each prepared transaction to its coordinator, and repeats it until the decision
@@ -505,7 +419,7 @@ false => format!("acknowledges transaction “{txn}”, although TT.now().earlie
         let prepared = base.disk.store.prepared.values().map(|part| part.at);
         let prepared = prepared.filter(|at| !potholes.lease_start_is_safe || *at > self.term_started_at);
         let open = self.open_transactions.values().filter_map(|open| match open.phase {
-            TransactionPhase::Prepares { at } | TransactionPhase::Commits { at, .. } => Some(at),
+            Prepares { at } | Commits { at, .. } => Some(at),
             _ => None,
         });
         let first = prepared.chain(open).min().map_or(Time::MAX, |at| Time(at.0.saturating_sub(1)));
@@ -536,6 +450,11 @@ fn assign_timestamp(min_timestamp: Time, term: BallotAndLease, base: &mut Replic
         base.last = at;
         at
     })
+}
+
+/// The response that grants these locks, with the latest values of the accounts.
+fn locked_values(locks: &LockSet, term: BallotAndLease, base: &ReplicaCore) -> AttemptResponse {
+    Locked { held: term.ballot, cells: base.disk.store.snapshot_at(Time::MAX, &locks.looks) }
 }
 
 fn reply_to_client(txn: &TransactionAttempt, answer: AttemptResponse, context: &mut Context<'_>) {

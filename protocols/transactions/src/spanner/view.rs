@@ -5,7 +5,8 @@
 //! per account. A client has `asks`, `waits` and `queue`.
 
 use super::fact::{LEADER_ROLE, REPLICA_ROLE};
-use super::transaction_manager::TransactionPhase;
+use super::groups::LeaderCache;
+use super::transaction_manager::TransactionPhase::{self, *};
 use super::{Actor, DurableState, Replica, Spanner, TransactionAttempt};
 use crate::bank::Coins;
 use crate::household::view::{ShownAccount, ShownLock};
@@ -30,26 +31,18 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, disk: &DurableSt
 fn describe_replica(replica: &Replica, view: &mut ActorView) {
     let base = replica.core();
     let group = format!("group {}", replica.group + 1);
-    match replica.as_leader() {
-        Some(leader) => {
-            view.introduce(LEADER_ROLE, &format!("Leader of {group}"));
-            let open: Vec<String> = leader
-                .transaction_manager()
-                .open_transactions()
-                .map(|(txn, open)| describe_phase(txn, &open.phase))
-                .collect();
-            view.subline = join_or(&open, "; ", "No open transactions");
-            view.add_field("open", "open transactions", open.len(), "stamps");
-            view.add_field("last", "last timestamp", base.last, "stamps");
-            view.add_field("lease", "lease expiry", leader.lease_expiry(), "leads");
-        }
-        None => {
-            view.introduce(REPLICA_ROLE, &format!("Replica in {group}"));
-            view.subline = match base.disk.accepted.leader() {
-                Some(leader) => format!("Following {leader}"),
-                None => "No known leader".to_owned(),
-            };
-        }
+    if let Some(leader) = replica.as_leader() {
+        view.introduce(LEADER_ROLE, &format!("Leader of {group}"));
+        let open = leader.transaction_manager().open_transactions();
+        let open: Vec<String> = open.map(|(txn, open)| describe_phase(txn, &open.phase)).collect();
+        view.subline = join_or(&open, "; ", "No open transactions");
+        view.add_field("open", "open transactions", open.len(), "stamps");
+        view.add_field("last", "last timestamp", base.last, "stamps");
+        view.add_field("lease", "lease expiry", leader.lease_expiry(), "leads");
+    } else {
+        view.introduce(REPLICA_ROLE, &format!("Replica in {group}"));
+        let leader = base.disk.accepted.leader();
+        view.subline = leader.map_or("No known leader".to_owned(), |it| format!("Following {it}"));
     }
     view.add_field("safe", "safe time", base.safe, "");
     if base.pending_read_count() > 0 {
@@ -60,11 +53,11 @@ fn describe_replica(replica: &Replica, view: &mut ActorView) {
 
 fn describe_phase(txn: &TransactionAttempt, phase: &TransactionPhase) -> String {
     match phase {
-        TransactionPhase::WaitingForLocks => format!("“{txn}” is waiting for a lock"),
-        TransactionPhase::HoldingLocks => format!("“{txn}” holds its locks"),
-        TransactionPhase::Decides { .. } => format!("“{txn}” is waiting for other groups to prepare"),
-        TransactionPhase::Prepares { .. } => format!("“{txn}” is preparing"),
-        TransactionPhase::Commits { at, .. } => format!("“{txn}” is in commit wait until {at}"),
+        WaitingForLocks => format!("“{txn}” is waiting for a lock"),
+        HoldingLocks => format!("“{txn}” holds its locks"),
+        Decides { .. } => format!("“{txn}” is waiting for other groups to prepare"),
+        Prepares { .. } => format!("“{txn}” is preparing"),
+        Commits { at, .. } => format!("“{txn}” is in commit wait until {at}"),
     }
 }
 
@@ -76,12 +69,8 @@ fn describe_disk(disk: &DurableState, view: &mut ActorView) {
     }
     for (account, versions) in disk.store.versions_by_account().rev().take(MAX_SHOWN_ACCOUNTS) {
         let bookings = versions.last().map_or(&[][..], |version| &version.cell);
-        view.add_field(
-            account.name_without_suffix(),
-            account.name_without_suffix(),
-            format_entries(bookings),
-            "books",
-        );
+        let name = account.name_without_suffix();
+        view.add_field(name, name, format_entries(bookings), "books");
     }
 }
 
@@ -96,47 +85,32 @@ fn clocks_strip(cluster: &Cluster<'_, Spanner>) -> StatePanel {
     let row = |(actor, replica): (ActorId, &Replica)| {
         let (_, wall) = cluster.monotonic_and_wall_time(actor)?;
         let now = cluster.settings.truetime_interval(wall);
-        let mark = |time: Time, name: Arc<str>, tone| ClockReading {
-            at: signed_nanos_between(time, cluster.now),
-            name,
-            tone,
-        };
-        let open = replica
-            .as_leader()
-            .into_iter()
-            .flat_map(|leader| leader.transaction_manager().open_transactions());
+        let offset = |time: Time| signed_nanos_between(time, cluster.now);
+        let mark = |time, name: Arc<str>, tone| ClockReading { at: offset(time), name, tone };
+        let open =
+            replica.as_leader().into_iter().flat_map(|it| it.transaction_manager().open_transactions());
         let given = open.filter_map(|(txn, open)| match open.phase {
-            TransactionPhase::Commits { at, .. } => {
-                Some(mark(at, Arc::clone(&txn.what), Emphasis::InTransition))
-            }
+            Commits { at, .. } => Some(mark(at, Arc::clone(&txn.what), Emphasis::InTransition)),
             _ => None,
         });
         let marks = [mark(wall, "clock".into(), Emphasis::Plain)].into_iter().chain(given).collect();
-        let doubt = Some((
-            signed_nanos_between(now.earliest, cluster.now),
-            signed_nanos_between(now.latest, cluster.now),
-        ));
-        Some(ClockOffsetRow { actor, marks, doubt })
+        Some(ClockOffsetRow { actor, marks, doubt: Some((offset(now.earliest), offset(now.latest))) })
     };
+    let rows = cluster.running(Actor::replica).filter_map(row).collect();
     StatePanel {
         title: "Clocks around true time",
         legend: "Each bar is a node's TrueTime interval. Commit wait ends when the whole bar has passed the \
              commit timestamp.",
-        body: StatePanelBody::Scale(ClockOffsetChart {
-            rows: cluster.running(Actor::replica).filter_map(row).collect(),
-        }),
+        body: StatePanelBody::Scale(ClockOffsetChart { rows }),
     }
 }
 
 /// A table of the latest committed transactions, in descending timestamp order.
 fn transactions_strip(cluster: &Cluster<'_, Spanner>) -> StatePanel {
-    /// A transaction's commit timestamp, and the amount that it added to each account.
-    type CommitEffects = (Time, Vec<(Account, Coins)>);
-    let mut committed: SortedMap<&TransactionAttempt, CommitEffects> = SortedMap::new();
-    let rows = cluster
-        .running(Actor::replica)
-        .flat_map(|(_, replica)| replica.core().disk.store.versions_by_account());
-    for (account, versions) in rows {
+    // Each transaction's commit timestamp, and the amount that it added to each account.
+    let mut committed: SortedMap<&TransactionAttempt, (Time, Vec<(Account, Coins)>)> = SortedMap::new();
+    let stores = cluster.running(Actor::replica).map(|(_, replica)| &replica.core().disk.store);
+    for (account, versions) in stores.flat_map(|store| store.versions_by_account()) {
         for version in versions {
             let (_, writes) = committed.entry(&version.txn).or_insert((version.at, Vec::new()));
             if writes.iter().all(|(written, _)| *written != account) {
@@ -160,8 +134,7 @@ fn transactions_strip(cluster: &Cluster<'_, Spanner>) -> StatePanel {
 /// The state of a group's replica that has applied the most records.
 pub(super) fn most_advanced_disk<'a>(cluster: &Cluster<'a, Spanner>, group: u16) -> Option<&'a DurableState> {
     let members = cluster.settings.group_layout().members(group);
-    let disks =
-        members.filter_map(|node| cluster.memory_or_disk(node, |actor| Some(&actor.replica()?.core().disk)));
+    let disks = members.filter_map(|id| cluster.memory_or_disk(id, |it| Some(&it.replica()?.core().disk)));
     disks.max_by_key(|disk| disk.applied)
 }
 
@@ -169,12 +142,11 @@ pub(super) fn most_advanced_disk<'a>(cluster: &Cluster<'a, Spanner>, group: u16)
 fn accounts_strip(cluster: &Cluster<'_, Spanner>) -> StatePanel {
     let (groups, opening) = (cluster.settings.group_layout(), cluster.settings.opening);
     let mut shown: SortedMap<Account, ShownAccount> = SortedMap::new();
-    let mut leaders: SortedMap<u16, ActorId> = SortedMap::new();
+    let mut leaders = LeaderCache::default();
     for disk in (0..groups.groups).filter_map(|group| most_advanced_disk(cluster, group)) {
         for (account, versions) in disk.store.versions_by_account() {
-            if let Some(version) = versions.last() {
-                shown.entry(account).or_default().cell = Arc::clone(&version.cell);
-            }
+            let Some(version) = versions.last() else { continue };
+            shown.entry(account).or_default().cell = Arc::clone(&version.cell);
         }
         for (txn, part) in &disk.store.prepared {
             for account in part.claim.looks.iter() {
@@ -189,12 +161,9 @@ fn accounts_strip(cluster: &Cluster<'_, Spanner>) -> StatePanel {
     }
     for (id, replica) in cluster.running(Actor::replica) {
         let Some(leader) = replica.as_leader() else { continue };
-        leaders.insert(groups.group_of_node(id), id);
-        for (txn, open) in leader
-            .transaction_manager()
-            .open_transactions()
-            .filter(|(_, open)| open.phase != TransactionPhase::WaitingForLocks)
-        {
+        leaders.record_leader(id, groups);
+        let open = leader.transaction_manager().open_transactions();
+        for (txn, open) in open.filter(|(_, open)| open.phase != WaitingForLocks) {
             for account in open.lock_set().looks.iter() {
                 let detail = describe_phase(txn, &open.phase);
                 let lock = ShownLock { what: Arc::clone(&txn.what), would: None, detail };
@@ -202,9 +171,5 @@ fn accounts_strip(cluster: &Cluster<'_, Spanner>) -> StatePanel {
             }
         }
     }
-    let leader_of = |account: Account| {
-        let group = groups.group_storing(account);
-        leaders.get(&group).copied().unwrap_or(groups.member_at_index(group, 0))
-    };
-    household::view::accounts_strip(&shown, leader_of, opening)
+    household::view::accounts_strip(&shown, |it| leaders.leader(groups.group_storing(it), groups), opening)
 }

@@ -6,8 +6,9 @@ use super::view::most_advanced_disk;
 use super::{Actor, Fact, Replica, Settings, Spanner};
 use crate::household::history::{ClientTransaction, ShownTransactions};
 use crate::household::{Account, balance};
-use crate::whiteboard_helpers;
+use crate::whiteboard_helpers::*;
 use sim::prelude::drawing::*;
+use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Pending, Plain, Violation};
 
 /// How many transactions are shown in a healthy run.
 const SHOWN_TRANSACTION_COUNT: usize = 3;
@@ -19,52 +20,39 @@ const MAX_SHOWN_IDLE_GAP: Span = Span::millis(1_500);
 type RecordedFacts<'a> = [(Time, ActorId, &'a Fact)];
 
 pub(super) fn draw(cluster: &Cluster<'_, Spanner>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let facts: Vec<_> = past.facts::<Fact>(whiteboard_helpers::diagram_time_range(past)).collect();
+    let facts: Vec<_> = past.facts::<Fact>(diagram_time_range(past)).collect();
     let is_recent = past.shown_violation().is_some();
-    let misplaced = is_recent
-        .then(|| find_misordered_write(&facts, past.focus_time()).or_else(|| find_duplicate_write(&facts)))
-        .flatten();
-    let mut selection = ShownTransactions::select(
-        past,
-        misplaced.as_ref().map(|(account, ..)| *account),
-        SHOWN_TRANSACTION_COUNT,
-    );
+    let find_misplaced =
+        || find_misordered_write(&facts, past.focus_time()).or_else(|| find_duplicate_write(&facts));
+    let misplaced = is_recent.then(find_misplaced).flatten();
+    let suspect = misplaced.as_ref().map(|(account, ..)| *account);
+    let mut selection = ShownTransactions::select(past, suspect, SHOWN_TRANSACTION_COUNT);
     if selection.anomaly.is_none() {
         let newest = selection.transactions.last().map_or(Time::ZERO, |it| it.operation.invoked);
         selection.transactions.retain(|it| newest.since(it.completed_at().min(newest)) <= MAX_SHOWN_IDLE_GAP);
     }
     let accounts = selection.household_accounts();
     let mut timeline = timeline_panel(cluster, past, &facts, &selection, &accounts);
-    let stalled = past
-        .shown_violation()
-        .filter(|violation| violation.id == "progress")
-        .and_then(|_| describe_stalled_read(&facts, selection.transactions.last()?.operation.client));
+    let stall = past.shown_violation().filter(|violation| violation.id == "progress");
+    let stalled =
+        stall.and_then(|_| describe_stalled_read(&facts, selection.transactions.last()?.operation.client));
     let explanation = explain_stale_read(&facts, &selection.transactions).unwrap_or_default();
     let stale = selection.anomaly.as_ref().map(|text| format!("{text}{explanation}"));
     let wrong = misplaced.as_ref().map(|(_, at, _)| *at);
-    whiteboard_helpers::add_violation_note(
-        &mut timeline,
-        misplaced.map(|(.., text)| text).or(stale).or(stalled).as_deref(),
-        past,
-    );
-    let read = selection
-        .transactions
-        .iter()
-        .rev()
-        .find_map(|it| Some((it.operation.client, read_timestamp(it, &facts)?)));
+    let diagnosis = misplaced.map(|(.., text)| text).or(stale).or(stalled);
+    add_violation_note(&mut timeline, diagnosis.as_deref(), past);
+    let mut newest_first = selection.transactions.iter().rev();
+    let read = newest_first.find_map(|it| Some((it.operation.client, read_timestamp(it, &facts)?)));
     let until = if is_recent { past.focus_time() } else { past.now() };
     Whiteboard { panels: vec![timeline, versions_panel(cluster, &accounts, until, read, wrong)] }
 }
 
 /// The timestamp at which a read-only transaction read.
 fn read_timestamp(transaction: &ClientTransaction, facts: &RecordedFacts<'_>) -> Option<Time> {
-    let operation = &transaction.operation;
-    let during =
-        facts.iter().rev().filter(|(at, ..)| (operation.invoked..=transaction.completed_at()).contains(at));
+    let (reader, start) = (transaction.operation.client, transaction.operation.invoked);
+    let during = facts.iter().rev().filter(|(at, ..)| (start..=transaction.completed_at()).contains(at));
     during.filter(|_| transaction.purchase_name().is_none()).find_map(|(.., fact)| match fact {
-        Fact::Shows { client, at, .. } | Fact::Later { client, at, .. } if *client == operation.client => {
-            Some(*at)
-        }
+        Fact::Shows { client, at, .. } | Fact::Later { client, at, .. } if *client == reader => Some(*at),
         _ => None,
     })
 }
@@ -74,7 +62,7 @@ struct LeaderCommit {
     leader: ActorId,
     timestamp: Time,
     /// When the leader chose the timestamp.
-    timestamp_chosen_at: Time,
+    chosen_at: Time,
     /// When the leader acknowledged the commit.
     acknowledged_at: Option<Time>,
 }
@@ -83,10 +71,10 @@ impl LeaderCommit {
     /// The bar from the choice of the timestamp to the acknowledgement.
     fn commit_wait_bar(&self, settings: &Settings, past: &TraceSoFar<'_>) -> DiagramItem {
         if past.violation().is_some() && self.acknowledged_at.is_some_and(|at| at < self.timestamp) {
-            return DiagramItem::new("acknowledged before its timestamp", ItemStyle::Violation);
+            return DiagramItem::new("acknowledged before its timestamp", Violation);
         }
         let text = if settings.potholes.no_commit_wait { "no commit wait" } else { "commit wait" };
-        DiagramItem::new(text, ItemStyle::InTransition)
+        DiagramItem::new(text, InTransition)
     }
 }
 
@@ -96,16 +84,10 @@ fn last_commit(transaction: &ClientTransaction, facts: &RecordedFacts<'_>) -> Op
     for &(time, leader, fact) in facts {
         match (fact, &mut commit) {
             (Fact::Stamps { txn, at }, _) if *txn.what == *name => {
-                commit = Some(LeaderCommit {
-                    leader,
-                    timestamp: *at,
-                    timestamp_chosen_at: time,
-                    acknowledged_at: None,
-                });
+                commit =
+                    Some(LeaderCommit { leader, timestamp: *at, chosen_at: time, acknowledged_at: None });
             }
-            (Fact::Released { txn, .. }, Some(commit)) if *txn.what == *name => {
-                commit.acknowledged_at = Some(time)
-            }
+            (Fact::Released { txn, .. }, Some(it)) if *txn.what == *name => it.acknowledged_at = Some(time),
             _ => {}
         }
     }
@@ -128,14 +110,14 @@ fn timeline_panel(
     selection: &ShownTransactions,
     accounts: &[Account],
 ) -> Panel {
-    let (settings, now) = (cluster.settings, whiteboard_helpers::diagram_time_range(past).1);
+    let (settings, now) = (cluster.settings, diagram_time_range(past).1);
     let mut clients: Vec<(ActorId, Lane)> = Vec::new();
     let mut groups: Vec<(u16, Lane)> = Vec::new();
     for group in accounts.iter().map(|account| settings.group_layout().group_storing(*account)) {
         let leader =
-            group_leader(cluster, group).map_or("no leader".to_owned(), |(node, _)| format!("leader {node}"));
+            group_leader(cluster, group).map_or("no leader".into(), |(id, _)| format!("leader {id}"));
         if groups.iter().all(|(other, _)| *other != group) {
-            let heading = DiagramItem::new(&format!("Paxos group {}\n{leader}", group + 1), ItemStyle::Plain);
+            let heading = DiagramItem::new(&format!("Paxos group {}\n{leader}", group + 1), Plain);
             groups.push((group, Lane::new(heading)));
         }
     }
@@ -143,38 +125,26 @@ fn timeline_panel(
     for transaction in &selection.transactions {
         let (client, end) = (transaction.operation.client, transaction.completed_at().min(now));
         if clients.iter().all(|(other, _)| *other != client) {
-            clients.push((
-                client,
-                Lane::new(DiagramItem::new(&format!("client {client}"), ItemStyle::Plain).selecting(client)),
-            ));
+            let heading = DiagramItem::new(&format!("client {client}"), Plain).selecting(client);
+            clients.push((client, Lane::new(heading)));
         }
         let Some((_, lane)) = clients.iter_mut().find(|(other, _)| *other == client) else { continue };
         lane.add_bar(transaction.operation.invoked, end, request_bar(transaction, cluster));
         (from, to) = (from.min(transaction.operation.invoked), to.max(end));
         if let Some(at) = read_timestamp(transaction, facts) {
-            lane.points.push((at, DiagramItem::new(&format!("read timestamp {at}"), ItemStyle::Plain)));
+            lane.points.push((at, DiagramItem::new(&format!("read timestamp {at}"), Plain)));
             (from, to) = (from.min(at), to.max(at));
         }
-        if let Some(commit) = last_commit(transaction, facts)
-            && let Some((_, lane)) = groups
-                .iter_mut()
-                .find(|(group, _)| *group == settings.group_layout().group_of_node(commit.leader))
-        {
-            lane.add_bar(
-                commit.timestamp_chosen_at,
-                commit.acknowledged_at.unwrap_or(end),
-                commit.commit_wait_bar(settings, past),
-            );
-            let text = format!(
-                "“{}” timestamp {}",
-                transaction.purchase_name().unwrap_or_default(),
-                commit.timestamp
-            );
-            lane.points.push((commit.timestamp, DiagramItem::new(&text, ItemStyle::Leader)));
-            to = to.max(commit.timestamp);
-        }
+        let Some(commit) = last_commit(transaction, facts) else { continue };
+        let LeaderCommit { leader, timestamp, chosen_at, acknowledged_at } = commit;
+        let group = settings.group_layout().group_of_node(leader);
+        let Some((_, lane)) = groups.iter_mut().find(|(other, _)| *other == group) else { continue };
+        lane.add_bar(chosen_at, acknowledged_at.unwrap_or(end), commit.commit_wait_bar(settings, past));
+        let text = format!("“{}” timestamp {timestamp}", transaction.purchase_name().unwrap_or_default());
+        lane.points.push((timestamp, DiagramItem::new(&text, Leader)));
+        to = to.max(timestamp);
     }
-    let mut lanes = Swimlanes::new(whiteboard_helpers::padded_time_axis(from, to));
+    let mut lanes = Swimlanes::new(padded_time_axis(from, to));
     lanes.lanes =
         clients.into_iter().map(|(_, lane)| lane).chain(groups.into_iter().map(|(_, lane)| lane)).collect();
     let claimed = settings.truetime_interval(now).latest.since(now);
@@ -187,18 +157,18 @@ fn timeline_panel(
 
 /// A client's request, with what a read returned.
 fn request_bar(transaction: &ClientTransaction, cluster: &Cluster<'_, Spanner>) -> DiagramItem {
-    let (operation, balances) =
-        (&transaction.operation, transaction.format_balances_read(cluster.settings.opening));
+    let operation = &transaction.operation;
+    let balances = transaction.format_balances_read(cluster.settings.opening);
     let text = match transaction.purchase_name() {
         Some(name) => format!("{} (“{name}”)", operation.label),
         None if balances.is_empty() => operation.label.to_string(),
         None => format!("reads {}", balances.join(", ")),
     };
     let style = match operation.outcome {
-        _ if transaction.is_part_of_anomaly => ItemStyle::Violation,
-        OperationOutcome::Ok => ItemStyle::Plain,
-        OperationOutcome::Pending => ItemStyle::Pending,
-        _ => ItemStyle::Faint,
+        _ if transaction.is_part_of_anomaly => Violation,
+        OperationOutcome::Ok => Plain,
+        OperationOutcome::Pending => Pending,
+        _ => Faint,
     };
     DiagramItem::new(&text, style)
 }
@@ -219,58 +189,47 @@ fn versions_panel(
         &all[..all.iter().rposition(|it| it.txn.since <= until + settings.doubt).map_or(0, |last| last + 1)]
     };
     let written = accounts.iter().flat_map(|account| of(*account).iter().rev().take(SHOWN_VERSION_COUNT));
-    let stamps =
-        whiteboard_helpers::newest_timestamps(written.map(|version| version.at), SHOWN_VERSION_COUNT);
-    let mut grid =
-        Grid { focused_column: Some(stamps.len()), ..Grid::with_columns("timestamp", ["earlier"]) };
+    let stamps = newest_timestamps(written.map(|version| version.at), SHOWN_VERSION_COUNT);
+    let mut grid = Grid::with_columns("timestamp", ["earlier"]);
+    grid.focused_column = Some(stamps.len());
     grid.column_headings.extend(stamps.iter().map(Time::to_string).chain(["lock".to_owned()]));
     let column = |time: Time| 1 + stamps.partition_point(|stamp| *stamp <= time);
     for &account in accounts {
         let group = groups.group_storing(account);
-        let mut row = GridRow::new(DiagramItem::new(
-            &format!("account {account}\ngroup {}", group + 1),
-            ItemStyle::Plain,
-        ));
-        row.cells = vec![None; grid.column_headings.len()];
-        row.cells[0] = Some(DiagramItem::new(&settings.opening.to_string(), ItemStyle::Plain));
+        let heading = DiagramItem::new(&format!("account {account}\ngroup {}", group + 1), Plain);
+        let mut row = GridRow { cells: vec![None; grid.column_headings.len()], ..GridRow::new(heading) };
+        row.cells[0] = Some(DiagramItem::new(&settings.opening.to_string(), Plain));
         for version in of(account) {
             let index = column(version.at) - 1;
-            let usual = if index == 0 { ItemStyle::Plain } else { ItemStyle::Leader };
-            let style = if violating_timestamp == Some(version.at) { ItemStyle::Violation } else { usual };
+            let usual = if index == 0 { Plain } else { Leader };
+            let style = if violating_timestamp == Some(version.at) { Violation } else { usual };
             let text = format!("{}\n“{}”", balance(&version.cell, settings.opening), version.txn);
             row.cells[index] = Some(DiagramItem::new(&text, style));
         }
         if let Some((_, replica)) = group_leader(cluster, group).filter(|_| until == cluster.now) {
             row.cells[stamps.len() + 1] = lock_holder_cell(replica, account);
             let safe = replica.core().safe;
-            row.column_pointers
-                .push((column(safe), DiagramItem::new(&format!("safe time {safe}"), ItemStyle::Faint)));
+            row.column_pointers.push((column(safe), DiagramItem::new(&format!("safe time {safe}"), Faint)));
         }
         grid.rows.push(row);
     }
-    if let Some((client, at)) = read {
-        grid.column_markers
-            .push((column(at), DiagramItem::new(&format!("{client}'s snapshot"), ItemStyle::InTransition)));
-    }
+    let marker = |(client, at)| (column(at), DiagramItem::new(&format!("{client}'s snapshot"), InTransition));
+    grid.column_markers.extend(read.map(marker));
     let commit_wait =
         "Commit wait: a leader acknowledges a commit only once its timestamp is certainly in the past.";
     Panel::new("Versions and locks", Diagram::Grid(grid))
-        .with_note("A read sees the versions to the left of its snapshot.", ItemStyle::Faint)
-        .with_note(commit_wait, ItemStyle::Faint)
+        .with_note("A read sees the versions to the left of its snapshot.", Faint)
+        .with_note(commit_wait, Faint)
 }
 
 /// The transaction that holds a lock on an account at a leader.
 fn lock_holder_cell(replica: &Replica, account: Account) -> Option<DiagramItem> {
-    let prepared =
-        replica.core().disk.store.prepared.iter().map(|(txn, part)| (txn, &part.claim, "prepared"));
-    let open = replica
-        .as_leader()?
-        .transaction_manager()
-        .open_transactions()
-        .filter(|(_, open)| open.phase != TransactionPhase::WaitingForLocks);
+    let prepared = replica.core().disk.store.prepared.iter().map(|(txn, it)| (txn, &it.claim, "prepared"));
+    let open = replica.as_leader()?.transaction_manager().open_transactions();
+    let open = open.filter(|(_, open)| open.phase != TransactionPhase::WaitingForLocks);
     let mut holders = prepared.chain(open.map(|(txn, open)| (txn, open.lock_set(), "locked")));
     let (txn, _, state) = holders.find(|(_, claim, _)| claim.looks.contains(&account))?;
-    Some(DiagramItem::new(&format!("{state}\n“{txn}”"), ItemStyle::InTransition))
+    Some(DiagramItem::new(&format!("{state}\n“{txn}”"), InTransition))
 }
 
 /// The timestamps that explain a stale read, as a sentence that follows another.
