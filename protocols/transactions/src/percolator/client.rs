@@ -42,9 +42,8 @@ impl Requests for HouseholdClient {
     }
 
     fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<Request> {
-        let (habits, draw) = (context.settings().workload_mix(), context.new_rng());
-        let ask = client.memory.workload.random_transaction(habits, draw);
-        Some(Request { ask, node: None })
+        let (mix, draw) = (context.settings().workload_mix(), context.new_rng());
+        Some(Request { ask: client.memory.workload.random_transaction(mix, draw), node: None })
     }
 
     fn begin(&mut self, request: &Request, context: &mut Context<'_>) -> (OperationId, ActorId) {
@@ -53,13 +52,8 @@ impl Requests for HouseholdClient {
         let own = u16::try_from((me - 1) % u64::from(settings.workers.max(1))).unwrap_or_default();
         let node = request.node.unwrap_or(ActorId::node(2 + own));
         self.target_worker_incarnation = self.incarnation_by_worker.get(&node).copied().unwrap_or(1);
-        let text = request.ask.to_string();
-        let id = context.invoke_operation(
-            "txn",
-            "",
-            request.ask.to_history_ops(&self.workload.what, None),
-            operation_label(&text),
-        );
+        let (text, steps) = (request.ask.to_string(), request.ask.to_history_ops(&self.workload.what, None));
+        let id = context.invoke_operation("txn", "", steps, operation_label(&text));
         context.report_fact(Fact::Client(ClientFact::Asked { text: text.into(), node }));
         (id, node)
     }
@@ -72,8 +66,7 @@ impl Requests for HouseholdClient {
     ) -> Option<Span> {
         let (node, order) = (open.node, open.request.ask.clone());
         if is_retry {
-            let text = order.to_string().into();
-            context.report_fact(Fact::Client(ClientFact::Retried { text, node }));
+            context.report_fact(Fact::Client(ClientFact::Retried { text: order.to_string().into(), node }));
         }
         let (life, what) = (self.target_worker_incarnation, Arc::clone(&self.workload.what));
         context.rule("request", || {
@@ -85,8 +78,7 @@ impl Requests for HouseholdClient {
     }
 
     fn gave_up(&mut self, open: &OpenRequest<Request>, context: &mut Context<'_>) {
-        let text = open.request.ask.to_string().into();
-        context.report_fact(Fact::Client(ClientFact::GaveUp { text }));
+        context.report_fact(Fact::Client(ClientFact::GaveUp { text: open.request.ask.to_string().into() }));
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
@@ -103,18 +95,15 @@ impl Requests for HouseholdClient {
             client.memory.gave_up(&open, context);
             return client.complete_request(open.id, OperationOutcome::Unknown, None, from, context);
         }
-        let habits = context.settings().workload_mix();
-        let (outcome, output, response) = match &answer {
+        let (workload, mix) = (&mut client.memory.workload, context.settings().workload_mix());
+        let (outcome, (output, response)) = match &answer {
             WorkerResponse::Done { seen } => {
-                let (steps, response) = client.memory.workload.record_success(order, seen, habits);
-                (OperationOutcome::Ok, steps, response)
+                (OperationOutcome::Ok, workload.record_success(order, seen, mix))
             }
             WorkerResponse::NotEnough { left, seen } => {
-                let (output, response) =
-                    client.memory.workload.record_insufficient_funds(order, *left, seen, habits);
-                (OperationOutcome::Failed, output, response)
+                (OperationOutcome::Failed, workload.record_insufficient_funds(order, *left, seen, mix))
             }
-            conflict => (OperationOutcome::Failed, vec![conflict.detail().to_value()], conflict.detail()),
+            conflict => (OperationOutcome::Failed, (vec![conflict.detail().to_value()], conflict.detail())),
         };
         let (text, answer) = (order.to_string().into(), response.into());
         context.report_fact(Fact::Client(ClientFact::Answered { text, answer, node: from }));

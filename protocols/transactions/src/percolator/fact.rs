@@ -8,9 +8,9 @@ use crate::household::Account;
 use sim::prelude::*;
 use std::sync::Arc;
 
-pub(super) const ORACLE_ROLE: Role = Role { rank: RoleCategory::Leader, label: "oracle", version: 0 };
-pub(super) const WORKER_ROLE: Role = Role { rank: RoleCategory::Learner, label: "worker", version: 0 };
-pub(super) const SHARD_ROLE: Role = Role { rank: RoleCategory::Follower, label: "shard", version: 0 };
+pub(super) const ORACLE_ROLE: Role = Role::new(RoleCategory::Leader, "oracle", 0);
+pub(super) const WORKER_ROLE: Role = Role::new(RoleCategory::Learner, "worker", 0);
+pub(super) const SHARD_ROLE: Role = Role::new(RoleCategory::Follower, "shard", 0);
 
 /// An event in a Percolator run. `what` is a transaction's name, which is a purchase such as “milk”.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
@@ -85,21 +85,14 @@ pub enum Fact {
 }
 
 fn describe_conflict(transaction: &str, pivot: &str, is_mutual: bool) -> String {
+    const BOTH_CONFLICTS: &str = "both an incoming and an outgoing read-write conflict";
     match is_mutual {
         true => format!("it and transaction “{pivot}” each wrote data that the other had read"),
-        false if transaction == pivot => {
-            "it has both an incoming and an outgoing read-write conflict".to_owned()
-        }
-        false => {
-            format!("transaction “{pivot}” would have both an incoming and an outgoing read-write conflict")
-        }
+        false if transaction == pivot => format!("it has {BOTH_CONFLICTS}"),
+        false => format!("transaction “{pivot}” would have {BOTH_CONFLICTS}"),
     }
 }
 
-fn describe_locks(locked_count: u64) -> String {
-    if locked_count == 0 {
-        String::new()
-    } else {
-        format!(" with {}", sim::kit::pluralize(locked_count, "locked account"))
-    }
+fn describe_locks(count: u64) -> String {
+    if count == 0 { String::new() } else { format!(" with {}", pluralize(count, "locked account")) }
 }

@@ -35,18 +35,15 @@ sim::figures! {
 /// Counts the round trips of one withdrawal, in a run where only messages take time. `part_index` selects the
 /// commit mode and the number of accounts.
 fn round_trip_curve_points(part_index: u32) -> Vec<CurvePoint> {
-    let (curve, accounts) = (
-        (part_index / MAX_ACCOUNTS_WRITTEN) as usize % COMMIT_MODE_OVERRIDES.len(),
-        part_index % MAX_ACCOUNTS_WRITTEN + 1,
-    );
+    let curve = (part_index / MAX_ACCOUNTS_WRITTEN) as usize % COMMIT_MODE_OVERRIDES.len();
+    let accounts = part_index % MAX_ACCOUNTS_WRITTEN + 1;
     let names = ["ann", "bob", "cleo", "dan", "eva", "finn"];
     let trace = Experiment::new(&super::LAB)
         .set("load=off latency_min=10ms latency_max=10ms sync_min=0s sync_max=0s work=0s resend=1s")
         .set(COMMIT_MODE_OVERRIDES[curve])
         .command(&format!("1s take c1 {} 10", names[..accounts as usize].join(" ")))
         .run(Span::secs(3));
-    let latencies =
-        trace.story.operations.iter().filter(|it| it.is_ok()).filter_map(OperationRecord::latency);
+    let latencies = trace.story.operations.iter().filter(|it| it.is_ok()).filter_map(|it| it.latency());
     // Subtract the client's round trip to the worker and the transaction's reads, which are not part of the
     // commit.
     latencies.map(|latency| (curve, f64::from(accounts), latency.0 as f64 / 20e6 - 2.0)).collect()

@@ -67,18 +67,14 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 /// shards' column.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     let nodes = settings.node_layout();
-    ClusterLayout::Columns(vec![
-        client_ids(settings.clients),
-        nodes.workers().collect(),
-        [nodes.oracle()].into_iter().chain(nodes.shards()).collect(),
-    ])
+    let stores = [nodes.oracle()].into_iter().chain(nodes.shards()).collect();
+    ClusterLayout::Columns(vec![client_ids(settings.clients), nodes.workers().collect(), stores])
 }
 
 /// Workers talk to every other actor. Shards and the oracle only respond to workers.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let nodes = settings.node_layout();
-    let (workers, shards): (Vec<ActorId>, Vec<ActorId>) =
-        (nodes.workers().collect(), nodes.shards().collect());
+    let (workers, shards): (Vec<_>, Vec<_>) = (nodes.workers().collect(), nodes.shards().collect());
     Roster::default()
         .with_kind("timestamp oracle", ActorIcon::Clock, &[nodes.oracle()])
         .with_kind("worker", ActorIcon::Worker, &workers)

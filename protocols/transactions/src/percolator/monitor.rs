@@ -19,7 +19,7 @@ const MAX_TRACKED_ENTRIES: usize = 1_024;
 struct AccountState {
     committed_balance: Coins,
     /// The lock holder's start timestamp, and the balance if it commits.
-    lock_ts_and_balance: Option<(Timestamp, Coins)>,
+    prewrite: Option<(Timestamp, Coins)>,
 }
 
 /// The accounts on which a transaction was committed (`true`) or rolled back (`false`).
@@ -35,31 +35,26 @@ pub struct Monitor {
 
 impl sim::Monitor<Percolator> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
-        let (accounts, outcomes_by_start_ts) = Default::default();
-        Self {
-            layout: settings.node_layout(),
-            initial_balance: settings.opening,
-            accounts,
-            outcomes_by_start_ts,
-        }
+        let (layout, initial_balance) = (settings.node_layout(), settings.opening);
+        Self { layout, initial_balance, accounts: Arc::default(), outcomes_by_start_ts: Arc::default() }
     }
 
     fn on_fact(&mut self, _: Time, _: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Locks { account, start, holds, .. } => {
-                self.account_mut(*account).lock_ts_and_balance = Some((*start, *holds));
+                self.account_mut(*account).prewrite = Some((*start, *holds))
             }
             Fact::Commits { account, start, what, .. } => {
                 let tracked = self.account_mut(*account);
-                if let Some((_, holds)) = tracked.lock_ts_and_balance.take_if(|(by, _)| by == start) {
+                if let Some((_, holds)) = tracked.prewrite.take_if(|(by, _)| by == start) {
                     tracked.committed_balance = holds;
                 }
                 self.record_outcome(*start, *account, true, what, report);
                 self.check_overdrafts(*start, *account, report);
             }
             Fact::RollsBack { account, start, what } => {
-                self.account_mut(*account).lock_ts_and_balance.take_if(|(by, _)| by == start);
+                self.account_mut(*account).prewrite.take_if(|(by, _)| by == start);
                 self.record_outcome(*start, *account, false, what, report);
             }
 
@@ -77,18 +72,14 @@ impl sim::Monitor<Percolator> for Monitor {
             let last = row.and_then(|row| row.versions.last());
             tracked.committed_balance = last.map_or(opening, |version| balance(&version.cell, opening));
             let lock = row.and_then(|row| row.lock.as_ref());
-            tracked.lock_ts_and_balance = lock.map(|lock| (lock.start, balance(&lock.cell, opening)));
+            tracked.prewrite = lock.map(|lock| (lock.start, balance(&lock.cell, opening)));
         }
         for (start, outcomes) in Arc::make_mut(&mut self.outcomes_by_start_ts).iter_mut() {
-            outcomes.retain(|(account, committed)| {
-                let Some(row) = shard.store().row(*account).filter(|_| is_here(account)) else {
-                    return !is_here(account);
-                };
-                if *committed {
-                    row.commit_timestamp_of(*start).is_some()
-                } else {
-                    row.rolled_back.contains(start)
-                }
+            outcomes.retain(|(account, committed)| match shard.store().row(*account) {
+                _ if !is_here(account) => true,
+                Some(row) if *committed => row.commit_timestamp_of(*start).is_some(),
+                Some(row) => row.rolled_back.contains(start),
+                None => false,
             });
         }
     }
@@ -98,9 +89,7 @@ impl Monitor {
     fn account_mut(&mut self, account: Account) -> &mut AccountState {
         let (accounts, opening) = (Arc::make_mut(&mut self.accounts), self.initial_balance);
         keep_highest_keys(accounts, MAX_TRACKED_ENTRIES);
-        accounts
-            .entry(account)
-            .or_insert(AccountState { committed_balance: opening, lock_ts_and_balance: None })
+        accounts.entry(account).or_insert(AccountState { committed_balance: opening, prewrite: None })
     }
 
     fn record_outcome(
@@ -128,20 +117,14 @@ impl Monitor {
     /// any account.
     fn balance_visible_to_readers(&self, account: Account) -> Coins {
         let Some(tracked) = self.accounts.get(&account) else { return self.initial_balance };
-        let done = tracked.lock_ts_and_balance.filter(|(start, _)| {
-            self.outcomes_by_start_ts
-                .get(start)
-                .is_some_and(|outcomes| outcomes.iter().any(|(_, committed)| *committed))
-        });
+        let outcomes = |start| self.outcomes_by_start_ts.get(&start).into_iter().flatten();
+        let done = tracked.prewrite.filter(|(start, _)| outcomes(*start).any(|(_, committed)| *committed));
         done.map_or(tracked.committed_balance, |(_, holds)| holds)
     }
 
     /// Checks for an overdraft in each household that the transaction writes.
     fn check_overdrafts(&self, start: Timestamp, account: Account, report: &mut MonitorReport) {
-        let locked = self
-            .accounts
-            .iter()
-            .filter(|(_, tracked)| tracked.lock_ts_and_balance.is_some_and(|(by, _)| by == start));
+        let locked = self.accounts.iter().filter(|(_, it)| it.prewrite.is_some_and(|(by, _)| by == start));
         for pair in locked.map(|(account, _)| account.household()).chain([account.household()]) {
             let [one, other] = Account::of_household(pair);
             let sum = self.balance_visible_to_readers(one) + self.balance_visible_to_readers(other);

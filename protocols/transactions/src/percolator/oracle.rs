@@ -49,20 +49,17 @@ impl TimestampOracle {
     pub fn start(store: &DurableState, context: &mut Context<'_>) -> Self {
         let rewind =
             if context.settings().potholes.oracle_goes_back { TIMESTAMPS_PER_RESERVATION } else { 0 };
-        let last_timestamp = Timestamp(store.bound.0.saturating_sub(rewind));
-        context.report_fact(Fact::Tells { above: Timestamp(last_timestamp.0 + 1) });
-        if store.bound > Timestamp(0) {
+        let (limit, last) = (store.bound, Timestamp(store.bound.0.saturating_sub(rewind)));
+        context.report_fact(Fact::Tells { above: Timestamp(last.0 + 1) });
+        if limit > Timestamp(0) {
             context.rule("timestamp", || {
-                format!(
-                    "restarts after timestamp {last_timestamp}, with a limit of {} on its disk",
-                    store.bound
-                )
+                format!("restarts after timestamp {last}, with a limit of {limit} on its disk")
             });
         }
         Self {
-            last_timestamp,
-            reserved_timestamp_limit: store.bound,
-            commits_forgotten_up_to: last_timestamp,
+            last_timestamp: last,
+            reserved_timestamp_limit: limit,
+            commits_forgotten_up_to: last,
             ..Self::default()
         }
     }
@@ -96,13 +93,9 @@ impl TimestampOracle {
             self.unsynced_writes.write_and_sync(DiskRecord::Bound(self.reserved_timestamp_limit), context);
         }
         self.last_timestamp = Timestamp(self.last_timestamp.0 + 1);
-        context.rule("timestamp", || {
-            format!(
-                "issues timestamp {}, which is within its limit of {}",
-                self.last_timestamp, self.reserved_timestamp_limit
-            )
-        });
-        self.last_timestamp
+        let (at, limit) = (self.last_timestamp, self.reserved_timestamp_limit);
+        context.rule("timestamp", || format!("issues timestamp {at}, which is within its limit of {limit}"));
+        at
     }
 
     /// Certifies a transaction. Returns its commit timestamp, or the reason that it must abort.
@@ -118,9 +111,7 @@ impl TimestampOracle {
         if context.settings().isolation == Isolation::Snapshot {
             return Ok(self.issue_timestamp(context));
         }
-        if let Some(commit) =
-            self.recent_commits.iter().rev().find(|commit| commit.worker_and_ticket == requester)
-        {
+        if let Some(commit) = self.recent_commits.iter().rfind(|it| it.worker_and_ticket == requester) {
             return Ok(commit.commit_timestamp);
         }
         if start <= self.commits_forgotten_up_to {
@@ -139,12 +130,12 @@ impl TimestampOracle {
         let (mut has_outgoing_conflict, mut has_incoming_conflict) = (false, false);
         let mut seen = Vec::new();
         for commit in self.recent_commits.range(first_concurrent..) {
-            let (misses, is_missed) =
-                (overlap(&read_set, &commit.write_set), overlap(&commit.read_set, &write_set));
-            (has_outgoing_conflict, has_incoming_conflict) =
-                (has_outgoing_conflict || misses, has_incoming_conflict || is_missed);
-            let (then_missed, then_was_missed) =
-                (commit.has_outgoing_conflict || is_missed, commit.has_incoming_conflict || misses);
+            let misses = overlap(&read_set, &commit.write_set);
+            let is_missed = overlap(&commit.read_set, &write_set);
+            has_outgoing_conflict |= misses;
+            has_incoming_conflict |= is_missed;
+            let then_missed = commit.has_outgoing_conflict || is_missed;
+            let then_was_missed = commit.has_incoming_conflict || misses;
             if then_missed && then_was_missed {
                 let (pivot, both) = (Arc::clone(&commit.transaction_name), misses && is_missed);
                 context.rule("certify", || format!("rejects transaction “{transaction}”, because transaction “{pivot}” would have both an incoming and an outgoing read-write conflict"));
@@ -155,27 +146,21 @@ impl TimestampOracle {
         }
         if has_outgoing_conflict && has_incoming_conflict {
             context.rule("certify", || format!("rejects transaction “{transaction}”, which has both an incoming and an outgoing read-write conflict"));
-            context.report_fact(Fact::Refuses {
-                what: Arc::clone(transaction),
-                pivot: Arc::clone(transaction),
-                both: false,
-            });
+            let (what, pivot) = (Arc::clone(transaction), Arc::clone(transaction));
+            context.report_fact(Fact::Refuses { what, pivot, both: false });
             return Err(AbortReason::NotSerializable);
         }
         context.rule("certify", || {
-            format!(
-                "accepts transaction “{transaction}” after checking it against {} since timestamp {start}",
-                sim::kit::pluralize(seen.len() as u64, "commit")
-            )
+            let commits = pluralize(seen.len() as u64, "commit");
+            format!("accepts transaction “{transaction}” after checking it against {commits} since timestamp {start}")
         });
         for (commit, seen) in self.recent_commits.range_mut(first_concurrent..).zip(seen) {
             (commit.has_outgoing_conflict, commit.has_incoming_conflict) = seen;
         }
         let commit_timestamp = self.issue_timestamp(context);
-        let transaction = Arc::clone(transaction);
         self.recent_commits.push_back(CertifiedCommit {
             worker_and_ticket: requester,
-            transaction_name: transaction,
+            transaction_name: Arc::clone(transaction),
             commit_timestamp,
             read_set,
             write_set,

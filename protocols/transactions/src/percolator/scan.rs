@@ -21,12 +21,11 @@ fn row_violations(rows: &SortedMap<Account, &AccountRow>, opening: Coins) -> Vec
     let versions = rows.values().flat_map(|row| &row.versions);
     let committed: SortedSet<_> = versions.map(|version| version.start).collect();
     for (account, row) in rows {
-        if let Some(start) = row.rolled_back.iter().find(|start| committed.contains(start)) {
-            let sentence = format!(
-                "the transaction with start timestamp {start} was rolled back on account “{account}” but committed on another"
-            );
-            violations.push((Invariant::Atomicity, sentence));
-        }
+        let Some(start) = row.rolled_back.iter().find(|start| committed.contains(start)) else { continue };
+        let sentence = format!(
+            "the transaction with start timestamp {start} was rolled back on account “{account}” but committed on another"
+        );
+        violations.push((Invariant::Atomicity, sentence));
     }
     let holds = |account: Account| {
         let Some(row) = rows.get(&account) else { return opening };

@@ -1,6 +1,6 @@
 //! The lab's settings, its injectable bugs, and the time bounds derived from them.
 
-use super::Invariant;
+use super::Invariant::{Atomicity, NoHouseholdOverdrawn};
 use crate::bank::Coins;
 use crate::household::{Account, WorkloadMix};
 use sim::{ActorId, Span};
@@ -109,8 +109,8 @@ pub struct Potholes {
     /// rolled back.
     #[breaks(
         "No rollback record",
-        Invariant::Atomicity,
-        Invariant::NoHouseholdOverdrawn,
+        Atomicity,
+        NoHouseholdOverdrawn,
         "strict-serializable",
         "serializable",
         "snapshot-isolation"
@@ -123,8 +123,8 @@ pub struct Potholes {
         "strict-serializable",
         "serializable",
         "snapshot-isolation",
-        Invariant::Atomicity,
-        Invariant::NoHouseholdOverdrawn
+        Atomicity,
+        NoHouseholdOverdrawn
     )]
     pub oracle_goes_back: bool,
     /// After a conflict, a worker retries its writes without reading the accounts again.
@@ -133,7 +133,7 @@ pub struct Potholes {
         "strict-serializable",
         "serializable",
         "snapshot-isolation",
-        Invariant::NoHouseholdOverdrawn
+        NoHouseholdOverdrawn
     )]
     pub blind_retry: bool,
     /// Readers ignore locks and read the previous version, so they can miss a transaction that commits before their
@@ -143,7 +143,7 @@ pub struct Potholes {
         "strict-serializable",
         "serializable",
         "snapshot-isolation",
-        Invariant::NoHouseholdOverdrawn
+        NoHouseholdOverdrawn
     )]
     pub ignore_locks: bool,
     /// Read-only and declined transactions do not report their reads to the oracle, which allows the read-only anomaly

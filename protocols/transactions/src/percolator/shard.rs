@@ -1,8 +1,9 @@
 //! A shard: stores one row per account, and keeps no transaction state outside those rows.
 
-use super::message::TransactionStatus;
+use super::AbortReason::{LockConflict, RolledBackByReader, WriteConflict};
+use super::message::TransactionStatus::{self, Committed, RolledBack, StillRunning};
 use super::store::Lock;
-use super::{AbortReason, AccountRow, Context, DiskRecord, DurableState, Event, Fact, Message, Timestamp};
+use super::{AbortReason, Context, DiskRecord, DurableState, Event, Fact, Message, Timestamp};
 use crate::bank::Coins;
 use crate::household::{Account, LedgerEntries, balance};
 use sim::prelude::*;
@@ -44,21 +45,22 @@ impl Shard {
             _ => return,
         };
         let answer = match message {
-            Message::Read { ticket, start, account } => self.read_snapshot(ticket, start, account, context),
+            Message::Read { ticket, start, account } => self.read(ticket, start, account, context),
             Message::Lock { ticket, start, primary, account, cell } => {
-                let refused = self.prewrite(start, primary, account, cell, context);
+                let what = cell.last().map_or_else(|| "".into(), |booking| Arc::clone(&booking.what));
+                let refused = self.prewrite(account, Lock { what, start, primary, cell }, context);
                 context.rule("prewrite", || match refused {
-None => format!("locks account “{account}” at timestamp {start}, because it has no other lock and no later write"),
-Some(why) => format!("rejects the prewrite of account “{account}” at timestamp {start}, because {}", why.describe()),
-});
+                    None => format!("locks account “{account}” at timestamp {start}, because it has no other lock and no later write"),
+                    Some(why) => format!("rejects the prewrite of account “{account}” at timestamp {start}, because {}", why.describe()),
+                });
                 Message::Locked { ticket, account, refused }
             }
             Message::Commit { ticket, start, account, at } => {
-                let done = self.commit_lock(account, start, at, context);
+                let done = self.commit(account, start, at, context);
                 context.rule("record", || match done {
-true => format!("has a write record at timestamp {at} on account “{account}” in place of the lock from timestamp {start}"),
-false => format!("refuses to commit account “{account}”, because the lock from timestamp {start} is gone"),
-});
+                    true => format!("has a write record at timestamp {at} on account “{account}” in place of the lock from timestamp {start}"),
+                    false => format!("refuses to commit account “{account}”, because the lock from timestamp {start} is gone"),
+                });
                 Message::Committed { ticket, account, done }
             }
             Message::Ask { ticket, account, what, of, primary } => {
@@ -66,12 +68,11 @@ false => format!("refuses to commit account “{account}”, because the lock fr
                 Message::Told { ticket, account, what, of, fate }
             }
             Message::Settle { account, what, of, fate } => {
-                match fate {
-                    TransactionStatus::Committed(at) => drop(self.commit_lock(account, of, at, context)),
-                    TransactionStatus::RolledBack => self.roll_back(account, of, &what, context),
-                    TransactionStatus::StillRunning => {}
-                }
-                return;
+                return match fate {
+                    Committed(at) => drop(self.commit(account, of, at, context)),
+                    RolledBack => self.roll_back(account, of, &what, context),
+                    StillRunning => {}
+                };
             }
             _ => return,
         };
@@ -81,13 +82,7 @@ false => format!("refuses to commit account “{account}”, because the lock fr
 
     /// Reads the snapshot at `start`. A lock from that timestamp or earlier blocks the read, because its
     /// write may belong in the snapshot.
-    fn read_snapshot(
-        &self,
-        ticket: u64,
-        start: Timestamp,
-        account: Account,
-        context: &mut Context<'_>,
-    ) -> Message {
+    fn read(&self, ticket: u64, start: Timestamp, account: Account, context: &mut Context<'_>) -> Message {
         let row = self.store.row(account);
         let lock = row.and_then(|row| row.lock.as_ref()).filter(|lock| lock.start <= start);
         if let Some(Lock { what, start: by, primary, .. }) = lock.cloned() {
@@ -100,68 +95,49 @@ false => format!("refuses to commit account “{account}”, because the lock fr
         }
         let version = row.and_then(|row| row.version_at(start));
         context.rule("read", || {
-let (found, balance) = match version {
-Some(version) => (format!("the version from timestamp {}", version.at), self::balance(&version.cell, self.opening)),
-None => ("the initial version".to_owned(), self.opening),
-};
-format!("returns {found} of account “{account}” (balance {balance}) for the snapshot at timestamp {start}")
-});
+            let found = version.map_or("the initial version".into(), |it| format!("the version from timestamp {}", it.at));
+            let balance = version.map_or(self.opening, |it| balance(&it.cell, self.opening));
+            format!("returns {found} of account “{account}” (balance {balance}) for the snapshot at timestamp {start}")
+        });
         let cell = version.map_or_else(LedgerEntries::default, |version| Arc::clone(&version.cell));
         Message::Found { ticket, account, cell }
     }
 
     /// Prewrites an account. Returns the reason if the prewrite is rejected.
-    fn prewrite(
-        &mut self,
-        start: Timestamp,
-        primary: Account,
-        account: Account,
-        entries: LedgerEntries,
-        context: &mut Context<'_>,
-    ) -> Option<AbortReason> {
+    fn prewrite(&mut self, account: Account, lock: Lock, context: &mut Context<'_>) -> Option<AbortReason> {
+        let start = lock.start;
         if let Some(row) = self.store.row(account) {
-            if row.lock_held_by(start).is_some() {
-                return None;
-            }
-            if row.lock.is_some() {
-                return Some(AbortReason::LockConflict);
-            }
-            if row.rolled_back.contains(&start) {
-                return Some(AbortReason::RolledBackByReader);
-            }
-            if row.versions.last().is_some_and(|version| version.at >= start) {
-                return Some(AbortReason::WriteConflict);
+            match &row.lock {
+                Some(held) if held.start == start => return None,
+                Some(_) => return Some(LockConflict),
+                None if row.rolled_back.contains(&start) => return Some(RolledBackByReader),
+                None if row.versions.last().is_some_and(|it| it.at >= start) => return Some(WriteConflict),
+                None => {}
             }
         }
-        let what = entries.last().map_or_else(|| "".into(), |booking| Arc::clone(&booking.what));
-        let holds = balance(&entries, self.opening);
-        context.report_fact(Fact::Locks { account, what: Arc::clone(&what), start, holds });
+        let holds = balance(&lock.cell, self.opening);
+        context.report_fact(Fact::Locks { account, what: Arc::clone(&lock.what), start, holds });
         self.locked_at_by_account.insert(account, context.monotonic_time());
-        self.persist(DiskRecord::Lock(account, Lock { what, start, primary, cell: entries }), context);
+        self.persist(DiskRecord::Lock(account, lock), context);
         None
     }
 
     /// Replaces the transaction's lock with a write record, and returns whether the account is now committed.
     /// On the primary, this is the commit point of the whole transaction.
-    fn commit_lock(
+    fn commit(
         &mut self,
         account: Account,
         start: Timestamp,
-        commit_timestamp: Timestamp,
+        at: Timestamp,
         context: &mut Context<'_>,
     ) -> bool {
         let row = self.store.row(account);
         let Some(lock) = row.and_then(|row| row.lock_held_by(start)) else {
             return row.is_some_and(|row| row.commit_timestamp_of(start).is_some());
         };
-        context.report_fact(Fact::Commits {
-            account,
-            what: Arc::clone(&lock.what),
-            start,
-            at: commit_timestamp,
-        });
+        context.report_fact(Fact::Commits { account, what: Arc::clone(&lock.what), start, at });
         self.locked_at_by_account.remove(&account);
-        self.persist(DiskRecord::Commit(account, start, commit_timestamp), context);
+        self.persist(DiskRecord::Commit(account, start, at), context);
         true
     }
 
@@ -170,59 +146,50 @@ format!("returns {found} of account “{account}” (balance {balance}) for the 
     fn resolve_primary_status(
         &mut self,
         primary: Account,
-        start_timestamp: Timestamp,
-        transaction: &Arc<str>,
+        start: Timestamp,
+        name: &Arc<str>,
         context: &mut Context<'_>,
     ) -> TransactionStatus {
         let row = self.store.row(primary);
-        if let Some(at) = row.and_then(|row| row.commit_timestamp_of(start_timestamp)) {
+        if let Some(at) = row.and_then(|row| row.commit_timestamp_of(start)) {
             context.rule("status", || {
-                format!(
-                    "finds a write record at timestamp {at} on the primary of transaction “{transaction}”"
-                )
+                format!("finds a write record at timestamp {at} on the primary of transaction “{name}”")
             });
-            return TransactionStatus::Committed(at);
+            return Committed(at);
         }
         let since = self.locked_at_by_account.get(&primary).copied().unwrap_or(self.started_at);
         let waited = context.monotonic_time().since(since);
-        if row.is_some_and(|row| row.lock_held_by(start_timestamp).is_some())
-            && waited < context.settings().patience
-        {
+        let is_locked = row.is_some_and(|row| row.lock_held_by(start).is_some());
+        if is_locked && waited < context.settings().patience {
             context.rule("status", || {
                 let waited = sim::Span::millis(waited.0 / 1_000_000);
                 format!(
-                    "keeps the primary lock of transaction “{transaction}” on account “{primary}” because the lock \
+                    "keeps the primary lock of transaction “{name}” on account “{primary}” because the lock \
                  is only {waited} old"
                 )
             });
-            return TransactionStatus::StillRunning;
+            return StillRunning;
         }
-        context.rule("status", || format!("rolls back transaction “{transaction}”, because its primary lock on account “{primary}” has expired or is missing"));
-        self.roll_back(primary, start_timestamp, transaction, context);
-        TransactionStatus::RolledBack
+        context.rule("status", || format!("rolls back transaction “{name}”, because its primary lock on account “{primary}” has expired or is missing"));
+        self.roll_back(primary, start, name, context);
+        RolledBack
     }
 
     /// Removes the transaction's lock, and leaves a rollback record that rejects a prewrite still in flight.
-    fn roll_back(
-        &mut self,
-        account: Account,
-        start: Timestamp,
-        transaction: &Arc<str>,
-        context: &mut Context<'_>,
-    ) {
+    fn roll_back(&mut self, account: Account, start: Timestamp, name: &Arc<str>, context: &mut Context<'_>) {
         let remember = !context.settings().potholes.no_rollback_record;
         let row = self.store.row(account);
         let is_held = row.is_some_and(|row| row.lock_held_by(start).is_some());
         let is_over =
-            |row: &AccountRow| row.rolled_back.contains(&start) || row.commit_timestamp_of(start).is_some();
-        if is_held || !row.is_some_and(is_over) {
+            row.is_some_and(|it| it.rolled_back.contains(&start) || it.commit_timestamp_of(start).is_some());
+        if is_held || !is_over {
             context.rule("rollback", || {
                 let record = if remember { "leaves a rollback record" } else { "leaves no rollback record" };
                 format!("removes any lock from timestamp {start} on account “{account}”, and {record}")
             });
         }
-        if is_held || remember && !row.is_some_and(is_over) {
-            context.report_fact(Fact::RollsBack { account, what: Arc::clone(transaction), start });
+        if is_held || remember && !is_over {
+            context.report_fact(Fact::RollsBack { account, what: Arc::clone(name), start });
             self.persist(DiskRecord::RollBack { account, start, remember }, context);
         }
         // Keep the age of a lock that belongs to another transaction.

@@ -6,8 +6,9 @@
 
 use super::fact::{ORACLE_ROLE, SHARD_ROLE, WORKER_ROLE};
 use super::store::Lock;
-use super::worker::{FinishedTransaction, TransactionPhase};
-use super::{AccountRow, Actor, DurableState, Percolator, Timestamp, TimestampOracle, Worker};
+use super::worker::FinishedTransaction;
+use super::worker::TransactionPhase::*;
+use super::{AccountRow, Actor, DurableState, Percolator, TimestampOracle, Worker};
 use crate::bank::Coins;
 use crate::household::view::{ShownAccount, ShownLock};
 use crate::household::{self, Account, LedgerEntries, balance, format_entries};
@@ -18,12 +19,7 @@ use std::sync::Arc;
 const MAX_SHOWN_ACCOUNTS: usize = 8;
 const MAX_SHOWN_TRANSACTIONS: usize = 6;
 
-pub(super) fn describe_actor(
-    _: ActorId,
-    state: Option<&Actor>,
-    durable: &DurableState,
-    view: &mut ActorView,
-) {
+pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, disk: &DurableState, view: &mut ActorView) {
     match state {
         Some(Actor::Oracle(oracle)) => describe_oracle(oracle, view),
         Some(Actor::Worker(worker)) => describe_worker(worker, view),
@@ -32,10 +28,8 @@ pub(super) fn describe_actor(
             describe_rows(shard.store(), Some(shard.opening), view);
         }
         Some(Actor::Client(client)) => client.fill_view(view, |request| request.ask.to_string()),
-        None if durable.bound > Timestamp(0) => {
-            view.add_field("bound", "timestamp limit on disk", durable.bound, "tells");
-        }
-        None => describe_rows(durable, None, view),
+        None if disk.bound.0 > 0 => view.add_field("bound", "timestamp limit on disk", disk.bound, "tells"),
+        None => describe_rows(disk, None, view),
     }
 }
 
@@ -52,16 +46,16 @@ fn describe_worker(worker: &Worker, view: &mut ActorView) {
     view.introduce(WORKER_ROLE, "Worker");
     let phases = worker.open_transactions().map(|open| {
         let phase = match open.phase {
-            TransactionPhase::BackingOff => "is waiting to retry",
-            TransactionPhase::AwaitingStartTimestamp => "is getting a start timestamp",
-            TransactionPhase::Reading => "is reading",
-            TransactionPhase::Prewriting => "is prewriting",
-            TransactionPhase::AwaitingCommitTimestamp if open.lacks.is_some() => {
+            BackingOff => "is waiting to retry",
+            AwaitingStartTimestamp => "is getting a start timestamp",
+            Reading => "is reading",
+            Prewriting => "is prewriting",
+            AwaitingCommitTimestamp if open.lacks.is_some() => {
                 "was declined and is reporting its read set to the oracle"
             }
-            TransactionPhase::AwaitingCommitTimestamp => "is getting a commit timestamp",
-            TransactionPhase::Commits(_) => "is committing its primary key",
-            TransactionPhase::Spreads(_) => "is committing its secondary keys",
+            AwaitingCommitTimestamp => "is getting a commit timestamp",
+            Commits(_) => "is committing its primary key",
+            Spreads(_) => "is committing its secondary keys",
         };
         format!("“{}” {phase}", open.what)
     });
@@ -74,9 +68,9 @@ fn describe_worker(worker: &Worker, view: &mut ActorView) {
 /// `None`).
 fn describe_rows(store: &DurableState, opening: Option<Coins>, view: &mut ActorView) {
     let rows = || store.rows().rev().take(MAX_SHOWN_ACCOUNTS);
-    let locked: Vec<String> = rows()
-        .filter_map(|(account, row)| Some(format!("{account} locked by “{}”", row.lock.as_ref()?.what)))
-        .collect();
+    let locks = rows().filter_map(|(account, row)| Some((account, row.lock.as_ref()?)));
+    let locked: Vec<_> =
+        locks.map(|(account, lock)| format!("{account} locked by “{}”", lock.what)).collect();
     if store.rows().next().is_none() {
         return;
     }
@@ -84,8 +78,7 @@ fn describe_rows(store: &DurableState, opening: Option<Coins>, view: &mut ActorV
     view.add_field("locked", "locked accounts", locked.len(), "locks");
     for (account, row) in rows() {
         let cell = row.versions.last().map_or(&[][..], |version| &version.cell);
-        let holds =
-            opening.map_or_else(|| format_entries(cell), |opening| balance(cell, opening).to_string());
+        let holds = opening.map_or_else(|| format_entries(cell), |it| balance(cell, it).to_string());
         view.add_field(account.name_without_suffix(), account.name_without_suffix(), holds, "commits");
     }
 }
@@ -105,8 +98,7 @@ fn accounts_strip(cluster: &Cluster<'_, Percolator>) -> StatePanel {
         detail: format!("the primary lock is on account “{}”", lock.primary),
     };
     let of_row = |(account, row): (Account, &AccountRow)| {
-        let cell =
-            row.versions.last().map_or_else(LedgerEntries::default, |version| Arc::clone(&version.cell));
+        let cell = row.versions.last().map_or_else(LedgerEntries::default, |it| Arc::clone(&it.cell));
         (account, ShownAccount { cell, lock: row.lock.as_ref().map(of_lock) })
     };
     let shown = stores.flat_map(DurableState::rows).map(of_row).collect();
@@ -115,9 +107,8 @@ fn accounts_strip(cluster: &Cluster<'_, Percolator>) -> StatePanel {
 
 /// Whether `reader` read an account without seeing a write that `writer` had made or was about to make.
 fn missed_write(reader: &FinishedTransaction, writer: &FinishedTransaction) -> bool {
-    let is_missing = |account: &Account| {
-        reader.seen.get(account).is_some_and(|cell| cell.iter().all(|booking| booking.what != writer.what))
-    };
+    let is_missing =
+        |account| reader.seen.get(account).is_some_and(|cell| cell.iter().all(|it| it.what != writer.what));
     let before = !writer.refused && writer.at.is_some() && writer.start < reader.at.unwrap_or(reader.start);
     before && writer.order.books.iter().any(|(account, _)| is_missing(account))
 }
@@ -135,22 +126,17 @@ fn transactions_strip(cluster: &Cluster<'_, Percolator>) -> StatePanel {
 
     let row = |(worker, one): &(ActorId, &FinishedTransaction)| {
         let others = || past.iter().map(|(_, other)| *other).filter(|other| other.what != one.what);
-        let missed: Vec<&str> =
-            others().filter(|other| missed_write(one, other)).map(|other| &*other.what).collect();
+        let missed: Vec<&str> = others().filter(|it| missed_write(one, it)).map(|it| &*it.what).collect();
         // Every dependency cycle has a pivot with both an incoming and an outgoing conflict (Cahill, Röhm and
         // Fekete).
         let is_pivot = !missed.is_empty() && others().any(|other| missed_write(other, one));
         let is_anomalous = is_pivot || others().any(|other| missed_earlier_commit(one, other));
-        let until = one.at.map_or_else(String::new, |at| at.to_string());
+        let tone = if is_anomalous { Emphasis::Divergent } else { Emphasis::Plain };
         let entries = vec![
             TableEntry::new(format!("{}{}", one.order, if one.refused { " (declined)" } else { "" })),
             TableEntry::new(one.start.to_string()),
-            TableEntry::new(until),
-            TableEntry::new(missed.join(", ")).emphasised(if is_anomalous {
-                Emphasis::Divergent
-            } else {
-                Emphasis::Plain
-            }),
+            TableEntry::new(one.at.map_or_else(String::new, |at| at.to_string())),
+            TableEntry::new(missed.join(", ")).emphasised(tone),
         ];
         TableRow::with_label(Some(*worker), &one.what, entries)
     };

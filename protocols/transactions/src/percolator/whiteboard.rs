@@ -5,8 +5,9 @@ use super::{AbortReason, AccountRow, Actor, Fact, Percolator, Timestamp};
 use crate::bank::{ClientFact, Coins};
 use crate::household::history::{ClientTransaction, ShownTransactions};
 use crate::household::{Account, balance};
-use crate::whiteboard_helpers;
+use crate::whiteboard_helpers::{add_violation_note, diagram_time_range, newest_timestamps};
 use sim::prelude::drawing::*;
+use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
 /// How many transactions are shown in a healthy run.
 const SHOWN_TRANSACTION_COUNT: usize = 3;
@@ -15,10 +16,11 @@ const MAX_TIMESTAMP_GRID_COLUMNS: usize = 24;
 /// On a narrow screen, a grid with up to this many columns scrolls. A wider grid drops its oldest columns.
 const MAX_COLUMNS_BEFORE_CLIPPING: usize = 7;
 
-type RecordedFacts<'a> = [(Time, ActorId, &'a Fact)];
+type Facts<'a> = [(Time, ActorId, &'a Fact)];
 
 /// A row whose cells are placed by timestamp. Timestamp 0 stands for everything before the transactions shown.
-struct TimestampGridRow {
+#[derive(Default)]
+struct TimestampRow {
     heading: DiagramItem,
     cells: Vec<(Timestamp, DiagramItem)>,
     /// The timestamps between which a transaction ran.
@@ -26,7 +28,7 @@ struct TimestampGridRow {
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, Percolator>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let facts: Vec<_> = past.facts::<Fact>(whiteboard_helpers::diagram_time_range(past)).collect();
+    let facts: Vec<_> = past.facts::<Fact>(diagram_time_range(past)).collect();
     let opening = cluster.settings.opening;
     let is_recent = past.shown_violation().is_some();
     let mut at_violation = facts.iter().rev().filter(|(at, ..)| is_recent && *at == past.focus_time());
@@ -36,34 +38,28 @@ pub(super) fn draw(cluster: &Cluster<'_, Percolator>, past: &TraceSoFar<'_>) -> 
         }
         _ => None,
     });
-    let selection =
-        ShownTransactions::select(past, last_change.map(|(account, ..)| account), SHOWN_TRANSACTION_COUNT);
-    let transactions: Vec<TimestampGridRow> =
-        selection.transactions.iter().map(|it| transaction_row(it, &facts, opening)).collect();
+    let suspect = last_change.map(|(account, ..)| account);
+    let selection = ShownTransactions::select(past, suspect, SHOWN_TRANSACTION_COUNT);
+    let row = |transaction| transaction_row(transaction, &facts, opening);
+    let transactions: Vec<_> = selection.transactions.iter().map(row).collect();
     let stamps = || transactions.iter().flat_map(|line| &line.cells).map(|(stamp, _)| *stamp);
     let last = stamps().max().filter(|_| is_recent).unwrap_or(Timestamp(u64::MAX));
     let range = (stamps().min().unwrap_or(last), last);
     let split = last_change.and_then(|(_, start, what)| find_partial_commit(&facts, start, what));
 
     let accounts = selection.household_accounts();
-    let mut lines: Vec<TimestampGridRow> =
-        accounts.iter().map(|it| versions_row(cluster, *it, range, split.as_ref())).collect();
-    lines.extend(transactions);
+    let versions = accounts.iter().map(|it| versions_row(cluster, *it, range, split.as_ref()));
+    let lines = versions.chain(transactions).collect();
     let oracle = cluster.settings.node_layout().oracle();
     let state = if cluster.actor_state(oracle).is_some() { "" } else { ", down" };
     let title = format!("Versions, locks and snapshots (timestamp oracle {oracle}{state})");
     let mut panel = Panel::new(&title, Diagram::Grid(timestamp_grid(lines)));
-    let mut problems: Vec<String> =
-        split.map(|it| it.description).into_iter().chain(selection.anomaly).collect();
+    let mut problems: Vec<_> = split.map(|it| it.description).into_iter().chain(selection.anomaly).collect();
     problems.extend(describe_reissued_timestamps(&facts).filter(|_| is_recent));
     let overdraft = accounts.chunks(2).find_map(|both| describe_overdraft(cluster, both));
     problems.extend(overdraft.filter(|_| past.violation().is_some()));
-    whiteboard_helpers::add_violation_note(
-        &mut panel,
-        Some(&*problems.join(" ")).filter(|text| !text.is_empty()),
-        past,
-    );
-    panel.add_note("A transaction reads the snapshot at its start timestamp and writes at its commit timestamp. A pair of accounts may spend its combined balance.", ItemStyle::Faint);
+    add_violation_note(&mut panel, Some(&*problems.join(" ")).filter(|text| !text.is_empty()), past);
+    panel.add_note("A transaction reads the snapshot at its start timestamp and writes at its commit timestamp. A pair of accounts may spend its combined balance.", Faint);
     Whiteboard { panels: vec![panel] }
 }
 
@@ -78,54 +74,46 @@ fn versions_row(
     account: Account,
     (from, to): (Timestamp, Timestamp),
     split: Option<&PartialCommit>,
-) -> TimestampGridRow {
+) -> TimestampRow {
     let (opening, shard) = (cluster.settings.opening, cluster.settings.node_layout().shard_of(account));
-    let style = if cluster.actor_state(shard).is_some() { ItemStyle::Plain } else { ItemStyle::Down };
+    let style = if cluster.actor_state(shard).is_some() { Plain } else { Down };
     let heading = DiagramItem::new(&format!("account {account}\non shard {shard}"), style).selecting(shard);
-    let mut cells = vec![(Timestamp(0), DiagramItem::new(&format!("{opening}\ninitial"), ItemStyle::Plain))];
+    let mut cells = vec![(Timestamp(0), DiagramItem::new(&format!("{opening}\ninitial"), Plain))];
     let Some(row) = account_row(cluster, account) else {
-        return TimestampGridRow { heading, cells, start_and_commit: None };
+        return TimestampRow { heading, cells, start_and_commit: None };
     };
     for (index, version) in row.versions.iter().enumerate().filter(|(_, version)| version.at <= to) {
         let (balance, what) = (balance(&version.cell, opening), &version.what);
         let is_lost = row.versions.get(index + 1).is_some_and(|next| !next.cell.starts_with(&version.cell));
-        let item = match is_lost {
-            true => DiagramItem::new(&format!("{balance}\n“{what}” lost"), ItemStyle::Violation),
-            false => DiagramItem::new(&format!("{balance}\nby “{what}”"), ItemStyle::Leader),
+        let (text, style) = match is_lost {
+            true => (format!("{balance}\n“{what}” lost"), Violation),
+            false => (format!("{balance}\nby “{what}”"), Leader),
         };
         if version.at < from {
-            cells[0].1 = DiagramItem::new(&item.text, ItemStyle::Plain);
+            cells[0].1 = DiagramItem::new(&text, Plain);
         } else {
-            cells.push((version.at, item));
+            cells.push((version.at, DiagramItem::new(&text, style)));
         }
     }
     let rolled_back = row.rolled_back.iter().filter(|start| (from..=to).contains(start));
-    cells.extend(rolled_back.map(|start| (*start, DiagramItem::new("rolled back", ItemStyle::Faint))));
+    cells.extend(rolled_back.map(|start| (*start, DiagramItem::new("rolled back", Faint))));
     let split = split.filter(|split| split.rolled_back_account == account);
-    cells.extend(
-        split.map(|split| (split.start_timestamp, DiagramItem::new("rolled back", ItemStyle::Violation))),
-    );
+    cells.extend(split.map(|split| (split.start, DiagramItem::new("rolled back", Violation))));
     if let Some(lock) = row.lock.as_ref().filter(|lock| lock.start <= to) {
         let kind = if lock.primary == account { "primary lock" } else { "secondary lock" };
         let text = format!("{kind}\n{} by “{}”", self::balance(&lock.cell, opening), lock.what);
-        cells.push((lock.start, DiagramItem::new(&text, ItemStyle::InTransition)));
+        cells.push((lock.start, DiagramItem::new(&text, InTransition)));
     }
-    TimestampGridRow { heading, cells, start_and_commit: None }
+    TimestampRow { heading, cells, start_and_commit: None }
 }
 
 /// A transaction's attempts: where each took its snapshot, and where the last one committed.
-fn transaction_row(
-    transaction: &ClientTransaction,
-    facts: &RecordedFacts<'_>,
-    opening: Coins,
-) -> TimestampGridRow {
+fn transaction_row(transaction: &ClientTransaction, facts: &Facts<'_>, opening: Coins) -> TimestampRow {
     let operation = &transaction.operation;
     let (mut name, mut asked) = (transaction.purchase_name(), None);
-    let mut line =
-        TimestampGridRow { heading: DiagramItem::default(), cells: Vec::new(), start_and_commit: None };
-    for &(_, actor, fact) in
-        facts.iter().filter(|(at, ..)| (operation.invoked..=transaction.completed_at()).contains(at))
-    {
+    let mut line = TimestampRow::default();
+    let period = operation.invoked..=transaction.completed_at();
+    for &(_, actor, fact) in facts.iter().filter(|(at, ..)| period.contains(at)) {
         match fact {
             Fact::Client(ClientFact::Asked { text, node }) if actor == operation.client => {
                 asked = asked.or(Some((*node, text)))
@@ -134,14 +122,12 @@ fn transaction_row(
                 if name.map_or(asked == Some((actor, text)), |name| *name == **what) =>
             {
                 name = Some(&**what);
-                line.cells.push((*start, DiagramItem::new("snapshot", ItemStyle::Pending)));
+                line.cells.push((*start, DiagramItem::new("snapshot", Pending)));
             }
             Fact::Anew { what, why } if name == Some(&**what) => {
-                if let Some((_, attempt)) = line.cells.last_mut() {
-                    *attempt =
-                        DiagramItem::new(&format!("aborted\n{}", abort_reason_label(*why)), ItemStyle::Down)
-                            .tooltip(&why.describe());
-                }
+                let Some((_, attempt)) = line.cells.last_mut() else { continue };
+                let text = format!("aborted\n{}", abort_reason_label(*why));
+                *attempt = DiagramItem::new(&text, Down).tooltip(&why.describe());
             }
             Fact::Done { what, start, at } if name == Some(&**what) => {
                 line.start_and_commit = Some((*start, *at))
@@ -152,20 +138,16 @@ fn transaction_row(
     let balances = transaction.format_balances_read(opening);
     if let (Some((_, attempt)), [first, rest @ ..]) = (line.cells.last_mut(), &balances[..]) {
         let rest = if rest.is_empty() { String::new() } else { format!("\nand {}", rest.join(", ")) };
-        let style = if transaction.is_part_of_anomaly { ItemStyle::Violation } else { ItemStyle::Plain };
+        let style = if transaction.is_part_of_anomaly { Violation } else { Plain };
         *attempt = DiagramItem::new(&format!("reads {first}{rest}"), style);
     }
-    line.cells
-        .extend(line.start_and_commit.map(|(_, at)| (at, DiagramItem::new("commits", ItemStyle::Leader))));
+    line.cells.extend(line.start_and_commit.map(|(_, at)| (at, DiagramItem::new("commits", Leader))));
     let client = operation.client;
     let worker = asked.map(|(worker, _)| format!(", worker {worker}")).unwrap_or_default();
     let name = name.map(|name| format!("“{name}”: ")).unwrap_or_default();
     let failed = if operation.outcome == OperationOutcome::Failed { " (failed)" } else { "" };
-    line.heading = DiagramItem::new(
-        &format!("{}{failed}\n{name}client {client}{worker}", operation.label),
-        ItemStyle::Plain,
-    )
-    .selecting(client);
+    let text = format!("{}{failed}\n{name}client {client}{worker}", operation.label);
+    line.heading = DiagramItem::new(&text, Plain).selecting(client);
     line
 }
 
@@ -180,17 +162,17 @@ fn abort_reason_label(reason: AbortReason) -> &'static str {
 }
 
 /// Lays out the rows in a grid that has one column for each timestamp that they use.
-fn timestamp_grid(lines: Vec<TimestampGridRow>) -> Grid {
+fn timestamp_grid(lines: Vec<TimestampRow>) -> Grid {
     let used = lines.iter().flat_map(|line| &line.cells).map(|(stamp, _)| *stamp);
-    let stamps = whiteboard_helpers::newest_timestamps(used, MAX_TIMESTAMP_GRID_COLUMNS);
+    let stamps = newest_timestamps(used, MAX_TIMESTAMP_GRID_COLUMNS);
     let heading = |stamp: &Timestamp| if stamp.0 == 0 { "earlier".to_owned() } else { stamp.to_string() };
     let mut grid = Grid::with_columns("timestamp", stamps.iter().map(heading));
     grid.focused_column = (stamps.len() > MAX_COLUMNS_BEFORE_CLIPPING).then(|| stamps.len() - 1);
-    for TimestampGridRow { heading: head, cells, start_and_commit } in lines {
+    for TimestampRow { heading: head, cells, start_and_commit } in lines {
         let cell = |stamp: &Timestamp| {
             let runs = start_and_commit.is_some_and(|(start, end)| start < *stamp && *stamp < end);
             let own = cells.iter().rfind(|(at, _)| at == stamp).map(|(_, item)| item.clone());
-            own.or(runs.then(|| DiagramItem::new("running", ItemStyle::Faint)))
+            own.or(runs.then(|| DiagramItem::new("running", Faint)))
         };
         grid.push_row(head, stamps.iter().map(cell));
     }
@@ -199,39 +181,30 @@ fn timestamp_grid(lines: Vec<TimestampGridRow>) -> Grid {
 
 /// A transaction that was committed on one account and rolled back on another.
 struct PartialCommit {
-    start_timestamp: Timestamp,
+    start: Timestamp,
     /// The account on which the transaction was rolled back.
     rolled_back_account: Account,
     description: String,
 }
 
-/// Finds out whether the transaction that began at `start_timestamp` committed on one account and was rolled back on another.
-fn find_partial_commit(
-    facts: &RecordedFacts<'_>,
-    start_timestamp: Timestamp,
-    transaction_name: &str,
-) -> Option<PartialCommit> {
+/// Finds out whether the transaction that began at `start` committed on one account and was rolled back on another.
+fn find_partial_commit(facts: &Facts<'_>, start: Timestamp, name: &str) -> Option<PartialCommit> {
     let (mut committed, mut rolled_back) = (None, None);
     for (.., fact) in facts {
         match fact {
-            Fact::Commits { account: rolled_back_account, start: its, .. } if *its == start_timestamp => {
-                committed = Some(rolled_back_account)
-            }
-            Fact::RollsBack { account: rolled_back_account, start: its, .. } if *its == start_timestamp => {
-                rolled_back = Some(rolled_back_account)
-            }
+            Fact::Commits { account, start: its, .. } if *its == start => committed = Some(account),
+            Fact::RollsBack { account, start: its, .. } if *its == start => rolled_back = Some(account),
             _ => {}
         }
     }
-    let (committed, rolled_back_account) = (committed?, *rolled_back?);
-    let description = format!(
-        "Partial commit: “{transaction_name}” committed on {committed} but was rolled back on {rolled_back_account}."
-    );
-    Some(PartialCommit { start_timestamp, rolled_back_account, description })
+    let (committed, rolled_back) = (committed?, *rolled_back?);
+    let description =
+        format!("Partial commit: “{name}” committed on {committed} but was rolled back on {rolled_back}.");
+    Some(PartialCommit { start, rolled_back_account: rolled_back, description })
 }
 
 /// Describes a restart after which the oracle issued timestamps a second time.
-fn describe_reissued_timestamps(facts: &RecordedFacts<'_>) -> Option<String> {
+fn describe_reissued_timestamps(facts: &Facts<'_>) -> Option<String> {
     let mut highest = Timestamp(0);
     for (.., fact) in facts {
         match fact {
@@ -257,10 +230,7 @@ fn describe_overdraft(cluster: &Cluster<'_, Percolator>, household: &[Account]) 
         }
         sum += row.and_then(|row| row.versions.last()).map_or(opening, |it| balance(&it.cell, opening));
     }
-    (sum < Coins(0)).then(|| {
-        format!(
-            "The combined balance of {} is {sum}, and must not be negative.",
-            sim::kit::join_and(household)
-        )
-    })
+    let describe =
+        || format!("The combined balance of {} is {sum}, and must not be negative.", join_and(household));
+    (sum < Coins(0)).then(describe)
 }

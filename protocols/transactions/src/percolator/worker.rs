@@ -4,10 +4,13 @@
 //! Each attempt moves through the [`TransactionPhase`]s, and resends any request of its current phase that has no
 //! response.
 
-use super::message::{TransactionStatus, WorkerResponse};
-use super::settings::CommitMode;
+use self::TransactionPhase::*;
+use super::message::TransactionStatus::{self, Committed, RolledBack, StillRunning};
+use super::message::WorkerResponse;
+use super::settings::{CommitMode, Settings};
 use super::{AbortReason, Context, Event, Fact, Isolation, Message, ReadMode, Timer, Timestamp};
 use crate::bank::{Coins, DeadlineTimer};
+use crate::collections::keys_where;
 use crate::household::{Account, LedgerEntries, TransactionRequest};
 use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
@@ -162,15 +165,9 @@ impl Worker {
             Event::Timer(Timer::ResendOrRetry) => {
                 self.resend_timer.mark_fired();
                 let now = context.monotonic_time();
-                let due: Vec<u64> = self
-                    .open_transactions
-                    .iter()
-                    .filter(|(_, open)| open.resend_or_retry_at <= now)
-                    .map(|(ticket, _)| *ticket)
-                    .collect();
-                for ticket in due {
-                    match self.open_transactions.get(&ticket).map(|open| open.phase) {
-                        Some(TransactionPhase::BackingOff) => self.begin_attempt(ticket, context),
+                for ticket in keys_where(&self.open_transactions, |open| open.resend_or_retry_at <= now) {
+                    match self.phase_of(ticket) {
+                        Some(BackingOff) => self.begin_attempt(ticket, context),
                         _ => self.send_phase_requests(ticket, context),
                     }
                 }
@@ -184,29 +181,21 @@ impl Worker {
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Request { number, life, what, order } => {
-                self.on_request(from, number, life, what, order, context);
+                self.on_request(from, number, life, what, order, context)
             }
             Message::Began { ticket, at } => {
                 self.update_latest_timestamp(at, context);
-                if let Some(open) =
-                    self.attempt_in_phase(ticket, |phase| phase == TransactionPhase::AwaitingStartTimestamp)
-                {
-                    open.start = at;
-                    self.start_reading(ticket, context);
-                }
+                let Some(open) = self.attempt_in_phase(ticket, AwaitingStartTimestamp) else { return };
+                open.start = at;
+                self.start_reading(ticket, context);
             }
             Message::Found { ticket, account, cell } => {
-                if let Some(open) = self.attempt_in_phase(ticket, |phase| phase == TransactionPhase::Reading)
-                {
-                    open.values_read.insert(account, cell);
-                    self.on_account_response(ticket, account, context);
-                }
+                let Some(open) = self.attempt_in_phase(ticket, Reading) else { return };
+                open.values_read.insert(account, cell);
+                self.on_account_response(ticket, account, context);
             }
             Message::Busy { ticket, account, what: holder, by, primary } => {
-                let Some(open) = self.attempt_in_phase(ticket, |phase| phase == TransactionPhase::Reading)
-                else {
-                    return;
-                };
+                let Some(open) = self.attempt_in_phase(ticket, Reading) else { return };
                 let what = Arc::clone(&open.what);
                 context.report_fact(Fact::Waits { what, account, holder: Arc::clone(&holder) });
                 let ask = Message::Ask { ticket, account, what: holder, of: by, primary };
@@ -216,18 +205,12 @@ impl Worker {
                 self.on_lock_holder_status(ticket, account, what, of, fate, context);
             }
             Message::Locked { ticket, account, refused } => match refused {
-                _ if self
-                    .attempt_in_phase(ticket, |phase| phase == TransactionPhase::Prewriting)
-                    .is_none() => {}
+                _ if self.attempt_in_phase(ticket, Prewriting).is_none() => {}
                 None => self.on_account_response(ticket, account, context),
                 Some(why) => self.abort_and_retry(ticket, why, context),
             },
             Message::Ended { ticket, at } => {
-                let Some(open) =
-                    self.attempt_in_phase(ticket, |phase| phase == TransactionPhase::AwaitingCommitTimestamp)
-                else {
-                    return;
-                };
+                let Some(open) = self.attempt_in_phase(ticket, AwaitingCommitTimestamp) else { return };
                 match (at, open.primary_account()) {
                     (Err(why), _) => self.abort_and_retry(ticket, why, context),
                     (Ok(at), None) => {
@@ -235,35 +218,31 @@ impl Worker {
                         self.finish_read_only(ticket, Some(at), context);
                     }
                     (Ok(at), Some(primary)) => {
-                        (open.phase, open.awaited_accounts) = (TransactionPhase::Commits(at), vec![primary]);
+                        (open.phase, open.awaited_accounts) = (Commits(at), vec![primary]);
                         context.rule("commit", || format!("asks to commit the primary lock of transaction “{}”, on account “{primary}”, at timestamp {at}", open.what));
                         self.update_latest_timestamp(at, context);
                         self.send_phase_requests(ticket, context);
                     }
                 }
             }
-            Message::Committed { ticket, account, done } => {
-                let Some(open) = self.attempt_in_phase(ticket, |phase| {
-                    matches!(phase, TransactionPhase::Commits(_) | TransactionPhase::Spreads(_))
-                }) else {
-                    return;
-                };
-                if !done && matches!(open.phase, TransactionPhase::Commits(_)) {
-                    return self.abort_and_retry(ticket, AbortReason::RolledBackByReader, context);
+            Message::Committed { ticket, account, done } => match self.phase_of(ticket) {
+                Some(Commits(_)) if !done => {
+                    self.abort_and_retry(ticket, AbortReason::RolledBackByReader, context)
                 }
-                self.on_account_response(ticket, account, context);
-            }
+                Some(Commits(_) | Spreads(_)) => self.on_account_response(ticket, account, context),
+                _ => {}
+            },
             _ => {}
         }
     }
 
     /// The attempt with this ticket, if its phase satisfies `is_expected_phase`.
-    fn attempt_in_phase(
-        &mut self,
-        ticket: u64,
-        is_expected_phase: impl Fn(TransactionPhase) -> bool,
-    ) -> Option<&mut OpenTransaction> {
-        self.open_transactions.get_mut(&ticket).filter(|open| is_expected_phase(open.phase))
+    fn attempt_in_phase(&mut self, ticket: u64, phase: TransactionPhase) -> Option<&mut OpenTransaction> {
+        self.open_transactions.get_mut(&ticket).filter(|open| open.phase == phase)
+    }
+
+    fn phase_of(&self, ticket: u64) -> Option<TransactionPhase> {
+        self.open_transactions.get(&ticket).map(|open| open.phase)
     }
 
     fn update_latest_timestamp(&mut self, at: Timestamp, context: &Context<'_>) {
@@ -286,13 +265,8 @@ impl Worker {
         if target_incarnation != self.incarnation && !order.is_read_only() {
             // An earlier incarnation may have committed it, so running it now could apply it twice.
             context.rule("begin", || format!("refuses transaction “{name}”, which was sent to incarnation {target_incarnation} rather than incarnation {}", self.incarnation));
-            return context.send(
-                client,
-                Message::Reply {
-                    number: request_number,
-                    answer: WorkerResponse::New { life: self.incarnation },
-                },
-            );
+            let answer = WorkerResponse::New { life: self.incarnation };
+            return context.send(client, Message::Reply { number: request_number, answer });
         }
         match self.client_sessions.get(&client) {
             Some(session) if session.request_number > request_number => return,
@@ -307,20 +281,18 @@ impl Worker {
         self.client_sessions.insert(client, ClientSession { request_number, cached_response: None });
         self.abandon_older_requests(client, context);
         self.last_attempt_id += 1;
-        let (attempt_count, start, values_read, lacks, awaited_accounts, resend_or_retry_at) =
-            Default::default();
         let open = OpenTransaction {
             client,
             request_number,
             what: name,
             order,
-            attempt_count,
-            start,
-            values_read,
-            lacks,
-            phase: TransactionPhase::BackingOff,
-            awaited_accounts,
-            resend_or_retry_at,
+            attempt_count: 0,
+            start: Timestamp(0),
+            values_read: SortedMap::new(),
+            lacks: None,
+            phase: BackingOff,
+            awaited_accounts: Vec::new(),
+            resend_or_retry_at: Time::ZERO,
         };
         self.open_transactions.insert(self.last_attempt_id, open);
         self.begin_attempt(self.last_attempt_id, context);
@@ -329,27 +301,21 @@ impl Worker {
     /// Abandons a client's earlier transactions, because it has sent a newer request. Any that may already
     /// have committed run to completion.
     fn abandon_older_requests(&mut self, client: ActorId, context: &mut Context<'_>) {
-        let undecided = |open: &OpenTransaction| {
-            !matches!(open.phase, TransactionPhase::Commits(_) | TransactionPhase::Spreads(_))
-        };
-        let older =
-            self.open_transactions.iter().filter(|(_, open)| open.client == client && undecided(open));
-        for ticket in older.map(|(ticket, _)| *ticket).collect::<Vec<_>>() {
+        let undecided = |open: &OpenTransaction| !matches!(open.phase, Commits(_) | Spreads(_));
+        for ticket in keys_where(&self.open_transactions, |open| open.client == client && undecided(open)) {
             self.roll_back_locks(ticket, context);
             self.open_transactions.remove(&ticket);
         }
     }
 
     fn reply_to_client(&mut self, ticket: u64, answer: WorkerResponse, context: &mut Context<'_>) {
-        let Some(OpenTransaction { client, request_number, .. }) = self.open_transactions.get(&ticket) else {
-            return;
-        };
-        if let Some(session) =
-            self.client_sessions.get_mut(client).filter(|session| session.request_number == *request_number)
-        {
+        let Some(open) = self.open_transactions.get(&ticket) else { return };
+        let (client, number) = (open.client, open.request_number);
+        let session = self.client_sessions.get_mut(&client).filter(|it| it.request_number == number);
+        if let Some(session) = session {
             session.cached_response = Some(answer.clone());
         }
-        context.send(*client, Message::Reply { number: *request_number, answer });
+        context.send(client, Message::Reply { number, answer });
     }
 
     // --- the phases of an attempt ---
@@ -360,37 +326,31 @@ impl Worker {
         let known = self.cached_timestamp.filter(|(_, since)| now.since(*since) < stale_for);
         let Some(open) = self.open_transactions.get_mut(&ticket) else { return };
         open.attempt_count += 1;
-        open.phase = TransactionPhase::AwaitingStartTimestamp;
-        let may_be_stale = context.settings().looks == ReadMode::Stale
-            && open.order.is_read_only()
-            && open.attempt_count == 1;
-        match known.filter(|_| may_be_stale) {
-            Some((at, _)) => {
-                open.start = at;
-                self.start_reading(ticket, context);
-            }
-            None => self.send_phase_requests(ticket, context),
-        }
+        open.phase = AwaitingStartTimestamp;
+        let may_be_stale = context.settings().looks == ReadMode::Stale && open.order.is_read_only();
+        let Some((at, _)) = known.filter(|_| may_be_stale && open.attempt_count == 1) else {
+            return self.send_phase_requests(ticket, context);
+        };
+        open.start = at;
+        self.start_reading(ticket, context);
     }
 
     fn start_reading(&mut self, ticket: u64, context: &mut Context<'_>) {
         let Some(open) = self.open_transactions.get_mut(&ticket) else { return };
-        let (what, text) = (Arc::clone(&open.what), open.order.to_string().into());
-        context.report_fact(Fact::Begins { what, start: open.start, text });
+        let (what, start, text) = (&open.what, open.start, open.order.to_string().into());
+        context.report_fact(Fact::Begins { what: Arc::clone(what), start, text });
         context.rule("begin", || match open.values_read.is_empty() {
-            true => format!("reads the snapshot at timestamp {} for transaction “{}”", open.start, open.what),
+            true => format!("reads the snapshot at timestamp {start} for transaction “{what}”"),
             false => format!(
-                "restarts transaction “{}” at timestamp {} with the values that it read earlier",
-                open.what, open.start
+                "restarts transaction “{what}” at timestamp {start} with the values that it read earlier"
             ),
         });
-        open.phase = TransactionPhase::Reading;
+        open.phase = Reading;
         open.awaited_accounts =
             open.order.looks.iter().copied().filter(|it| !open.values_read.contains_key(it)).collect();
-        if open.awaited_accounts.is_empty() {
-            self.advance_phase(ticket, context)
-        } else {
-            self.send_phase_requests(ticket, context)
+        match open.awaited_accounts.is_empty() {
+            true => self.advance_phase(ticket, context),
+            false => self.send_phase_requests(ticket, context),
         }
     }
 
@@ -411,7 +371,7 @@ impl Worker {
         let (pace, opening) = (context.settings().pace, context.settings().opening);
         let Some(open) = self.open_transactions.get_mut(&ticket) else { return };
         match open.phase {
-            TransactionPhase::Reading => {
+            Reading => {
                 open.lacks = open.order.overdrawn_balance(&open.values_read, opening);
                 if let Some(left) = open.lacks {
                     context.report_fact(Fact::TooLittle { what: Arc::clone(&open.what), left });
@@ -423,17 +383,16 @@ impl Worker {
                     && !context.settings().potholes.missed_reads;
                 context.rule("write", || open.describe_next_step(is_counted));
                 open.phase = match open.primary_account() {
-                    Some(_) => TransactionPhase::Prewriting,
-                    None if is_counted => TransactionPhase::AwaitingCommitTimestamp,
+                    Some(_) => Prewriting,
+                    None if is_counted => AwaitingCommitTimestamp,
                     None => return self.finish_read_only(ticket, None, context),
                 };
             }
-            TransactionPhase::Prewriting => open.phase = TransactionPhase::AwaitingCommitTimestamp,
-            TransactionPhase::Commits(at) => {
+            Prewriting => open.phase = AwaitingCommitTimestamp,
+            Commits(at) => {
                 context.report_fact(Fact::Done { what: Arc::clone(&open.what), start: open.start, at });
                 context.rule("commit", || format!("learns that the primary of transaction “{}” has committed, which commits the whole transaction", open.what));
-                (open.phase, open.awaited_accounts) =
-                    (TransactionPhase::Spreads(at), open.write_set().skip(1).collect());
+                (open.phase, open.awaited_accounts) = (Spreads(at), open.write_set().skip(1).collect());
                 let is_last = open.awaited_accounts.is_empty();
                 self.record_finished_transaction(ticket, Some(at));
                 if pace == CommitMode::Parallel {
@@ -443,7 +402,7 @@ impl Worker {
                     return self.advance_phase(ticket, context);
                 }
             }
-            TransactionPhase::Spreads(_) => {
+            Spreads(_) => {
                 // The commit mode may have changed since the primary committed.
                 if pace == CommitMode::Sequential || self.is_client_awaiting_response(ticket) {
                     self.send_result(ticket, context);
@@ -451,20 +410,15 @@ impl Worker {
                 self.open_transactions.remove(&ticket);
                 return;
             }
-            TransactionPhase::BackingOff
-            | TransactionPhase::AwaitingStartTimestamp
-            | TransactionPhase::AwaitingCommitTimestamp => return,
+            BackingOff | AwaitingStartTimestamp | AwaitingCommitTimestamp => return,
         }
         self.send_phase_requests(ticket, context);
     }
 
     fn is_client_awaiting_response(&self, ticket: u64) -> bool {
-        let Some(OpenTransaction { client, request_number, .. }) = self.open_transactions.get(&ticket) else {
-            return false;
-        };
-        self.client_sessions.get(client).is_some_and(|session| {
-            session.request_number == *request_number && session.cached_response.is_none()
-        })
+        let Some(open) = self.open_transactions.get(&ticket) else { return false };
+        let session = self.client_sessions.get(&open.client);
+        session.is_some_and(|it| it.request_number == open.request_number && it.cached_response.is_none())
     }
 
     fn send_result(&mut self, ticket: u64, context: &mut Context<'_>) {
@@ -482,25 +436,20 @@ impl Worker {
         let Some(open) = self.open_transactions.get(&ticket) else { return };
         let (what, order) = (Arc::clone(&open.what), open.order.clone());
         let (refused, seen) = (open.lacks.is_some(), open.values_read.clone());
-        push_bounded(
-            &mut self.finished_transactions,
-            FinishedTransaction { what, order, refused, start: open.start, at, seen },
-            MAX_FINISHED_TRANSACTIONS,
-        );
+        let finished = FinishedTransaction { what, order, refused, start: open.start, at, seen };
+        push_bounded(&mut self.finished_transactions, finished, MAX_FINISHED_TRANSACTIONS);
     }
 
     /// Sends or resends the outstanding requests of the current phase.
     fn send_phase_requests(&mut self, ticket: u64, context: &mut Context<'_>) {
-        let (nodes, pace, isolation) =
-            (context.settings().node_layout(), context.settings().pace, context.settings().isolation);
+        let Settings { pace, isolation, .. } = *context.settings();
+        let nodes = context.settings().node_layout();
         let Some(open) = self.open_transactions.get_mut(&ticket) else { return };
         open.resend_or_retry_at = context.monotonic_time() + context.settings().resend;
         let OpenTransaction { start, phase, ref order, ref what, .. } = *open;
         match phase {
-            TransactionPhase::AwaitingStartTimestamp => {
-                return context.send(nodes.oracle(), Message::Begin { ticket });
-            }
-            TransactionPhase::AwaitingCommitTimestamp => {
+            AwaitingStartTimestamp => return context.send(nodes.oracle(), Message::Begin { ticket }),
+            AwaitingCommitTimestamp => {
                 let (looks, wrote) = match isolation {
                     Isolation::Serializable => (Arc::clone(&order.looks), open.write_set().collect()),
                     Isolation::Snapshot => Default::default(),
@@ -511,22 +460,17 @@ impl Worker {
             _ => {}
         }
         let primary = open.primary_account().unwrap_or_default();
-        let at_once =
-            if pace == CommitMode::Sequential && phase != TransactionPhase::Reading { 1 } else { usize::MAX };
+        let at_once = if pace == CommitMode::Sequential && phase != Reading { 1 } else { usize::MAX };
         for account in open.awaited_accounts.iter().copied().take(at_once) {
             let message = match phase {
-                TransactionPhase::Reading => Message::Read { ticket, start, account },
-                TransactionPhase::Prewriting => {
+                Reading => Message::Read { ticket, start, account },
+                Prewriting => {
                     let before = open.values_read.get(&account).map_or(&[][..], |cell| &cell[..]);
                     let cell = before.iter().cloned().chain(order.entry_appended_to(account, what)).collect();
                     Message::Lock { ticket, start, primary, account, cell }
                 }
-                TransactionPhase::Commits(at) | TransactionPhase::Spreads(at) => {
-                    Message::Commit { ticket, start, account, at }
-                }
-                TransactionPhase::BackingOff
-                | TransactionPhase::AwaitingStartTimestamp
-                | TransactionPhase::AwaitingCommitTimestamp => return,
+                Commits(at) | Spreads(at) => Message::Commit { ticket, start, account, at },
+                BackingOff | AwaitingStartTimestamp | AwaitingCommitTimestamp => return,
             };
             context.send(nodes.shard_of(account), message);
         }
@@ -545,43 +489,36 @@ impl Worker {
         fate: TransactionStatus,
         context: &mut Context<'_>,
     ) {
-        let Some(open) = self.attempt_in_phase(ticket, |phase| phase == TransactionPhase::Reading) else {
-            return;
-        };
+        let Some(open) = self.attempt_in_phase(ticket, Reading) else { return };
         let start = open.start;
         context.rule("resolve", || match fate {
-            TransactionStatus::StillRunning => {
+            StillRunning => {
                 format!("waits to read account “{account}”, because transaction “{holder}” is still running")
             }
             _ => {
                 format!("resolves the lock on account “{account}”, because transaction “{holder}” is {fate}")
             }
         });
-        let what = Arc::clone(&holder);
         match fate {
-            TransactionStatus::StillRunning => return,
-            TransactionStatus::Committed(_) => context.report_fact(Fact::Finishes { account, holder }),
-            TransactionStatus::RolledBack => context.report_fact(Fact::Clears { account, holder }),
+            StillRunning => return,
+            Committed(_) => context.report_fact(Fact::Finishes { account, holder: Arc::clone(&holder) }),
+            RolledBack => context.report_fact(Fact::Clears { account, holder: Arc::clone(&holder) }),
         }
         let shard = context.settings().node_layout().shard_of(account);
-        context.send(shard, Message::Settle { account, what, of: holder_start, fate });
+        context.send(shard, Message::Settle { account, what: holder, of: holder_start, fate });
         context.send(shard, Message::Read { ticket, start, account });
     }
 
     /// Rolls back the locks of an attempt that will never commit.
     fn roll_back_locks(&mut self, ticket: u64, context: &mut Context<'_>) {
         let Some(open) = self.open_transactions.get(&ticket) else { return };
-        if matches!(
-            open.phase,
-            TransactionPhase::Prewriting
-                | TransactionPhase::AwaitingCommitTimestamp
-                | TransactionPhase::Commits(_)
-        ) {
-            for account in open.write_set() {
-                let (what, of) = (Arc::clone(&open.what), open.start);
-                let settle = Message::Settle { account, what, of, fate: TransactionStatus::RolledBack };
-                context.send(context.settings().node_layout().shard_of(account), settle);
-            }
+        if !matches!(open.phase, Prewriting | AwaitingCommitTimestamp | Commits(_)) {
+            return;
+        }
+        for account in open.write_set() {
+            let (what, of) = (Arc::clone(&open.what), open.start);
+            let settle = Message::Settle { account, what, of, fate: RolledBack };
+            context.send(context.settings().node_layout().shard_of(account), settle);
         }
     }
 
@@ -595,8 +532,8 @@ impl Worker {
         let is_last_attempt = open.attempt_count >= context.settings().tries;
         let max_backoff = context.settings().resend.0;
         let span = Span(context.new_rng().random_range(0..=max_backoff)) * open.attempt_count;
-        (open.phase, open.resend_or_retry_at, open.lacks) =
-            (TransactionPhase::BackingOff, context.monotonic_time() + span, None);
+        (open.phase, open.lacks) = (BackingOff, None);
+        open.resend_or_retry_at = context.monotonic_time() + span;
         if !context.settings().potholes.blind_retry {
             open.values_read.clear();
         }
