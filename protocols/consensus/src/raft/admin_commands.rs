@@ -16,6 +16,9 @@ use std::sync::Arc;
 /// The maximum number of catch-up rounds before the leader gives up on a new server.
 const MAX_CATCH_UP_ROUNDS: u32 = 10;
 
+/// `Err` holds the reason why the leader refuses a command.
+type AdminResult = Result<(), String>;
+
 /// The rule on the card that covers an operator's command.
 fn rule_card_id_for(command: AdminCommand) -> &'static str {
     if matches!(command, AdminCommand::TransferLeadership) { "transfer" } else { "membership" }
@@ -26,7 +29,7 @@ impl RaftNode {
     pub(super) fn on_user_command(&mut self, verb: &str, args: &[Arc<str>], context: &mut Context<'_>) {
         let Some(node) = args.first().and_then(|word| word.parse::<ActorId>().ok()) else { return };
         let Some(command) = AdminCommand::from_name(verb) else { return };
-        if let Err(reason) = self.execute_admin_command(command, node, context) {
+        if let Err(reason) = self.run_command(command, node, context) {
             let reason: Arc<str> = format!("{verb} {node}: {reason}").into();
             context.rule(rule_card_id_for(command), || describe_refusal(&reason));
             context.report_fact(Fact::Declined { reason });
@@ -34,28 +37,17 @@ impl RaftNode {
     }
 
     /// Handles an operator command that was sent to every node. Only the leader executes it.
-    pub(super) fn on_operator_request(
-        &mut self,
-        command: AdminCommand,
-        node: ActorId,
-        context: &mut Context<'_>,
-    ) {
+    pub(super) fn on_admin_command(&mut self, verb: AdminCommand, node: ActorId, context: &mut Context<'_>) {
         if self.is_leader()
-            && let Err(reason) = self.execute_admin_command(command, node, context)
+            && let Err(reason) = self.run_command(verb, node, context)
         {
-            context.rule(rule_card_id_for(command), || {
-                describe_refusal(&format!("{} {node}: {reason}", command.name()))
-            });
+            let name = verb.name();
+            context.rule(rule_card_id_for(verb), || describe_refusal(&format!("{name} {node}: {reason}")));
         }
     }
 
-    fn execute_admin_command(
-        &mut self,
-        command: AdminCommand,
-        node: ActorId,
-        context: &mut Context<'_>,
-    ) -> Result<(), String> {
-        match command {
+    fn run_command(&mut self, verb: AdminCommand, node: ActorId, context: &mut Context<'_>) -> AdminResult {
+        match verb {
             AdminCommand::AddServer => self.start_adding_server(node, context),
             AdminCommand::RemoveServer => self.remove_server(node, context),
             AdminCommand::TransferLeadership => self.transfer_leadership(node, context),
@@ -65,17 +57,12 @@ impl RaftNode {
     // --- members ---
 
     /// Checks that the membership may change. The reasons in this file are hashed; `names.rs` rewords them for display.
-    fn check_can_reconfigure(&self, context: &mut Context<'_>) -> Result<(), String> {
+    fn check_can_reconfigure(&self, context: &mut Context<'_>) -> AdminResult {
         let Role::Leader(leader) = &self.role else { return Err("it does not lead".to_owned()) };
         if leader.transfer.is_some() {
             return Err("it is giving its office away".to_owned());
         }
-        let pending = self
-            .durable_state
-            .latest_configuration()
-            .map(|(index, _)| index)
-            .filter(|index| *index > self.commit_index);
-        if let Some(index) = pending {
+        if let Some(index) = self.uncommitted_configuration_index() {
             return Err(format!("the change in entry {index} is not committed yet"));
         }
         let unproven = self.commit_index < leader.start;
@@ -85,7 +72,7 @@ impl RaftNode {
         Ok(())
     }
 
-    fn start_adding_server(&mut self, node: ActorId, context: &mut Context<'_>) -> Result<(), String> {
+    fn start_adding_server(&mut self, node: ActorId, context: &mut Context<'_>) -> AdminResult {
         if self.configuration().is_voter(node) {
             return Err("it is a member".to_owned());
         }
@@ -103,7 +90,7 @@ impl RaftNode {
         Ok(())
     }
 
-    fn remove_server(&mut self, node: ActorId, context: &mut Context<'_>) -> Result<(), String> {
+    fn remove_server(&mut self, node: ActorId, context: &mut Context<'_>) -> AdminResult {
         if !self.configuration().is_voter(node) {
             return Err("it is not a member".to_owned());
         }
@@ -141,41 +128,34 @@ impl RaftNode {
     /// another round starts.
     fn end_catch_up_round(&mut self, node: ActorId, context: &mut Context<'_>) {
         let (now, last) = (context.monotonic_time(), self.last_entry_id().index);
-        let timeout = context.settings().election_min;
         let may = self.check_can_reconfigure(context);
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(joining) = &mut leader.joining else { return };
-        let took = now.since(joining.since);
+        let (took, timeout) = (now.since(joining.since), context.settings().election_min);
         if took > timeout && joining.round < MAX_CATCH_UP_ROUNDS {
             *joining = JoiningServer { node, round: joining.round + 1, target: last, since: now };
-            context.rule("membership", || {
+            return context.rule("membership", || {
                 let took = took.rounded();
                 format!("starts another catch-up round, because {node} took {took} to finish the last one")
             });
-            return;
         }
         leader.joining = None;
-        let may = if took > timeout {
-            Err(format!("it did not catch up in {MAX_CATCH_UP_ROUNDS} rounds"))
-        } else {
-            may
-        };
+        let too_slow = || Err(format!("it did not catch up in {MAX_CATCH_UP_ROUNDS} rounds"));
+        let may = if took > timeout { too_slow() } else { may };
         if let Err(reason) = may {
             leader.progress.remove(&node);
-            context.report_fact(Fact::Declined { reason: format!("add {node}: {reason}").into() });
-            return;
+            return context.report_fact(Fact::Declined { reason: format!("add {node}: {reason}").into() });
         }
         self.propose_configuration(self.configuration().with_voter(node), context);
     }
 
     /// Abandons the addition of a new server that has stopped responding.
     pub(super) fn abandon_stalled_join(&mut self, context: &mut Context<'_>) {
-        let (now, timeout) =
-            (context.monotonic_time(), context.settings().election_max * u64::from(MAX_CATCH_UP_ROUNDS));
+        let now = context.monotonic_time();
+        let timeout = context.settings().election_max * u64::from(MAX_CATCH_UP_ROUNDS);
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(joining) = leader.joining else { return };
-        let silent = leader.progress.get(&joining.node).is_none_or(|p| now.since(p.heard) > timeout);
-        if silent {
+        if leader.progress.get(&joining.node).is_none_or(|progress| now.since(progress.heard) > timeout) {
             leader.joining = None;
             leader.progress.remove(&joining.node);
             let reason = format!("add {}: it is not heard", joining.node).into();
@@ -186,15 +166,11 @@ impl RaftNode {
     /// Reacts to a configuration that was committed after index `previous_commit_index`. The leader stops replicating to removed servers, and
     /// steps down if it was removed itself (§4.2.2).
     pub(super) fn on_config_committed(&mut self, previous_commit_index: LogIndex, context: &mut Context<'_>) {
-        let Some((index, now)) =
-            self.durable_state.latest_configuration().map(|(index, members)| (index, members.clone()))
-        else {
-            return;
-        };
+        let Some((index, members)) = self.durable_state.latest_configuration() else { return };
         if !self.is_leader() || index <= previous_commit_index || index > self.commit_index {
             return;
         }
-        let old = self.configuration_at(index.previous()).clone();
+        let (old, now) = (self.configuration_at(index.previous()).clone(), members.clone());
         for node in now.voters().iter().filter(|node| !old.is_voter(**node)) {
             context.report_fact(Fact::Added { node: *node });
         }
@@ -214,7 +190,7 @@ impl RaftNode {
 
     // --- leadership ---
 
-    fn transfer_leadership(&mut self, to: ActorId, context: &mut Context<'_>) -> Result<(), String> {
+    fn transfer_leadership(&mut self, to: ActorId, context: &mut Context<'_>) -> AdminResult {
         let voter = self.configuration().is_voter(to);
         let Role::Leader(leader) = &mut self.role else { return Err("it does not lead".to_owned()) };
         if to == self.id {
@@ -241,8 +217,7 @@ impl RaftNode {
             return;
         }
         leader.transfer = Some(LeadershipTransfer { to, told: true });
-        leader.lease_given_away = true;
-        leader.lease = None;
+        (leader.lease, leader.lease_given_away) = (None, true);
         context.rule("transfer", || {
             format!("sends TimeoutNow to {to}, whose log matches its own up to index {last}")
         });

@@ -25,19 +25,16 @@ const FORGED_TERM_INCREMENT: u64 = 10;
 
 /// Tampers with an outgoing message according to the lie `lie`. Returns `None` if the lie leaves the message unchanged.
 pub(super) fn tamper_with_message(message: &Message, lie: &str, to: ActorId) -> Option<Message> {
+    use MessageBody::{Append, PreVoteReply, VoteReply};
     let with = |body| Some(Message { term: message.term, body });
     match (lie, &message.body) {
-        ("equivocate", _) if !is_equivocation_target(to) => None,
-        ("equivocate" | "swap", MessageBody::Append { previous, entries, committed, round }) => {
-            let entries: Arc<[Entry]> = entries.iter().map(forged_entry).collect();
-            let (previous, committed, round) = (*previous, *committed, *round);
-            with(MessageBody::Append { previous, entries, committed, round })
+        ("equivocate", _) if !(to.is_node() && to.number() % 2 == 1) => None,
+        ("equivocate" | "swap", &Append { previous, ref entries, committed, round }) => {
+            with(Append { previous, entries: entries.iter().map(forged_entry).collect(), committed, round })
         }
-        ("vote-twice", MessageBody::VoteReply { granted: false }) => {
-            with(MessageBody::VoteReply { granted: true })
-        }
-        ("vote-twice", MessageBody::PreVoteReply { about, granted: false }) => {
-            with(MessageBody::PreVoteReply { about: *about, granted: true })
+        ("vote-twice", VoteReply { granted: false }) => with(VoteReply { granted: true }),
+        ("vote-twice", &PreVoteReply { about, granted: false }) => {
+            with(PreVoteReply { about, granted: true })
         }
         // Messages to clients carry no term.
         ("higher-term", _) if message.term > Term(0) => {
@@ -52,10 +49,6 @@ pub(super) fn should_withhold_message(lie: &str) -> bool {
     lie == "silent"
 }
 
-fn is_equivocation_target(to: ActorId) -> bool {
-    to.is_node() && to.number() % 2 == 1
-}
-
 /// Replaces the value that a client wrote with a forged one, such as `no-milk` for `milk`.
 fn forged_entry(entry: &Entry) -> Entry {
     let EntryPayload::Command(command) = &entry.payload else { return entry.clone() };
@@ -66,10 +59,8 @@ fn forged_entry(entry: &Entry) -> Entry {
         Operation::Cas { key, from, to } => Operation::Cas { key, from, to: other(&to) },
         Operation::Get { key } => Operation::Get { key },
     };
-    Entry {
-        term: entry.term,
-        payload: EntryPayload::Command(Arc::new(ClientCommand { operation, ..**command })),
-    }
+    let payload = EntryPayload::Command(Arc::new(ClientCommand { operation, ..**command }));
+    Entry { term: entry.term, payload }
 }
 
 #[cfg(test)]

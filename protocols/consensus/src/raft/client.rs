@@ -17,18 +17,9 @@ pub struct RaftClient {
 }
 
 impl RaftClient {
-    /// Handles a response that `from` is not the leader, which may name the node that is.
-    fn on_redirect(
-        client: &mut Client<Self>,
-        from: ActorId,
-        sequence: u64,
-        leader: Option<ActorId>,
-        context: &mut Context<'_>,
-    ) {
-        let Some(open) = client.open_request_if_current(sequence, context).filter(|open| open.node == from)
-        else {
-            return;
-        };
+    /// Handles a response that the node asked is not the leader, which may name the node that is.
+    fn on_redirect(client: &mut Client<Self>, leader: Option<ActorId>, context: &mut Context<'_>) {
+        let Some(open @ &OpenRequest { node: from, .. }) = client.open_request() else { return };
         let leader = leader.filter(|leader| *leader != from);
         context.report_fact(Fact::Redirected { node: from, text: open.request.label(), leader });
         let leader = leader.filter(|_| open.request.only.is_none());
@@ -54,11 +45,8 @@ impl Requests for RaftClient {
     }
 
     fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<StoreRequest> {
-        Some(client.memory.workload.next_request(
-            context.settings().workload_mix(),
-            context.me(),
-            context.new_rng(),
-        ))
+        let mix = context.settings().workload_mix();
+        Some(client.memory.workload.next_request(mix, context.me(), context.new_rng()))
     }
 
     fn begin(&mut self, request: &StoreRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
@@ -103,7 +91,10 @@ impl Requests for RaftClient {
         let MessageBody::Reply { sequence, answer } = message.body else { return };
         let response = match answer {
             ClientResponse::NotLeader { leader } => {
-                return Self::on_redirect(client, from, sequence, leader, context);
+                if client.open_request_if_current(sequence, context).is_some_and(|open| open.node == from) {
+                    Self::on_redirect(client, leader, context);
+                }
+                return;
             }
             // A session returns `Superseded` only for a request that the client has already given up on.
             ClientResponse::Response(Response::Superseded) => return,

@@ -92,13 +92,8 @@ impl Durable {
     }
 
     pub fn configuration_at(&self, index: LogIndex) -> Option<&Configuration> {
-        let newest = self
-            .configurations_by_index
-            .iter()
-            .rev()
-            .find(|(at, _)| *at <= index)
-            .map(|(_, members)| members);
-        newest.or_else(|| self.snapshot.as_ref().map(|s| &s.members))
+        let newest = self.configurations_by_index.iter().rfind(|(at, _)| *at <= index);
+        newest.map(|(_, members)| members).or_else(|| self.snapshot.as_ref().map(|s| &s.members))
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::node::Role;
 use super::phrases::describe_log_end;
-use super::{Context, DiskRecord, EntryId, Fact, MessageBody, RaftNode, ReadMode, Term, Timer};
+use super::{Context, DiskRecord, EntryId, Fact, LogIndex, MessageBody, RaftNode, ReadMode, Term, Timer};
 use sim::prelude::*;
 
 impl RaftNode {
@@ -34,33 +34,28 @@ impl RaftNode {
             });
             return self.reset_election_timer(context);
         }
-        let (settings, now) = (context.settings(), context.monotonic_time());
-        let (prevote, min, max) = (settings.prevote, settings.election_min, settings.election_max);
+        let (min, max) = (context.settings().election_min, context.settings().election_max);
+        let now = context.monotonic_time();
         context.rule("election-timeout", || {
+            let term = self.term();
             let reason = match (&self.role, self.last_heard_leader_at) {
-                (Role::Candidate(_), _) => {
-                    format!("its election in term {} has produced no leader", self.term())
-                }
+                (Role::Candidate(_), _) => format!("its election in term {term} has produced no leader"),
                 (Role::PreCandidate(_), _) => "its last pre-vote did not reach a majority".to_owned(),
-                (_, Some(heard)) => {
-                    format!("it has not heard from a leader for {}", now.since(heard).rounded())
-                }
+                (_, Some(at)) => format!("it has not heard from a leader for {}", now.since(at).rounded()),
                 (_, None) => "it knows of no leader".to_owned(),
             };
             format!("reaches its election timeout (chosen at random from {min} to {max}), because {reason}")
         });
-        if prevote { self.start_pre_vote(context) } else { self.campaign(false, context) }
+        if context.settings().prevote { self.start_pre_vote(context) } else { self.campaign(false, context) }
     }
 
     /// Asks the other voters whether this node would win an election. A single voter wins the pre-vote at once.
     fn start_pre_vote(&mut self, context: &mut Context<'_>) {
         self.become_precandidate(context);
-        let last_entry = self.last_entry_id();
         for peer in self.peers() {
-            self.send(peer, MessageBody::PreVote { last: last_entry }, context);
+            self.send(peer, MessageBody::PreVote { last: self.last_entry_id() }, context);
         }
-        let election_term = self.term().next();
-        self.on_prevote_reply(self.id, election_term, true, context);
+        self.on_prevoted(self.id, self.term().next(), true, context);
     }
 
     /// Starts an election (§5.2). Vote requests go out once the node's own vote is durable or, with `parallel_votes`, while it
@@ -75,12 +70,11 @@ impl RaftNode {
         });
         // Only the vote may still be unsynced. Voters decide on the candidate's log, so the log must be durable.
         let in_parallel = context.settings().parallel_votes && log_is_durable;
+        let request = MessageBody::Vote { last: last_entry, transfer: is_transfer };
         for peer in self.peers() {
-            let body = MessageBody::Vote { last: last_entry, transfer: is_transfer };
-            if in_parallel {
-                self.send(peer, body, context)
-            } else {
-                self.send_when_durable(peer, body, context)
+            match in_parallel {
+                true => self.send(peer, request.clone(), context),
+                false => self.send_when_durable(peer, request.clone(), context),
             }
         }
         if self.sync_pending_writes(context).is_none() {
@@ -91,13 +85,8 @@ impl RaftNode {
     /// Whether the node may start an election: it is a voter, or its removal is not yet committed. Until then, it may be the
     /// only node whose log is up to date (Ongaro 2014, §4.2.2).
     fn may_campaign(&self) -> bool {
-        let newest = self
-            .durable_state
-            .latest_configuration()
-            .map(|(index, _)| index)
-            .filter(|index| *index > self.commit_index);
-        self.is_voter()
-            || newest.is_some_and(|index| self.configuration_at(index.previous()).is_voter(self.id))
+        let was_voter = |index: LogIndex| self.configuration_at(index.previous()).is_voter(self.id);
+        self.is_voter() || self.uncommitted_configuration_index().is_some_and(was_voter)
     }
 
     pub(super) fn peers(&self) -> Vec<ActorId> {
@@ -110,18 +99,16 @@ impl RaftNode {
     /// servers). This applies even if a late response has already moved the node to that term, because the leader's lease
     /// relies on it.
     pub(super) fn should_deny_vote(&self, from: ActorId, term: Term, context: &mut Context<'_>) -> bool {
-        let protects =
-            context.settings().sticky && term >= self.term() && self.has_recent_leader_contact(context);
+        let is_sticky = context.settings().sticky && term >= self.term();
+        let protects = is_sticky && self.has_recent_leader_contact(context);
         if protects {
-            let (leader, me) = (self.known_leader(), self.id);
-            context.rule("vote", || match leader {
-                Some(leader) if leader == me => {
-                    format!("denies {from} its vote, because it is still the leader itself")
-                }
-                Some(leader) => {
-                    format!("denies {from} its vote, because it has recently heard from the leader, {leader}")
-                }
-                None => format!("denies {from} its vote, because it has recently heard from a leader"),
+            context.rule("vote", || {
+                let reason = match self.known_leader() {
+                    Some(leader) if leader == self.id => "it is still the leader itself".to_owned(),
+                    Some(leader) => format!("it has recently heard from the leader, {leader}"),
+                    None => "it has recently heard from a leader".to_owned(),
+                };
+                format!("denies {from} its vote, because {reason}")
             });
         }
         protects
@@ -134,53 +121,40 @@ impl RaftNode {
     }
 
     /// Grants a pre-vote if the sender's term and log are up to date and this node has not heard from a leader recently.
-    pub(super) fn on_prevote_request(
-        &mut self,
-        from: ActorId,
-        term: Term,
-        last_entry: EntryId,
-        context: &mut Context<'_>,
-    ) {
-        let (own_last_entry, heard) = (self.last_entry_id(), self.has_recent_leader_contact(context));
-        let granted = term >= self.term() && last_entry >= own_last_entry && !heard;
-        let (here, leads) = (self.term(), self.is_leader());
-        context.rule("pre-vote", || match (term >= here, last_entry >= own_last_entry, heard) {
-            (false, ..) => format!(
-                "denies the pre-vote, because {from} is in term {term} and the current term is {here}"
-            ),
-            (_, _, true) if leads => "denies the pre-vote, because it is still the leader itself".to_owned(),
-            (_, _, true) => "denies the pre-vote, because it has recently heard from a leader".to_owned(),
-            (_, false, _) => {
-                format!("denies the pre-vote, because {}", explain_stale_log(last_entry, own_last_entry))
-            }
-            _ => format!(
-                "grants the pre-vote, because {}",
-                explain_up_to_date(from, last_entry, own_last_entry)
-            ),
+    pub(super) fn on_prevote(&mut self, from: ActorId, term: Term, last: EntryId, context: &mut Context<'_>) {
+        let (own_term, own_last) = (self.term(), self.last_entry_id());
+        let heard = self.has_recent_leader_contact(context);
+        let granted = term >= own_term && last >= own_last && !heard;
+        context.rule("pre-vote", || {
+            let reason = match heard {
+                _ if term < own_term => {
+                    format!("{from} is in term {term} and the current term is {own_term}")
+                }
+                true if self.is_leader() => "it is still the leader itself".to_owned(),
+                true => "it has recently heard from a leader".to_owned(),
+                false if last < own_last => explain_stale_log(last, own_last),
+                false => explain_up_to_date(from, last, own_last),
+            };
+            format!("{} the pre-vote, because {reason}", if granted { "grants" } else { "denies" })
         });
         self.send(from, MessageBody::PreVoteReply { about: term.next(), granted }, context);
     }
 
     /// Handles RequestVote (§5.2, §5.4.1): one vote per term, first come first served, and only for a log at least as up to
     /// date.
-    pub(super) fn on_vote_request(&mut self, from: ActorId, last_entry: EntryId, context: &mut Context<'_>) {
-        let (term, own_last_entry) = (self.term(), self.last_entry_id());
-        let free = self.durable_state.vote.is_none_or(|vote| vote == from);
-        if !free || last_entry < own_last_entry {
-            let vote = self.durable_state.vote;
-            context.rule("vote", || match vote {
-                Some(vote) if !free => {
-                    format!("denies {from} its vote, because it has already voted for {vote} in term {term}")
-                }
-                _ => format!(
-                    "denies {from} its vote, because {}",
-                    explain_stale_log(last_entry, own_last_entry)
-                ),
+    pub(super) fn on_vote_request(&mut self, from: ActorId, last: EntryId, context: &mut Context<'_>) {
+        let (term, own_last) = (self.term(), self.last_entry_id());
+        let rival = self.durable_state.vote.filter(|vote| *vote != from);
+        if rival.is_some() || last < own_last {
+            context.rule("vote", || {
+                let already_voted = |rival| format!("it has already voted for {rival} in term {term}");
+                let reason = rival.map_or_else(|| explain_stale_log(last, own_last), already_voted);
+                format!("denies {from} its vote, because {reason}")
             });
             return self.deny_vote(from, term, context);
         }
         context.rule("vote", || {
-            let log = explain_up_to_date(from, last_entry, own_last_entry);
+    let log = explain_up_to_date(from, last, own_last);
             format!("grants its vote to {from}, because it has voted for no other candidate in term {term} and {log}")
         });
         if self.durable_state.vote.is_none() {
@@ -194,10 +168,9 @@ impl RaftNode {
     /// Starts an election at once, because the leader is transferring leadership to this node (Ongaro 2014, §3.10).
     pub(super) fn on_timeout_now(&mut self, from: ActorId, context: &mut Context<'_>) {
         if self.is_leader() || !self.is_voter() {
-            context.rule("transfer", || {
+            return context.rule("transfer", || {
                 format!("ignores TimeoutNow from {from}, because it is already the leader or is not a voter")
             });
-            return;
         }
         context.rule("transfer", || {
             format!("starts an election at once, because the leader, {from}, sent TimeoutNow")
@@ -207,68 +180,52 @@ impl RaftNode {
 
     // --- as a candidate ---
 
-    pub(super) fn on_prevote_reply(
-        &mut self,
-        from: ActorId,
-        election_term: Term,
-        granted: bool,
-        context: &mut Context<'_>,
-    ) {
+    /// Counts the response of `by` to the pre-vote for term `about`.
+    pub(super) fn on_prevoted(&mut self, by: ActorId, about: Term, granted: bool, context: &mut Context<'_>) {
         let next = self.term().next();
         let Role::PreCandidate(votes) = &mut self.role else {
             return context.note_decision(|| "ignores a late response to a pre-vote that has ended".into());
         };
-        if election_term != next {
+        if about != next {
             return;
         }
-        if granted {
-            votes.granted.insert(from)
-        } else {
-            votes.denied.insert(from)
-        };
+        votes.record(by, granted);
         let granted = votes.granted.clone();
         if self.configuration().has_majority(&granted) {
-            context.rule("campaign", || {
-                format!(
-                    "wins the pre-vote with {} of {} votes",
-                    granted.len(),
-                    self.configuration().voters().len()
-                )
-            });
+            let (count, of) = (granted.len(), self.configuration().voters().len());
+            context.rule("campaign", || format!("wins the pre-vote with {count} of {of} votes"));
             self.campaign(false, context);
         }
     }
 
     pub(super) fn on_vote_reply(&mut self, from: ActorId, granted: bool, context: &mut Context<'_>) {
         let Role::Candidate(votes) = &mut self.role else { return };
-        let new = if granted { votes.granted.insert(from) } else { votes.denied.insert(from) };
+        let new = votes.record(from, granted);
         let votes = votes.clone();
         if granted && new {
             context.report_fact(Fact::Granted { term: self.term(), voter: from });
         }
-        let of = self.configuration().voters().len();
+        let (members, count) = (self.configuration(), votes.granted.len());
+        let (won, of) = (members.has_majority(&votes.granted), members.voters().len());
         // A node must not lead before its term is durable. After a crash, it could be elected again in the same term.
-        let sure = !self.is_syncing();
-        if self.configuration().has_majority(&votes.granted) && !sure {
+        if won && self.is_syncing() {
             context.rule("win", || {
-                format!("has {} of {of} votes, but waits until its own vote is durable", votes.granted.len())
+                format!("has {count} of {of} votes, but waits until its own vote is durable")
             });
-        } else if self.configuration().has_majority(&votes.granted) {
+        } else if won {
             context.rule("win", || {
-                let (term, count, voters) =
-                    (self.term(), votes.granted.len(), join_and(votes.granted.iter()));
+                let (term, voters) = (self.term(), join_and(votes.granted.iter()));
                 format!("wins the election for term {term} with {count} of {of} votes, from {voters}")
             });
             self.become_leader(context);
-        } else if self.configuration().has_majority(&votes.denied) {
+        } else if members.has_majority(&votes.denied) {
             context.rule("win", || {
                 let denied = votes.denied.len();
                 format!("cannot win this election, because {denied} of {of} nodes have denied their votes")
             });
         } else if granted && new {
             context.rule("win", || {
-                let (count, needed) = (votes.granted.len(), self.configuration().majority_size());
-                format!("has {count} of the {needed} votes that it needs")
+                format!("has {count} of the {} votes that it needs", members.majority_size())
             });
         }
     }
@@ -285,16 +242,10 @@ fn explain_up_to_date(candidate: ActorId, last_entry: EntryId, own_last_entry: E
 }
 
 /// Explains that a candidate's log is not up to date.
-fn explain_stale_log(last_entry: EntryId, own_last_entry: EntryId) -> String {
-    if last_entry.term < own_last_entry.term {
-        format!(
-            "the candidate's last log term, {}, is older than its own, {}",
-            last_entry.term, own_last_entry.term
-        )
+fn explain_stale_log(last: EntryId, own: EntryId) -> String {
+    if last.term < own.term {
+        format!("the candidate's last log term, {}, is older than its own, {}", last.term, own.term)
     } else {
-        format!(
-            "the candidate's log ends at index {}, but its own reaches index {}",
-            last_entry.index, own_last_entry.index
-        )
+        format!("the candidate's log ends at index {}, but its own reaches index {}", last.index, own.index)
     }
 }

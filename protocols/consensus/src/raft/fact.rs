@@ -196,42 +196,29 @@ fn describe_truncation_reason(from: EntryId, matched_leader: bool) -> String {
     }
 }
 
-fn describe_commit(
-    index: LogIndex,
-    counted_replicas: bool,
-    older_and_current_term: Option<(Term, Term)>,
-) -> String {
+fn describe_commit(index: LogIndex, counted: bool, older_and_current_term: Option<(Term, Term)>) -> String {
     match older_and_current_term {
         Some((theirs, mine)) => format!(
             "commits entry {index} of term {theirs} in term {mine} just by counting replicas, although a later \
              leader could still overwrite it"
         ),
-        None if counted_replicas => {
-            format!("commits its log up to index {index}, because a majority has stored it")
-        }
+        None if counted => format!("commits its log up to index {index}, because a majority has stored it"),
         None => format!("learns that the log is committed up to index {index}"),
     }
 }
 
 fn describe_became_follower(me: ActorId, term: Term, reason: FollowerReason, was_leader: bool) -> String {
+    use FollowerReason::*;
     let stepped = if was_leader { "steps down" } else { "becomes a follower" };
     match reason {
-        FollowerReason::NodeStarted => format!("{me} starts as a follower in term {term}"),
-        FollowerReason::NewerTerm(from) if was_leader => {
+        NodeStarted => format!("{me} starts as a follower in term {term}"),
+        NewerTerm(from) if was_leader => {
             format!("{me} steps down, because a message from {from} carries a higher term, {term}")
         }
-        FollowerReason::NewerTerm(from) => {
-            format!("{me} updates its term to {term} after a message from {from}")
-        }
-        FollowerReason::HeardLeader(leader) => {
-            format!("{me} {stepped}, because {leader} is the leader of term {term}")
-        }
-        FollowerReason::NoQuorum => {
-            format!("{me} steps down, because it has not heard from a majority")
-        }
-        FollowerReason::RemovedFromCluster => {
-            format!("{me} steps down, because it has been removed from the cluster")
-        }
+        NewerTerm(from) => format!("{me} updates its term to {term} after a message from {from}"),
+        HeardLeader(leader) => format!("{me} {stepped}, because {leader} is the leader of term {term}"),
+        NoQuorum => format!("{me} steps down, because it has not heard from a majority"),
+        RemovedFromCluster => format!("{me} steps down, because it has been removed from the cluster"),
     }
 }
 

@@ -59,24 +59,21 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
 /// Progress after healing only a majority also needs the quorum check, pre-vote and leader stickiness, so that nodes outside
 /// that majority cannot block or disrupt it. Clients must wait long enough to try every node that is still down.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
-    let within =
-        settings.election_max * 6 + settings.timeout * 2 + settings.think + settings.latency_max * 10;
+    let Settings { election_min, election_max, heartbeat, latency_max, timeout, give_up, .. } = *settings;
+    let within = election_max * 6 + timeout * 2 + settings.think + latency_max * 10;
     let tolerated = fault_model(settings);
     let mut claims = vec![GuaranteeClaim::always("linearizable", &tolerated)];
-    let election = (settings.latency_max + settings.sync_max) * 2;
+    let election = (latency_max + settings.sync_max) * 2;
     let answer = max_response_time(settings);
-    let time_to_skip_crashed_nodes = settings.timeout * u64::from(settings.nodes / 2) + answer;
-    if settings.election_min
-        >= election.max(settings.heartbeat + settings.latency_max + max_fsync_stall(settings))
-        && settings.election_max >= settings.election_min + election
-        && settings.work * (4 * u64::from(settings.nodes + settings.clients)) <= settings.heartbeat
-        && settings.give_up >= answer
+    let time_to_skip_crashed_nodes = timeout * u64::from(settings.nodes / 2) + answer;
+    if election_min >= election.max(heartbeat + latency_max + max_fsync_stall(settings))
+        && election_max >= election_min + election
+        && settings.work * (4 * u64::from(settings.nodes + settings.clients)) <= heartbeat
+        && give_up >= answer
         && (settings.prevote || settings.sticky)
     {
-        let partial_heal = settings.check_quorum
-            && settings.prevote
-            && settings.sticky
-            && settings.give_up >= time_to_skip_crashed_nodes;
+        let resists_disruption = settings.check_quorum && settings.prevote && settings.sticky;
+        let partial_heal = resists_disruption && give_up >= time_to_skip_crashed_nodes;
         claims.push(GuaranteeClaim::liveness(within, partial_heal, &tolerated));
     }
     claims

@@ -1,9 +1,10 @@
 //! The leader's work: proposing, replicating and committing entries (§5.3, §5.4.2). Also applying and compacting the log (§7).
 
-use super::node::{ClockReadings, FollowerProgress, ReplicationMode, Role, WaitingClient};
+use super::node::ReplicationMode::{self, Pipelining, Probe};
+use super::node::{ClockReadings, FollowerProgress, Role, WaitingClient};
 use super::phrases::describe_entry;
 use super::{
-    ClientResponse, Context, DiskRecord, Entry, EntryId, EntryPayload, Fact, FollowerReason, LeaderState,
+    ClientResponse, Context, DiskRecord, Durable, Entry, EntryId, EntryPayload, Fact, FollowerReason,
     LogIndex, Message, MessageBody, RaftNode, ReadMode, Snapshot, Term, Timer,
 };
 use crate::store::{ClientCommand, Operation, Response};
@@ -14,17 +15,20 @@ use std::sync::Arc;
 /// The maximum number of batches in flight to one follower before the leader waits for a response.
 const MAX_BATCHES_IN_FLIGHT: u64 = 8;
 
+impl WaitingClient {
+    pub(super) fn reply(self, answer: ClientResponse, context: &mut Context<'_>) {
+        let reply = MessageBody::Reply { sequence: self.sequence, answer };
+        context.send(self.client, Message::without_term(reply));
+    }
+}
+
 impl RaftNode {
     // --- clients ---
 
     /// Handles a client request (§8). The leader accepts it, and any other node redirects the client.
-    pub(super) fn on_request(
-        &mut self,
-        client: ActorId,
-        sequence: u64,
-        operation: Operation,
-        context: &mut Context<'_>,
-    ) {
+    pub(super) fn on_request(&mut self, command: ClientCommand, context: &mut Context<'_>) {
+        let ClientCommand { client, sequence, ref operation } = command;
+        let waiting = WaitingClient { client, sequence };
         let busy = matches!(&self.role, Role::Leader(leader) if leader.transfer.is_some());
         if !self.is_leader() || busy {
             let leader = self.known_leader().filter(|leader| *leader != self.id);
@@ -32,19 +36,19 @@ impl RaftNode {
                 let reason = if busy { "is transferring its leadership" } else { "is not the leader" };
                 format!("turns {client} away, because it {reason}")
             });
-            return self.reply_to_client(client, sequence, ClientResponse::NotLeader { leader }, context);
+            return waiting.reply(ClientResponse::NotLeader { leader }, context);
         }
-        if let Operation::Get { key } = &operation {
-            return self.on_read(client, sequence, Arc::clone(key), context);
+        if let Operation::Get { key } = operation {
+            return self.on_read(waiting, Arc::clone(key), context);
         }
         if let Some(response) = self.cached_response(client, sequence, context) {
             context
                 .rule("request", || format!("answers {client}'s request {sequence} from its session table"));
             context.report_fact(Fact::Deduplicated { client, late: response == Response::Superseded });
-            return self.reply_to_client(client, sequence, ClientResponse::Response(response), context);
+            return waiting.reply(ClientResponse::Response(response), context);
         }
         let known = matches!(operation, Operation::Put { .. } | Operation::Append { .. });
-        let command = Arc::new(ClientCommand { client, sequence, operation });
+        let command = Arc::new(command);
         let index = self.propose(EntryPayload::Command(Arc::clone(&command)), context);
         let term = self.term();
         let Role::Leader(leader) = &mut self.role else { return };
@@ -57,30 +61,17 @@ impl RaftNode {
             leader.acknowledged = leader.acknowledged.max(index);
             let text = command.operation.short_label().into();
             context.report_fact(Fact::Acknowledged { client, entry: EntryId { term, index }, text });
-            self.reply_to_client(client, sequence, ClientResponse::Response(Response::Done), context);
+            waiting.reply(ClientResponse::Response(Response::Done), context);
         } else {
-            leader.waiting.insert(index, WaitingClient { client, sequence });
+            leader.waiting.insert(index, waiting);
             self.advance_commit(context);
         }
     }
 
     /// Looks up the response to an already applied request in the session table.
     fn cached_response(&self, client: ActorId, sequence: u64, context: &Context<'_>) -> Option<Response> {
-        if context.settings().potholes.no_sessions {
-            None
-        } else {
-            self.store.cached_response(client, sequence)
-        }
-    }
-
-    pub(super) fn reply_to_client(
-        &self,
-        client: ActorId,
-        sequence: u64,
-        answer: ClientResponse,
-        context: &mut Context<'_>,
-    ) {
-        context.send(client, Message::without_term(MessageBody::Reply { sequence, answer }));
+        let has_sessions = !context.settings().potholes.no_sessions;
+        if has_sessions { self.store.cached_response(client, sequence) } else { None }
     }
 
     // --- replication ---
@@ -100,10 +91,8 @@ impl RaftNode {
 
     /// The nodes that the leader replicates to: the other voters, servers being removed, and a new server that is catching up.
     fn replication_targets(&self) -> SmallVec<[ActorId; 9]> {
-        match &self.role {
-            Role::Leader(leader) => leader.progress.keys().copied().collect(),
-            _ => SmallVec::new(),
-        }
+        let Role::Leader(leader) = &self.role else { return SmallVec::new() };
+        leader.progress.keys().copied().collect()
     }
 
     /// Sends a follower the entries that it lacks, if flow control allows.
@@ -111,12 +100,9 @@ impl RaftNode {
         let last = self.last_entry_id().index;
         let Role::Leader(leader) = &self.role else { return };
         let Some(progress) = leader.progress.get(&to) else { return };
-        let open = match progress.flow {
-            ReplicationMode::Probe { waiting } => !waiting,
-            ReplicationMode::Snapshot { .. } => false,
-            ReplicationMode::Pipelining => progress.next <= last,
-        };
-        if open {
+        if progress.flow == (Probe { waiting: false })
+            || (progress.flow == Pipelining && progress.next <= last)
+        {
             self.send_append(to, true, context);
         }
     }
@@ -124,25 +110,25 @@ impl RaftNode {
     /// Sends one AppendEntries. It carries entries if `with_entries` is set and the window is open, and is a heartbeat
     /// otherwise.
     fn send_append(&mut self, to: ActorId, with_entries: bool, context: &mut Context<'_>) {
-        let batch = context.settings().batch;
-        let committed = self.commit_index;
-        let Self { role: Role::Leader(leader), durable_state, .. } = self else { return };
+        let (batch, committed) = (context.settings().batch, self.commit_index);
+        let Self { role: Role::Leader(leader), durable_state: Durable { log, .. }, .. } = self else {
+            return;
+        };
         let round = leader.round;
         let Some(progress) = leader.progress.get_mut(&to) else { return };
-        let Some(previous) = durable_state.log.id_at(progress.next.previous()) else {
+        let Some(previous) = log.id_at(progress.next.previous()) else {
             return self.send_snapshot(to, context);
         };
         let in_flight = progress.next.0.saturating_sub(progress.matched.0 + 1);
-        let window_is_open =
-            progress.flow != ReplicationMode::Pipelining || in_flight < MAX_BATCHES_IN_FLIGHT * batch;
+        let window_is_open = progress.flow != Pipelining || in_flight < MAX_BATCHES_IN_FLIGHT * batch;
         let entries = if with_entries && window_is_open {
-            durable_state.log.entries_from(progress.next, batch)
+            log.entries_from(progress.next, batch)
         } else {
             Arc::default()
         };
         match &mut progress.flow {
-            ReplicationMode::Probe { waiting } => *waiting = true,
-            ReplicationMode::Pipelining => progress.next = progress.next.plus(entries.len() as u64),
+            Probe { waiting } => *waiting = true,
+            Pipelining => progress.next = progress.next.plus(entries.len() as u64),
             ReplicationMode::Snapshot { .. } => {}
         }
         self.send(to, MessageBody::Append { previous, entries, committed, round }, context);
@@ -150,19 +136,14 @@ impl RaftNode {
 
     /// Sends the snapshot, because the entries that the follower needs have been compacted (§7).
     fn send_snapshot(&mut self, to: ActorId, context: &mut Context<'_>) {
-        let Self { role: Role::Leader(leader), durable_state, .. } = self else { return };
+        let Role::Leader(leader) = &mut self.role else { return };
         let (round, now) = (leader.round, context.monotonic_time());
-        let (Some(progress), Some(snapshot)) = (leader.progress.get_mut(&to), &durable_state.snapshot) else {
-            return;
-        };
+        let Some(progress) = leader.progress.get_mut(&to) else { return };
+        let Some(snapshot) = self.durable_state.snapshot.clone() else { return };
         progress.flow = ReplicationMode::Snapshot { since: now };
-        let snapshot = Arc::clone(snapshot);
         context.rule("snapshot", || {
-            format!(
-                "sends {to} a snapshot up to index {}, \
-             because the entries that {to} needs have been compacted",
-                snapshot.last.index
-            )
+        let index = snapshot.last.index;
+        format!("sends {to} a snapshot up to index {index}, because the entries that {to} needs have been compacted")
         });
         self.send(to, MessageBody::Snapshot { snapshot, round }, context);
     }
@@ -170,8 +151,7 @@ impl RaftNode {
     /// Starts a heartbeat round by sending AppendEntries to every follower, and returns the round's number. A response confirms
     /// that this node was still the leader when the round was sent.
     pub(super) fn start_heartbeat_round(&mut self, context: &mut Context<'_>) -> u64 {
-        let now = context.monotonic_time();
-        let timeout = context.settings().election_max;
+        let (now, timeout) = (context.monotonic_time(), context.settings().election_max);
         let Role::Leader(leader) = &mut self.role else { return 0 };
         leader.round += 1;
         let round = leader.round;
@@ -183,19 +163,11 @@ impl RaftNode {
             match progress.flow {
                 // Until the snapshot is probably lost, send only a heartbeat that every log matches.
                 ReplicationMode::Snapshot { since } if now.since(since) < timeout => {
-                    let committed = LogIndex(0);
-                    let body = MessageBody::Append {
-                        previous: EntryId::ZERO,
-                        entries: Arc::default(),
-                        committed,
-                        round,
-                    };
-                    self.send(peer, body, context);
+                    let (previous, entries, committed) = (EntryId::ZERO, Arc::default(), LogIndex(0));
+                    self.send(peer, MessageBody::Append { previous, entries, committed, round }, context);
                 }
                 ReplicationMode::Snapshot { .. } => self.send_snapshot(peer, context),
-                ReplicationMode::Probe { .. } | ReplicationMode::Pipelining => {
-                    self.send_append(peer, started, context)
-                }
+                Probe { .. } | Pipelining => self.send_append(peer, started, context),
             }
         }
         self.confirm_acked_round(context);
@@ -231,15 +203,9 @@ impl RaftNode {
 
     // --- responses ---
 
-    /// Records that `from` has responded to `round`, and returns its progress. Any response in this term shows that it still
+    /// Records that `from` has responded to `round` at `now`, and returns its progress. Any response in this term shows that it still
     /// follows.
-    fn record_follower_reply(
-        &mut self,
-        from: ActorId,
-        round: u64,
-        context: &mut Context<'_>,
-    ) -> Option<&mut FollowerProgress> {
-        let now = context.monotonic_time();
+    fn record_reply(&mut self, from: ActorId, round: u64, now: Time) -> Option<&mut FollowerProgress> {
         let Role::Leader(leader) = &mut self.role else { return None };
         let progress = leader.progress.get_mut(&from)?;
         progress.heard = now;
@@ -247,17 +213,14 @@ impl RaftNode {
         Some(progress)
     }
 
-    pub(super) fn on_append_accepted(
-        &mut self,
-        from: ActorId,
-        index: LogIndex,
-        round: u64,
-        context: &mut Context<'_>,
-    ) {
+    /// Handles a successful AppendEntries: the log of `by` matches the leader's up to `index`.
+    pub(super) fn on_matched(&mut self, by: ActorId, index: LogIndex, round: u64, context: &mut Context<'_>) {
         let last = self.last_entry_id().index;
-        let Some(progress) = self.record_follower_reply(from, round, context) else { return };
+        let Some(progress) = self.record_reply(by, round, context.monotonic_time()) else { return };
         let sane = context.assert_or_abort(index <= last, || {
-            format!("{from} claims to match the leader's log up to index {index}, but that log ends at index {last}")
+            format!(
+                "{by} claims to match the leader's log up to index {index}, but that log ends at index {last}"
+            )
         });
         if !sane {
             return;
@@ -268,21 +231,18 @@ impl RaftNode {
         // A response to a heartbeat at index 0 says nothing about where the logs match.
         let has_match = index.0 > 0 || progress.next == LogIndex(1);
         match progress.flow {
-            ReplicationMode::Probe { .. } if has_match => {
-                progress.flow = ReplicationMode::Pipelining;
-                progress.next = progress.matched.next();
+            Probe { .. } if has_match => {
+                (progress.flow, progress.next) = (Pipelining, progress.matched.next())
             }
-            ReplicationMode::Snapshot { .. } if grown => {
-                progress.flow = ReplicationMode::Probe { waiting: false }
-            }
+            ReplicationMode::Snapshot { .. } if grown => progress.flow = Probe { waiting: false },
             _ => {}
         }
         self.confirm_acked_round(context);
         self.advance_commit(context);
         if context.settings().eager {
-            self.replicate_to(from, context);
+            self.replicate_to(by, context);
         }
-        self.on_follower_progress(from, context);
+        self.on_follower_progress(by, context);
     }
 
     /// Handles a rejected AppendEntries by backing up the follower's next index, a whole term at a time (§5.3).
@@ -295,12 +255,11 @@ impl RaftNode {
         round: u64,
         context: &mut Context<'_>,
     ) {
-        let shared = conflict_term
-            .and_then(|conflict_term| self.durable_state.log.last_index_of_term(conflict_term, previous));
-        let Some(progress) = self.record_follower_reply(from, round, context) else { return };
+        let shared = conflict_term.and_then(|term| self.durable_state.log.last_index_of_term(term, previous));
+        let Some(progress) = self.record_reply(from, round, context.monotonic_time()) else { return };
         let current = match progress.flow {
-            ReplicationMode::Probe { .. } => previous == progress.next.previous(),
-            ReplicationMode::Pipelining => previous > progress.matched && previous < progress.next,
+            Probe { .. } => previous == progress.next.previous(),
+            Pipelining => previous > progress.matched && previous < progress.next,
             ReplicationMode::Snapshot { .. } => false,
         };
         if current {
@@ -309,7 +268,7 @@ impl RaftNode {
             progress.next = guess.max(matched.next());
             // The follower has lost entries that it acknowledged, so backing up cannot help. The next heartbeat tries again.
             let lost = guess <= matched;
-            progress.flow = ReplicationMode::Probe { waiting: lost };
+            progress.flow = Probe { waiting: lost };
             context.rule("back-up", || match lost {
                 true => {
                     format!("sees {from} reject the entries after index {previous}, although {from} had acknowledged up \
@@ -327,20 +286,10 @@ impl RaftNode {
     fn confirm_acked_round(&mut self, context: &mut Context<'_>) {
         let lease = context.settings().lease_duration();
         let leases = context.settings().reads == ReadMode::LeaderLease;
-        let id = self.id;
-        let members = self.configuration().clone();
+        let Role::Leader(leader) = &self.role else { return };
+        let Some(confirmed) = self.majority_value(leader.round, |it| it.round) else { return };
         let Role::Leader(leader) = &mut self.role else { return };
-        let answered = |leader: &LeaderState, node: ActorId| match leader.progress.get(&node) {
-            Some(progress) => progress.round,
-            None if node == id => leader.round,
-            None => 0,
-        };
-        let Some(confirmed) = members.majority_value(|node| answered(leader, node)) else {
-            return;
-        };
-        while leader.rounds.front().is_some_and(|(round, _)| *round < confirmed) {
-            leader.rounds.pop_front();
-        }
+        leader.rounds.drain(..leader.rounds.partition_point(|(round, _)| *round < confirmed));
         if let Some((round, sent)) = leader.rounds.front().copied()
             && leases
             && round == confirmed
@@ -355,59 +304,50 @@ impl RaftNode {
 
     // --- committing ---
 
-    /// The highest entry that a majority of the voters hold durably.
-    fn majority_match_index(&self, context: &Context<'_>) -> LogIndex {
-        let Role::Leader(leader) = &self.role else { return LogIndex(0) };
-        let mine = if context.settings().potholes.ack_before_fsync {
-            self.last_entry_id().index
-        } else {
-            self.durable_index
-        };
-        let matched = |node| match leader.progress.get(&node) {
-            Some(progress) => progress.matched,
-            None if node == self.id => mine,
-            None => LogIndex(0),
-        };
-        self.configuration().majority_value(matched).unwrap_or_default()
+    /// The highest value that a majority of the voters has reached. The leader's is `own`, and `of` reads a follower's.
+    fn majority_value<T: Ord + Copy + Default>(&self, own: T, of: fn(&FollowerProgress) -> T) -> Option<T> {
+        let Role::Leader(leader) = &self.role else { return None };
+        self.configuration().majority_value(|node| match leader.progress.get(&node) {
+            Some(progress) => of(progress),
+            None if node == self.id => own,
+            None => T::default(),
+        })
     }
 
     /// Advances the commit index. Only an entry of the leader's own term is committed by counting replicas, and it commits all
     /// earlier entries with it (§5.4.2).
     pub(super) fn advance_commit(&mut self, context: &mut Context<'_>) {
-        if self.commit_index == self.last_entry_id().index {
-            return;
-        }
-        let index = self.majority_match_index(context);
-        if index <= self.commit_index {
-            return;
-        }
         let last = self.last_entry_id().index;
+        if self.commit_index == last {
+            return;
+        }
+        // Find the highest entry that a majority of the voters hold durably.
+        let mine = if context.settings().potholes.ack_before_fsync { last } else { self.durable_index };
+        let matched = self.majority_value(mine, |progress| progress.matched);
+        let Some(index) = matched.filter(|index| *index > self.commit_index) else { return };
         assert!(index <= last, "a majority at {index}, the log ends at {last}");
         let Some(id) = self.durable_state.log.id_at(index) else { return };
         let term = self.term();
-        if id.term == term || context.settings().potholes.commit_old_terms {
-            context.rule("commit", || {
-                let of_term = if id.term == term { "and it is from" } else { "although it is older than" };
-                let entry = describe_entry(id);
-                format!("commits {entry}, because a majority has it, {of_term} the current term, {term}")
-            });
-            self.commit_to(index, true, context);
-        } else {
-            context.rule("commit", || {
+        if id.term != term && !context.settings().potholes.commit_old_terms {
+            return context.rule("commit", || {
                 let entry = describe_entry(id);
                 format!("cannot commit {entry} by counting replicas, because the current term is {term}")
             });
         }
+        context.rule("commit", || {
+            let of_term = if id.term == term { "and it is from" } else { "although it is older than" };
+            let entry = describe_entry(id);
+            format!("commits {entry}, because a majority has it, {of_term} the current term, {term}")
+        });
+        self.commit_to(index, true, context);
     }
 
     /// Sets the commit index, applies the newly committed entries, and responds to the clients waiting for them.
     pub(super) fn commit_to(&mut self, index: LogIndex, counted_replicas: bool, context: &mut Context<'_>) {
-        let from = self.commit_index.next();
-        let before = self.commit_index;
-        self.commit_index = index;
+        let before = std::mem::replace(&mut self.commit_index, index);
         let (mine, theirs) = (self.term(), self.durable_state.log.term_at(index));
         let older = theirs.filter(|theirs| counted_replicas && *theirs < mine).map(|theirs| (theirs, mine));
-        context.report_fact(Fact::Committed { from, index, counted: counted_replicas, older });
+        context.report_fact(Fact::Committed { from: before.next(), index, counted: counted_replicas, older });
         self.apply_committed(context);
         self.on_config_committed(before, context);
         self.serve_ready_reads(context);
@@ -419,45 +359,35 @@ impl RaftNode {
             let Some(Entry { term, payload }) = self.durable_state.log.get(index).cloned() else { break };
             self.last_applied = index;
             if let EntryPayload::Command(command) = payload {
-                let response = self.apply_command(&command, context);
-                self.reply_if_waiting(EntryId { term, index }, &command, response, context);
+                self.apply_command(EntryId { term, index }, &command, context);
             }
         }
         context.report_fact(Fact::Applied { index: self.last_applied });
     }
 
     /// Applies a command unless it is a duplicate, so that a request takes effect once however often it is in the log (§8).
-    fn apply_command(&mut self, command: &ClientCommand, context: &mut Context<'_>) -> Response {
+    /// Then responds to the client that is waiting for the entry, if there is one.
+    fn apply_command(&mut self, entry: EntryId, command: &ClientCommand, context: &mut Context<'_>) {
         let ClientCommand { client, sequence, .. } = *command;
-        let Some(response) = self.cached_response(client, sequence, context) else {
-            return self.store.apply(command);
-        };
-        context.rule("apply", || {
-            format!("skips {client}'s request {sequence}, which its session table already covers")
-        });
-        context.report_fact(Fact::Deduplicated { client, late: response == Response::Superseded });
-        response
-    }
-
-    /// Responds to the client that is waiting for this entry, if there is one.
-    fn reply_if_waiting(
-        &mut self,
-        entry: EntryId,
-        command: &ClientCommand,
-        response: Response,
-        context: &mut Context<'_>,
-    ) {
+        let cached = self.cached_response(client, sequence, context);
+        if let Some(response) = &cached {
+            context.rule("apply", || {
+                format!("skips {client}'s request {sequence}, which its session table already covers")
+            });
+            context.report_fact(Fact::Deduplicated { client, late: *response == Response::Superseded });
+        }
+        let response = cached.unwrap_or_else(|| self.store.apply(command));
         let Role::Leader(leader) = &mut self.role else { return };
-        let Some(waiting) = leader.waiting.remove(&entry.index) else { return };
+        let Some(waiting @ WaitingClient { client, .. }) = leader.waiting.remove(&entry.index) else {
+            return;
+        };
         leader.acknowledged = leader.acknowledged.max(entry.index);
-        context.rule("apply", || {
-            format!("applies {} and responds to {}", describe_entry(entry), waiting.client)
-        });
+        context.rule("apply", || format!("applies {} and responds to {client}", describe_entry(entry)));
         if response == Response::Done {
             let text = command.operation.short_label().into();
-            context.report_fact(Fact::Acknowledged { client: waiting.client, entry, text });
+            context.report_fact(Fact::Acknowledged { client, entry, text });
         }
-        self.reply_to_client(waiting.client, waiting.sequence, ClientResponse::Response(response), context);
+        waiting.reply(ClientResponse::Response(response), context);
     }
 
     /// Takes a snapshot once enough entries have been applied (§7). It keeps `trailing` entries for slightly lagging followers.
@@ -466,23 +396,18 @@ impl RaftNode {
         if every == 0 || self.last_applied.0 - self.durable_state.snapshot_index().0 < every {
             return;
         }
-        let Some(last) = self.durable_state.log.id_at(self.last_applied) else { return };
+        let log = &self.durable_state.log;
+        let Some(last) = log.id_at(self.last_applied) else { return };
         context.rule("snapshot", || {
-            let entries = pluralize(every, "entry");
-            format!(
-                "compacts its log up to index {}, because it takes a snapshot every {entries}",
-                last.index
-            )
+            let (index, entries) = (last.index, pluralize(every, "entry"));
+            format!("compacts its log up to index {index}, because it takes a snapshot every {entries}")
         });
         let members = self.configuration_at(self.last_applied).clone();
         let snapshot = Arc::new(Snapshot { last, members, store: self.store.clone() });
+        let base = LogIndex(last.index.0.saturating_sub(trailing)).max(log.last_compacted().index);
         let write = match trailing {
             0 => DiskRecord::Snapshot(snapshot),
-            _ => {
-                let base = LogIndex(last.index.0.saturating_sub(trailing))
-                    .max(self.durable_state.log.last_compacted().index);
-                DiskRecord::SnapshotAfter(snapshot, self.durable_state.log.id_at(base).unwrap_or(last))
-            }
+            _ => DiskRecord::SnapshotAfter(snapshot, log.id_at(base).unwrap_or(last)),
         };
         self.persist(write, context);
         self.sync_pending_writes(context);
@@ -492,12 +417,6 @@ impl RaftNode {
     /// The initial progress for a follower that the leader has just started to replicate to.
     pub(super) fn initial_follower_progress(&self, now: Time) -> FollowerProgress {
         let next = self.last_entry_id().index.next();
-        FollowerProgress {
-            matched: LogIndex(0),
-            next,
-            flow: ReplicationMode::Probe { waiting: false },
-            heard: now,
-            round: 0,
-        }
+        FollowerProgress { matched: LogIndex(0), next, flow: Probe { waiting: false }, heard: now, round: 0 }
     }
 }

@@ -131,11 +131,8 @@ impl Log {
 
     /// The term of the entry at `index`, if that entry is in the log or is the last compacted one.
     pub fn term_at(&self, index: LogIndex) -> Option<Term> {
-        if index == self.last_compacted.index {
-            Some(self.last_compacted.term)
-        } else {
-            self.get(index).map(|e| e.term)
-        }
+        let base = self.last_compacted;
+        if index == base.index { Some(base.term) } else { self.get(index).map(|entry| entry.term) }
     }
 
     pub fn id_at(&self, index: LogIndex) -> Option<EntryId> {
@@ -163,13 +160,12 @@ impl Log {
         if last.index < self.last_compacted.index {
             return;
         }
-        let remaining = if self.contains(last) {
-            let from = last.index.0 - self.last_compacted.index.0;
-            self.entries.range(from, u64::MAX).cloned().collect()
-        } else {
-            ChunkedVec::new()
-        };
-        *self = Self { last_compacted: last, entries: remaining };
+        let mut entries = ChunkedVec::new();
+        if self.contains(last) {
+            entries =
+                self.entries.range(last.index.0 - self.last_compacted.index.0, u64::MAX).cloned().collect();
+        }
+        *self = Self { last_compacted: last, entries };
     }
 
     /// At most `limit` entries from `from` on.

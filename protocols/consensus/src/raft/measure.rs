@@ -38,10 +38,8 @@ fn longest_failover_ms(trace: &Trace) -> f64 {
     let mut longest = f64::NAN;
     for (index, crash) in trace.facts.iter().enumerate().filter(|(_, record)| record.is_crash()) {
         let Some(led) = term_led_at_crash(trace, &crash) else { continue };
-        let mut later = trace.facts.range(index..);
-        let heard = later
-            .find(|record| matches!(record.downcast(), Some(Fact::Follows { term, .. }) if term.0 > led));
-        let Some(heard) = heard else { return f64::NAN };
+        let follows_successor = |record: &FactRecord| matches!(record.downcast(), Some(Fact::Follows { term, .. }) if term.0 > led);
+        let Some(heard) = trace.facts.range(index..).find(follows_successor) else { return f64::NAN };
         longest = longest.max(heard.at.since(crash.at).milliseconds());
     }
     longest

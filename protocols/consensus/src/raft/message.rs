@@ -112,10 +112,9 @@ fn wire_size_bytes(header_bytes: usize, value_count: usize) -> u32 {
 
 /// Describes an AppendEntries request: "AppendEntries with entry 2 of term 1, following entry 1 of term 1".
 fn describe_append(previous: EntryId, entries: &[Entry]) -> String {
-    let position = if previous == EntryId::ZERO {
-        "at the start of the log".to_owned()
-    } else {
-        format!("following {}", describe_entry(previous))
+    let position = match previous {
+        EntryId::ZERO => "at the start of the log".to_owned(),
+        _ => format!("following {}", describe_entry(previous)),
     };
     let (Some(first), Some(last)) = (entries.first(), entries.last()) else {
         return format!("heartbeat (empty AppendEntries) {position}");
@@ -194,9 +193,8 @@ impl AdminCommand {
     }
 
     pub fn from_name(name: &str) -> Option<Self> {
-        [AdminCommand::AddServer, AdminCommand::RemoveServer, AdminCommand::TransferLeadership]
-            .into_iter()
-            .find(|order| order.name() == name)
+        let all = [Self::AddServer, Self::RemoveServer, Self::TransferLeadership];
+        all.into_iter().find(|command| command.name() == name)
     }
 }
 
@@ -218,7 +216,6 @@ crate::deprecated::aliases!(raft::message);
 mod tests {
     use super::super::log::EntryPayload;
     use super::*;
-    use sim::Message as _;
 
     #[test]
     fn messages_read_in_the_notation_of_the_field() {

@@ -121,11 +121,8 @@ impl Protocol for RaftStore {
     }
 
     fn cast(settings: &Settings) -> Roster {
-        Roster::default().with_kind(
-            "server",
-            ActorIcon::Server,
-            &node_ids(1, settings.nodes + settings.spares),
-        )
+        let servers = node_ids(1, settings.nodes + settings.spares);
+        Roster::default().with_kind("server", ActorIcon::Server, &servers)
     }
 
     fn start(durable: &Durable, recovery: RecoveryInfo, context: &mut Context<'_>) -> Actor {

@@ -4,8 +4,9 @@
 //! acknowledged to a client, and the term in which it was committed. Each node's log is thus one bit per entry, and each fact
 //! is checked only against what it changed. Clones of the monitor share their data.
 
+use super::Invariant::{self, *};
 use super::phrases::describe_entry;
-use super::{Actor, Entry, EntryId, EntryPayload, Fact, Invariant, Log, LogIndex, RaftStore, Settings, Term};
+use super::{Actor, Entry, EntryId, EntryPayload, Fact, Log, LogIndex, RaftStore, Settings, Term};
 use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
@@ -27,6 +28,13 @@ struct ObservedLogEntry {
 impl ObservedLogEntry {
     fn is_held_by(&self, node: ActorId) -> bool {
         self.holding_nodes_bitmask & node_bit(node) != 0
+    }
+
+    /// Records that `node` does not hold the entry. Returns true if it held the last copy of an acknowledged entry.
+    fn drop_copy(&mut self, node: ActorId) -> bool {
+        let held = self.is_held_by(node);
+        self.holding_nodes_bitmask &= !node_bit(node);
+        held && self.is_acknowledged && self.holding_nodes_bitmask == 0
     }
 
     /// Names this version, which is at `index`: "entry 2 of term 1".
@@ -90,12 +98,12 @@ impl sim::Monitor<RaftStore> for Monitor {
     fn on_fact(
         &mut self,
         _: Time,
-        actor: ActorId,
+        id: ActorId,
         fact: &Fact,
         state: Option<&Actor>,
         report: &mut MonitorReport,
     ) {
-        self.check_fact(actor, fact, log_of_actor(state), report);
+        self.check_fact(id, fact, log_of_actor(state), report);
     }
 
     fn on_start(&mut self, _: Time, actor: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
@@ -117,42 +125,50 @@ impl Monitor {
         }
         &mut self.nodes[at]
     }
+    /// The version of the entry at `index` that `node` holds.
+    fn version_held_by(&self, node: ActorId, index: LogIndex) -> Option<&ObservedLogEntry> {
+        self.entries_by_index.get(index.0 - 1)?.iter().find(|version| version.is_held_by(node))
+    }
 
     fn check_fact(&mut self, actor: ActorId, fact: &Fact, log: Option<&Log>, report: &mut MonitorReport) {
+        use Fact::*;
         Invariant::report_coverage(fact, report);
-        match fact {
-            Fact::Follower { term, .. } => {
-                self.tracked_node_mut(actor).term = *term;
-                self.tracked_node_mut(actor).is_leader = false;
+        match (fact, log) {
+            (Follower { term, .. }, _) => {
+                let record = self.tracked_node_mut(actor);
+                (record.term, record.is_leader) = (*term, false);
             }
-            Fact::Candidate { term, transfer } => self.on_became_candidate(actor, *term, *transfer, report),
-            Fact::Leader { term, .. } => self.on_elected(actor, *term, report),
+            (Candidate { term, transfer }, _) => self.on_became_candidate(actor, *term, *transfer, report),
+            (Leader { term, .. }, _) => self.on_elected(actor, *term, report),
             // A vote counts once the candidate has received it. A crash may harmlessly undo one that was never sent.
-            Fact::Granted { term, voter } => self.check_one_vote_per_term(*voter, *term, actor, report),
-            Fact::Appended { from, last, .. } => {
-                if let Some(log) = log {
-                    self.on_appended(actor, *from, *last, log, report);
+            (Granted { term, voter }, _) => self.check_vote(*voter, *term, actor, report),
+            (Appended { from, last, .. }, Some(log)) => {
+                for index in from.through(last.index) {
+                    self.record_held_entry(actor, index, log, report);
+                }
+                self.tracked_node_mut(actor).last_entry = *last;
+            }
+            (Truncated { from, last, .. }, _) => self.on_truncated(actor, *from, *last, report),
+            (Committed { from, index, counted, .. }, _) => {
+                for at in from.through(*index) {
+                    self.record_commit(actor, at, *counted, report);
+                }
+                self.tracked_node_mut(actor).commit_index = *index;
+                if *counted {
+                    self.on_leader_committed(actor, *index, report);
                 }
             }
-            Fact::Truncated { from, last, .. } => self.on_truncated(actor, *from, *last, report),
-            Fact::Committed { from, index, counted: counted_replicas, .. } => {
-                self.on_committed(actor, *from, *index, *counted_replicas, report)
-            }
-            Fact::Installed { last, .. } => {
-                if let Some(log) = log {
-                    self.on_snapshot_installed(actor, *last, log, report);
-                }
-            }
-            Fact::Acknowledged { entry, .. } => self.on_acknowledged(actor, *entry, report),
-            Fact::Deduplicated { late: false, client } => self.on_retry_deduplicated(actor, *client),
-            Fact::Answered { text, answer, node } => {
+            (Installed { last, .. }, Some(log)) => self.on_snapshot_installed(actor, *last, log, report),
+            (Acknowledged { entry, .. }, _) => self.on_acknowledged(actor, *entry, report),
+            (Deduplicated { late: false, client }, _) => self.on_retry_deduplicated(actor, *client),
+            (Answered { text, answer, node }, _) => {
                 if let Some(retry) = self.deduplicated_retries.remove(&actor)
                     && (retry.leader, &*retry.request_label, "ok") == (*node, &**text, &**answer)
                 {
                     self.on_acknowledged(retry.leader, retry.entry, report);
                 }
             }
-            Fact::GaveUp { .. } => {
+            (GaveUp { .. }, _) => {
                 self.deduplicated_retries.remove(&actor);
             }
             _ => {}
@@ -161,20 +177,13 @@ impl Monitor {
 
     /// Finds the entry behind a retry that `node` recognised: the client's newest entry that `node` has committed.
     fn on_retry_deduplicated(&mut self, node: ActorId, client: ActorId) {
-        if !self.tracked_node_mut(node).is_leader {
-            return;
-        }
-        let committed = self.tracked_node_mut(node).commit_index;
-        let retry = (1..=committed.0).rev().find_map(|index| {
-            let version =
-                self.entries_by_index.get(index - 1)?.iter().find(|version| version.is_held_by(node))?;
+        let TrackedNode { is_leader: true, commit_index, .. } = *self.tracked_node_mut(node) else { return };
+        let retry = (1..=commit_index.0).rev().find_map(|index| {
+            let version = self.version_held_by(node, LogIndex(index))?;
             let EntryPayload::Command(command) = &version.entry.payload else { return None };
             let entry = EntryId { term: version.entry.term, index: LogIndex(index) };
-            (command.client == client).then(|| DeduplicatedRetry {
-                leader: node,
-                entry,
-                request_label: command.operation.label(),
-            })
+            let command = Some(command).filter(|command| command.client == client)?;
+            Some(DeduplicatedRetry { leader: node, entry, request_label: command.operation.label() })
         });
         if let Some(retry) = retry {
             self.deduplicated_retries.insert(client, retry);
@@ -187,12 +196,9 @@ impl Monitor {
         let record = self.tracked_node_mut(node);
         let before = std::mem::replace(&mut record.term, term);
         record.is_transfer_election = transfer;
-        let rivals = self.candidates_by_term.get(&before);
-        if rivals.is_some_and(|rivals| rivals.len() > 1 && rivals.contains(&node))
-            && !self.leader_by_term.contains_key(&before)
-        {
-            report.goal_reached(Invariant::SplitVoteObserved);
-        }
+        let had_rivals =
+            self.candidates_by_term.get(&before).is_some_and(|all| all.len() > 1 && all.contains(&node));
+        report.goal_reached_if(had_rivals && !self.leader_by_term.contains_key(&before), SplitVoteObserved);
         let candidates = Arc::make_mut(&mut self.candidates_by_term);
         candidates.entry(term).or_default().insert(node);
         candidates.retain(|old, _| old.0 + MAX_TRACKED_TERMS > term.0);
@@ -200,16 +206,12 @@ impl Monitor {
 
     fn on_elected(&mut self, node: ActorId, term: Term, report: &mut MonitorReport) {
         let record = self.tracked_node_mut(node);
-        record.term = term;
-        record.is_leader = true;
-        report.goal_reached_if(record.is_transfer_election, Invariant::LeadershipTransferObserved);
-        let previous = self.leader_by_term.last_key_value();
-        report.goal_reached_if(
-            previous.is_some_and(|(_, leader)| *leader != node),
-            Invariant::LeaderReplacementObserved,
-        );
+        (record.term, record.is_leader) = (term, true);
+        report.goal_reached_if(record.is_transfer_election, LeadershipTransferObserved);
+        let is_replacement = self.leader_by_term.last_key_value().is_some_and(|(_, last)| *last != node);
+        report.goal_reached_if(is_replacement, LeaderReplacementObserved);
         let first = *Arc::make_mut(&mut self.leader_by_term).entry(term).or_insert(node);
-        report.violation_if(first != node, Invariant::ElectionSafety, || {
+        report.violation_if(first != node, ElectionSafety, || {
             format!("{first} and {node} were both elected leader in term {term}")
         });
         self.check_leader_completeness(node, term, report);
@@ -218,57 +220,33 @@ impl Monitor {
     /// Leader Completeness: the leader must hold the last entry committed in an earlier term. By Log Matching, it then holds
     /// all earlier entries.
     fn check_leader_completeness(&mut self, node: ActorId, term: Term, report: &mut MonitorReport) {
-        let Some(index) = self.commit_index_by_term.range(..term).map(|(_, index)| *index).max() else {
-            return;
-        };
+        let committed = self.commit_index_by_term.range(..term).map(|(_, index)| *index);
+        let Some(index) = committed.max() else { return };
         let Some(versions) = self.entries_by_index.get(index.0 - 1) else { return };
-        let lacks =
-            |v: &&ObservedLogEntry| v.committed_in_term.is_some_and(|at| at < term) && !v.is_held_by(node);
-        if let Some(version) = versions.iter().find(lacks) {
+        let mut earlier = versions.iter().filter(|it| it.committed_in_term.is_some_and(|at| at < term));
+        if let Some(version) = earlier.find(|version| !version.is_held_by(node)) {
             let id = version.describe(index);
             let sentence = format!(
                 "{node} is the leader of term {term} but lacks {id}, which was committed in an earlier term"
             );
-            report.violation(Invariant::LeaderCompleteness, sentence);
+            report.violation(LeaderCompleteness, sentence);
         }
     }
 
-    fn check_one_vote_per_term(
-        &mut self,
-        node: ActorId,
-        term: Term,
-        candidate: ActorId,
-        report: &mut MonitorReport,
-    ) {
+    /// Checks that `voter` has voted for no other candidate in `term`.
+    fn check_vote(&mut self, voter: ActorId, term: Term, candidate: ActorId, report: &mut MonitorReport) {
         let votes = Arc::make_mut(&mut self.candidate_by_term_and_voter);
-        match votes.get(&(term, node)) {
-            Some(other) if *other != candidate => report.violation(
-                Invariant::OneVotePerTerm,
-                format!("{node} voted for both {other} and {candidate} in term {term}"),
-            ),
-            Some(_) => {}
-            None => {
-                votes.insert((term, node), candidate);
-                votes.retain(|(old, _), _| old.0 + MAX_TRACKED_TERMS > term.0);
-            }
+        if let Some(other) = votes.get(&(term, voter)) {
+            report.violation_if(*other != candidate, OneVotePerTerm, || {
+                format!("{voter} voted for both {other} and {candidate} in term {term}")
+            });
+        } else {
+            votes.insert((term, voter), candidate);
+            votes.retain(|(old, _), _| old.0 + MAX_TRACKED_TERMS > term.0);
         }
     }
 
     // --- logs ---
-
-    fn on_appended(
-        &mut self,
-        node: ActorId,
-        from: LogIndex,
-        last: EntryId,
-        log: &Log,
-        report: &mut MonitorReport,
-    ) {
-        for index in from.through(last.index) {
-            self.record_held_entry(node, index, log, report);
-        }
-        self.tracked_node_mut(node).last_entry = last;
-    }
 
     /// Records that a node holds the entry that its `log` has at index `index`, if any, and checks Log Matching.
     fn record_held_entry(&mut self, node: ActorId, index: LogIndex, log: &Log, report: &mut MonitorReport) {
@@ -277,22 +255,18 @@ impl Monitor {
         let offset = index.0 - 1;
         self.entries_by_index.pad_to(index.0);
         let Some(mut versions) = self.entries_by_index.get(offset).cloned() else { return };
-        let same_term = |version: &&ObservedLogEntry| version.entry.term == entry.term;
-        let differs =
-            |version: &&ObservedLogEntry| version.entry != *entry || version.previous_term != previous_term;
-        if let Some(other) = versions.iter().filter(same_term).find(differs) {
-            let id = EntryId { term: entry.term, index };
+        let mut same_term = versions.iter().filter(|version| version.entry.term == entry.term);
+        if let Some(other) = same_term.find(|it| it.entry != *entry || it.previous_term != previous_term) {
+            let (id, other_term) = (other.describe(index), other.previous_term);
             let sentence = if other.entry == *entry {
                 format!(
-                    "{} follows an entry of term {previous_term} in {node}'s log, but an entry of term {} in another log",
-                    describe_entry(id),
-                    other.previous_term
+                    "{id} follows an entry of term {previous_term} in {node}'s log, but an entry of term {other_term} in another log"
                 )
             } else {
                 let (here, there) = (entry.payload.short_label(), other.entry.payload.short_label());
-                format!("{} is “{here}” in {node}'s log, but “{there}” in another log", describe_entry(id))
+                format!("{id} is “{here}” in {node}'s log, but “{there}” in another log")
             };
-            report.violation(Invariant::LogMatching, sentence);
+            report.violation(LogMatching, sentence);
         }
         match versions.iter_mut().find(|version| version.entry == *entry) {
             Some(version) => version.holding_nodes_bitmask |= node_bit(node),
@@ -308,37 +282,26 @@ impl Monitor {
     }
 
     /// Records that a node has lost its entries from `from` to `to`. An acknowledged entry must remain on some node.
-    fn record_dropped_entries(
-        &mut self,
-        node: ActorId,
-        from: LogIndex,
-        to: LogIndex,
-        report: &mut MonitorReport,
-    ) {
+    fn drop_entries(&mut self, node: ActorId, from: LogIndex, to: LogIndex, report: &mut MonitorReport) {
         for index in from.through(to) {
             let Some(mut versions) = self.entries_by_index.get(index.0 - 1).cloned() else { break };
-            let mut changed = false;
-            for version in versions.iter_mut().filter(|version| version.is_held_by(node)) {
-                version.holding_nodes_bitmask &= !node_bit(node);
-                changed = true;
-                if version.is_acknowledged && version.holding_nodes_bitmask == 0 {
+            for version in &mut versions {
+                if version.drop_copy(node) {
                     let (id, text) = (version.describe(index), version.entry.payload.short_label());
                     let sentence =
                         format!("{id} ({text}) was acknowledged, but {node} has lost the last copy of it");
-                    report.violation(Invariant::AcknowledgedWriteSurvives, sentence);
+                    report.violation(AcknowledgedWriteSurvives, sentence);
                 }
             }
-            if changed {
-                self.entries_by_index.set(index.0 - 1, versions);
-            }
+            self.entries_by_index.set(index.0 - 1, versions);
         }
     }
 
     fn on_truncated(&mut self, node: ActorId, from: EntryId, last: EntryId, report: &mut MonitorReport) {
-        report.violation_if(self.tracked_node_mut(node).is_leader, Invariant::LeaderAppendOnly, || {
+        report.violation_if(self.tracked_node_mut(node).is_leader, LeaderAppendOnly, || {
             format!("{node} deleted {} from its own log while it was the leader", describe_entry(from))
         });
-        self.record_dropped_entries(node, from.index, last.index, report);
+        self.drop_entries(node, from.index, last.index, report);
         self.tracked_node_mut(node).last_entry = EntryId { term: Term(0), index: from.index.previous() };
     }
 
@@ -346,44 +309,24 @@ impl Monitor {
     /// overwritten.
     fn on_started(&mut self, node: ActorId, log: Option<&Log>, report: &mut MonitorReport) {
         let Some(log) = log else { return };
-        let before = self.tracked_node_mut(node).last_entry;
-        report.goal_reached_if(
-            before != log.last_entry_id() && before != EntryId::ZERO,
-            Invariant::UnsyncedEntryLossObserved,
-        );
-        let base = log.last_compacted();
-        // Compare index by index, so that an entry that the node still holds never counts as lost.
-        self.reconcile_with_log(
-            node,
-            base.index.next(),
-            before.index.max(log.last_entry_id().index),
-            log,
-            report,
-        );
-        let record = self.tracked_node_mut(node);
-        record.is_leader = false;
-        record.commit_index = base.index;
-        record.last_entry = log.last_entry_id();
+        let (before, last) = (self.tracked_node_mut(node).last_entry, log.last_entry_id());
+        report.goal_reached_if(before != last && before != EntryId::ZERO, UnsyncedEntryLossObserved);
+        self.reset_to_log(node, log.last_compacted().index, log, report);
+        self.tracked_node_mut(node).is_leader = false;
     }
 
-    /// Makes the record of a node's entries from `from` to `to` match its actual log.
-    fn reconcile_with_log(
-        &mut self,
-        node: ActorId,
-        from: LogIndex,
-        to: LogIndex,
-        log: &Log,
-        report: &mut MonitorReport,
-    ) {
-        for index in from.through(to) {
-            let held = self.entries_by_index.get(index.0 - 1).and_then(|versions| {
-                versions.iter().find(|version| version.is_held_by(node)).map(|v| &v.entry)
-            });
-            if held != log.get(index) {
-                self.record_dropped_entries(node, index, index, report);
+    /// Makes the record of a node match its actual log after index `base`, which becomes its commit index.
+    fn reset_to_log(&mut self, node: ActorId, base: LogIndex, log: &Log, report: &mut MonitorReport) {
+        let last = self.tracked_node_mut(node).last_entry.index.max(log.last_entry_id().index);
+        // Compare index by index, so that an entry that the node still holds never counts as lost.
+        for index in base.next().through(last) {
+            if self.version_held_by(node, index).map(|version| &version.entry) != log.get(index) {
+                self.drop_entries(node, index, index, report);
             }
             self.record_held_entry(node, index, log, report);
         }
+        let record = self.tracked_node_mut(node);
+        (record.commit_index, record.last_entry) = (base, log.last_entry_id());
     }
 
     /// Records that a node has installed a snapshot, and so holds all committed entries up to `last`.
@@ -400,23 +343,17 @@ impl Monitor {
                 }
             }
         }
-        let old = self.tracked_node_mut(node).last_entry.index;
-        self.reconcile_with_log(node, last.index.next(), old.max(log.last_entry_id().index), log, report);
-        let record = self.tracked_node_mut(node);
-        record.commit_index = last.index;
-        record.last_entry = log.last_entry_id();
+        self.reset_to_log(node, last.index, log, report);
     }
 
     /// Records that a node that holds the committed entry at `index` no longer holds any other entry there.
     fn drop_conflicting_entries(&mut self, node: ActorId, index: LogIndex, report: &mut MonitorReport) {
         let Some(mut versions) = self.entries_by_index.get(index.0 - 1).cloned() else { return };
         for version in versions.iter_mut().filter(|version| version.committed_in_term.is_none()) {
-            let held = version.is_held_by(node);
-            version.holding_nodes_bitmask &= !node_bit(node);
-            if held && version.is_acknowledged && version.holding_nodes_bitmask == 0 {
+            if version.drop_copy(node) {
                 let id = version.describe(index);
                 let sentence = format!("{id} was acknowledged, but {node} has lost the last copy of it");
-                report.violation(Invariant::AcknowledgedWriteSurvives, sentence);
+                report.violation(AcknowledgedWriteSurvives, sentence);
             }
         }
         self.entries_by_index.set(index.0 - 1, versions);
@@ -440,26 +377,13 @@ impl Monitor {
         acknowledged.retain(|old, _| old.0 + MAX_TRACKED_TERMS > term.0);
         for (leader, later) in self.leaders_after(term) {
             if self.commit_index_by_term.contains_key(&later) {
-                self.check_acknowledged_entry(leader, later, entry.index, report);
+                self.check_survives(leader, later, entry.index, report);
             }
         }
     }
 
-    /// Checks that a leader that has committed an entry of its own term holds all writes acknowledged in earlier terms. Clients
-    /// are now served from its log, so a copy on another node is not enough.
-    fn check_acknowledged_writes(&self, node: ActorId, term: Term, report: &mut MonitorReport) {
-        for (_, index) in self.acknowledged_index_by_term.range(..term) {
-            self.check_acknowledged_entry(node, term, *index, report);
-        }
-    }
-
-    fn check_acknowledged_entry(
-        &self,
-        node: ActorId,
-        term: Term,
-        index: LogIndex,
-        report: &mut MonitorReport,
-    ) {
+    /// Checks that `node`, the leader of `term`, holds the acknowledged entry at `index`.
+    fn check_survives(&self, node: ActorId, term: Term, index: LogIndex, report: &mut MonitorReport) {
         let versions = self.entries_by_index.get(index.0.saturating_sub(1));
         let is_lost = |version: &&ObservedLogEntry| version.is_acknowledged && !version.is_held_by(node);
         if let Some(version) = versions.and_then(|versions| versions.iter().find(is_lost)) {
@@ -467,34 +391,24 @@ impl Monitor {
             let sentence = format!(
                 "{id} ({text}) was acknowledged, but the leader of term {term}, {node}, does not have it"
             );
-            report.violation(Invariant::AcknowledgedWriteSurvives, sentence);
+            report.violation(AcknowledgedWriteSurvives, sentence);
         }
     }
 
-    fn on_committed(
-        &mut self,
-        node: ActorId,
-        from: LogIndex,
-        index: LogIndex,
-        counted_replicas: bool,
-        report: &mut MonitorReport,
-    ) {
+    /// Records that the leader `node` has committed up to `index`. From its first commit on, it must hold all writes acknowledged
+    /// in earlier terms. Clients are now served from its log, so a copy on another node is not enough.
+    fn on_leader_committed(&mut self, node: ActorId, index: LogIndex, report: &mut MonitorReport) {
         let term = self.tracked_node_mut(node).term;
-        for at in from.through(index) {
-            self.record_committed_entry(node, at, term, counted_replicas, report);
+        if !self.commit_index_by_term.contains_key(&term) {
+            for (_, acknowledged) in self.acknowledged_index_by_term.range(..term) {
+                self.check_survives(node, term, *acknowledged, report);
+            }
         }
-        self.tracked_node_mut(node).commit_index = index;
-        if counted_replicas {
-            if !self.commit_index_by_term.contains_key(&term) {
-                self.check_acknowledged_writes(node, term, report);
-            }
-            let commits = Arc::make_mut(&mut self.commit_index_by_term);
-            let highest = commits.entry(term).or_default();
-            *highest = (*highest).max(index);
-            // The current leaders of later terms must have the newly committed entries too.
-            for (leader, later) in self.leaders_after(term) {
-                self.check_leader_completeness(leader, later, report);
-            }
+        let highest = Arc::make_mut(&mut self.commit_index_by_term).entry(term).or_default();
+        *highest = (*highest).max(index);
+        // The current leaders of later terms must have the newly committed entries too.
+        for (leader, later) in self.leaders_after(term) {
+            self.check_leader_completeness(leader, later, report);
         }
     }
 
@@ -505,29 +419,20 @@ impl Monitor {
         later.map(|(number, record)| (ActorId::node(number), record.term)).collect()
     }
 
-    fn record_committed_entry(
-        &mut self,
-        node: ActorId,
-        index: LogIndex,
-        term: Term,
-        counted_replicas: bool,
-        report: &mut MonitorReport,
-    ) {
+    /// Records that `node` has committed its entry at `index`, and checks State Machine Safety.
+    fn record_commit(&mut self, node: ActorId, index: LogIndex, counted: bool, report: &mut MonitorReport) {
+        let term = self.tracked_node_mut(node).term;
         let Some(versions) = self.entries_by_index.get(index.0 - 1) else { return };
         let Some(mine) = versions.iter().position(|version| version.is_held_by(node)) else { return };
         let here = &versions[mine];
-        if let Some(other) = versions.iter().find(|v| v.committed_in_term.is_some() && v.entry != here.entry)
-        {
-            let describe =
-                |entry: &Entry| format!("“{}” from term {}", entry.payload.short_label(), entry.term);
+        let mut committed = versions.iter().filter(|version| version.committed_in_term.is_some());
+        if let Some(other) = committed.find(|version| version.entry != here.entry) {
+            let describe = |it: &Entry| format!("“{}” from term {}", it.payload.short_label(), it.term);
             let (own, other) = (describe(&here.entry), describe(&other.entry));
             let sentence = format!("{node} applied {own} at index {index}, but another node applied {other}");
-            report.violation(Invariant::StateMachineSafety, sentence);
+            report.violation(StateMachineSafety, sentence);
         }
-        report.goal_reached_if(
-            counted_replicas && here.entry.term < term,
-            Invariant::OldTermEntryCommitObserved,
-        );
+        report.goal_reached_if(counted && here.entry.term < term, OldTermEntryCommitObserved);
         if here.committed_in_term.is_none() {
             let mut versions = versions.clone();
             versions[mine].committed_in_term = Some(term);

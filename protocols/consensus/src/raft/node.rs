@@ -5,7 +5,7 @@ use super::{
     Configuration, Context, DiskRecord, Durable, Entry, EntryId, EntryPayload, Event, Fact, FollowerReason,
     LogIndex, Message, MessageBody, Term, Timer,
 };
-use crate::store::KeyValueStore;
+use crate::store::{ClientCommand, KeyValueStore};
 use sim::prelude::*;
 use std::cmp::Ordering::{Equal, Greater, Less};
 use std::collections::VecDeque;
@@ -33,9 +33,15 @@ pub struct VoteTally {
     /// Whether the leader asked for this election in order to transfer its leadership.
     pub transfer: bool,
 }
+impl VoteTally {
+    /// Records the response of `voter`. Returns true if it is new.
+    pub(super) fn record(&mut self, voter: ActorId, granted: bool) -> bool {
+        if granted { self.granted.insert(voter) } else { self.denied.insert(voter) }
+    }
+}
 
 /// The leader's volatile state.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub struct LeaderState {
     /// The index of its first entry in this term. Until that is committed, its commit index may be out of date.
     pub start: LogIndex,
@@ -190,11 +196,8 @@ impl RaftNode {
         if recovery.starts > 0 {
             context.report_fact(Fact::Recovered { last: raft.last_entry_id(), torn: recovery.torn });
         }
-        context.report_fact(Fact::Follower {
-            term: raft.term(),
-            why: FollowerReason::NodeStarted,
-            led: false,
-        });
+        let why = FollowerReason::NodeStarted;
+        context.report_fact(Fact::Follower { term: raft.term(), why, led: false });
         raft.reset_election_timer(context);
         raft
     }
@@ -219,28 +222,25 @@ impl RaftNode {
     }
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
+        use MessageBody::*;
+        let (mine, theirs) = (self.term(), message.term);
         match message.body {
-            MessageBody::Request { sequence, operation } => {
-                return self.on_request(from, sequence, operation, context);
+            Request { sequence, operation } => {
+                return self.on_request(ClientCommand { client: from, sequence, operation }, context);
             }
             // Operator commands carry no term, and a pre-vote is for a term that no node has entered, so both skip the term
             // check.
-            MessageBody::Order { verb, node } => return self.on_operator_request(verb, node, context),
-            MessageBody::PreVote { last } => {
-                return self.on_prevote_request(from, message.term, last, context);
-            }
-            MessageBody::Vote { transfer: false, .. }
-                if self.should_deny_vote(from, message.term, context) =>
-            {
-                return self.deny_vote(from, message.term, context);
+            Order { verb, node } => return self.on_admin_command(verb, node, context),
+            PreVote { last } => return self.on_prevote(from, theirs, last, context),
+            Vote { transfer: false, .. } if self.should_deny_vote(from, theirs, context) => {
+                return self.deny_vote(from, theirs, context);
             }
             _ => {}
         }
         // §5.1: reject a message from an older term, and step down before handling one from a newer term.
-        match message.term.cmp(&self.term()) {
+        match theirs.cmp(&mine) {
             Less => return self.reject_stale_term(from, &message, context),
             Greater => {
-                let (mine, theirs) = (self.term(), message.term);
                 context.rule("term", || {
                     format!("adopts {from}'s term, {theirs}, which is higher than its own, {mine}")
                 });
@@ -249,60 +249,45 @@ impl RaftNode {
             Equal => {}
         }
         match message.body {
-            MessageBody::Vote { last, .. } => self.on_vote_request(from, last, context),
-            MessageBody::VoteReply { granted } => self.on_vote_reply(from, granted, context),
-            MessageBody::PreVoteReply { about, granted } => {
-                self.on_prevote_reply(from, about, granted, context)
-            }
-            MessageBody::Append { previous, entries, committed, round } => {
+            Vote { last, .. } => self.on_vote_request(from, last, context),
+            VoteReply { granted } => self.on_vote_reply(from, granted, context),
+            PreVoteReply { about, granted } => self.on_prevoted(from, about, granted, context),
+            Append { previous, entries, committed, round } => {
                 if self.accept_leader(from, context) {
                     self.on_append(from, previous, &entries, committed, round, context);
                 }
             }
-            MessageBody::Snapshot { snapshot, round } => {
+            Snapshot { snapshot, round } => {
                 if self.accept_leader(from, context) {
                     self.on_install_snapshot(from, snapshot, round, context);
                 }
             }
-            MessageBody::Matched { index, round, .. } => self.on_append_accepted(from, index, round, context),
-            MessageBody::Refused { previous, term, first, round } => {
+            Matched { index, round, .. } => self.on_matched(from, index, round, context),
+            Refused { previous, term, first, round } => {
                 self.on_append_rejected(from, previous, term, first, round, context);
             }
-            MessageBody::TimeoutNow => self.on_timeout_now(from, context),
-            MessageBody::PreVote { .. }
-            | MessageBody::Request { .. }
-            | MessageBody::Reply { .. }
-            | MessageBody::Order { .. } => {}
+            TimeoutNow => self.on_timeout_now(from, context),
+            PreVote { .. } | Request { .. } | Reply { .. } | Order { .. } => {}
         }
     }
 
     /// Rejects a request from an older term, so that its sender learns the current term (§5.1). Stale responses are dropped,
     /// except those to a pre-vote.
     fn reject_stale_term(&mut self, from: ActorId, message: &Message, context: &mut Context<'_>) {
+        use MessageBody::*;
         let (mine, theirs) = (self.term(), message.term);
         context.rule("term", || {
-            format!(
-                "rejects a message from {from}, \
-             because its term, {theirs}, is older than the current term, {mine}"
-            )
+        format!("rejects a message from {from}, because its term, {theirs}, is older than the current term, {mine}")
         });
-        match &message.body {
-            MessageBody::Append { previous, round, .. } => {
-                let first = self.last_entry_id().index.next();
-                let body =
-                    MessageBody::Refused { previous: previous.index, term: None, first, round: *round };
-                self.send(from, body, context);
-            }
-            MessageBody::Snapshot { round, .. } => {
-                let body = MessageBody::Matched { index: LogIndex(0), round: *round, idle: false };
-                self.send(from, body, context);
-            }
-            MessageBody::Vote { .. } => self.send(from, MessageBody::VoteReply { granted: false }, context),
-            MessageBody::PreVoteReply { about, granted } => {
-                self.on_prevote_reply(from, *about, *granted, context)
-            }
-            _ => {}
-        }
+        let first = self.last_entry_id().index.next();
+        let rejection = match message.body {
+            Append { previous, round, .. } => Refused { previous: previous.index, term: None, first, round },
+            Snapshot { round, .. } => Matched { index: LogIndex(0), round, idle: false },
+            Vote { .. } => VoteReply { granted: false },
+            PreVoteReply { about, granted } => return self.on_prevoted(from, about, granted, context),
+            _ => return,
+        };
+        self.send(from, rejection, context);
     }
 
     /// Recognises `from` as the leader of this term and resets the election timer. Returns false if this node is itself the
@@ -354,9 +339,8 @@ impl RaftNode {
         self.persist(DiskRecord::Term(self.term().next()), context);
         self.persist(DiskRecord::Vote(self.id), context);
         self.role = Role::Candidate(VoteTally { transfer: is_transfer, ..VoteTally::default() });
-        let (term, candidate) = (self.term(), self.id);
-        context.report_fact(Fact::Candidate { term, transfer: is_transfer });
-        context.report_fact(Fact::Voted { term, candidate });
+        context.report_fact(Fact::Candidate { term: self.term(), transfer: is_transfer });
+        context.report_fact(Fact::Voted { term: self.term(), candidate: self.id });
         self.reset_election_timer(context);
     }
 
@@ -364,20 +348,11 @@ impl RaftNode {
     pub(super) fn become_leader(&mut self, context: &mut Context<'_>) {
         let last = self.last_entry_id();
         let progress = self.initial_follower_progress(context.monotonic_time());
-        let others = self.configuration().voters().iter().filter(|voter| **voter != self.id);
         self.role = Role::Leader(Box::new(LeaderState {
             start: last.index.next(),
-            progress: others.map(|voter| (*voter, progress)).collect(),
-            round: 0,
-            rounds: VecDeque::new(),
-            lease: None,
-            lease_given_away: false,
-            reads: Vec::new(),
-            waiting: SortedMap::new(),
-            acknowledged: LogIndex(0),
-            transfer: None,
-            joining: None,
+            progress: self.peers().into_iter().map(|peer| (peer, progress)).collect(),
             patience: context.settings().check_quorum.then(|| context.settings().election_max),
+            ..LeaderState::default()
         }));
         context.report_fact(Fact::Leader { term: self.term(), last });
         context.cancel_timer(Timer::Election);
@@ -390,13 +365,12 @@ impl RaftNode {
 
     /// Writes to disk and applies the same write to the in-memory copy.
     pub(super) fn persist(&mut self, write: DiskRecord, context: &mut Context<'_>) {
-        if let DiskRecord::Truncate(from) = &write {
-            self.lower_durable_index(from.previous());
-        }
-        if let DiskRecord::Snapshot(snapshot) = &write
-            && !self.durable_state.log.contains(snapshot.last)
-        {
-            self.lower_durable_index(LogIndex(0));
+        match &write {
+            DiskRecord::Truncate(from) => self.lower_durable_index(from.previous()),
+            DiskRecord::Snapshot(snapshot) if !self.durable_state.log.contains(snapshot.last) => {
+                self.lower_durable_index(LogIndex(0));
+            }
+            _ => {}
         }
         self.durable_state.apply(&write);
         let forgets = context.settings().potholes.vote_not_persisted
@@ -447,21 +421,17 @@ impl RaftNode {
 
     /// Sends at once, unless this node is a leader that is blocked on an fsync.
     pub(super) fn send(&self, to: ActorId, body: MessageBody, context: &mut Context<'_>) {
-        let message = Message { term: self.term(), body };
-        match self.sync_blocking_replication.filter(|_| self.is_leader()) {
-            Some(sync) => {
-                context.note_decision(|| format!("holds back a message to {to} until an fsync finishes"));
-                context.send_after_sync(sync, to, message);
-            }
-            None => context.send(to, message),
+        let sync = self.sync_blocking_replication.filter(|_| self.is_leader());
+        if sync.is_some() {
+            context.note_decision(|| format!("holds back a message to {to} until an fsync finishes"));
         }
+        context.send_when_synced(sync, to, Message { term: self.term(), body });
     }
 
     /// Sends once all earlier writes are durable, so that no message reveals state that a crash could undo.
     pub(super) fn send_when_durable(&mut self, to: ActorId, body: MessageBody, context: &mut Context<'_>) {
-        let message = Message { term: self.term(), body };
         let sync = self.sync_pending_writes(context);
-        context.send_when_synced(sync, to, message);
+        context.send_when_synced(sync, to, Message { term: self.term(), body });
     }
 
     // --- accessors ---
@@ -507,6 +477,11 @@ impl RaftNode {
     pub(super) fn configuration_at(&self, index: LogIndex) -> &Configuration {
         self.durable_state.configuration_at(index).unwrap_or(&self.initial_configuration)
     }
+    /// The index of the latest configuration, if it is not yet committed.
+    pub(super) fn uncommitted_configuration_index(&self) -> Option<LogIndex> {
+        let (index, _) = self.durable_state.latest_configuration()?;
+        (index > self.commit_index).then_some(index)
+    }
 
     pub fn is_voter(&self) -> bool {
         self.configuration().is_voter(self.id)
@@ -533,17 +508,13 @@ impl RaftNode {
     /// Whether the node has heard from a leader within the minimum election timeout. For a leader, whether it has heard from a
     /// majority.
     pub(super) fn has_recent_leader_contact(&self, context: &Context<'_>) -> bool {
-        let minimum: Span = context.settings().election_min;
-        match &self.role {
-            Role::Leader(leader) => {
-                let now = context.monotonic_time();
-                let heard = |node| if node == self.id { now } else { leader.last_heard_at(node) };
-                self.configuration().majority_value(heard).is_some_and(|heard| now.since(heard) < minimum)
-            }
-            _ => {
-                self.last_heard_leader_at.is_some_and(|heard| context.monotonic_time().since(heard) < minimum)
-            }
-        }
+        let is_recent = |at| context.monotonic_time().since(at) < context.settings().election_min;
+        let Role::Leader(leader) = &self.role else {
+            return self.last_heard_leader_at.is_some_and(is_recent);
+        };
+        let now = context.monotonic_time();
+        let heard = |node| if node == self.id { now } else { leader.last_heard_at(node) };
+        self.configuration().majority_value(heard).is_some_and(is_recent)
     }
 }
 

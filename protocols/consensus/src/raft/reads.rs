@@ -6,7 +6,7 @@
 //! what its predecessors committed.
 
 use super::fact::ReadConfirmation;
-use super::node::Role;
+use super::node::{Role, WaitingClient};
 use super::{ClientResponse, Context, Fact, LeaderState, LogIndex, RaftNode, ReadMode};
 use crate::store::{Operation, Response, format_optional_value};
 use sim::prelude::*;
@@ -26,28 +26,24 @@ pub struct PendingRead {
 }
 
 impl RaftNode {
-    pub(super) fn on_read(
-        &mut self,
-        client: ActorId,
-        sequence: u64,
-        key: Arc<str>,
-        context: &mut Context<'_>,
-    ) {
+    pub(super) fn on_read(&mut self, reader: WaitingClient, key: Arc<str>, context: &mut Context<'_>) {
+        let WaitingClient { client, sequence } = reader;
         let committed = self.commit_index;
-        let Role::Leader(leader) = &self.role else { return };
-        if context.settings().potholes.read_without_asking {
-            return self.answer_read(client, sequence, &key, ReadConfirmation::Unconfirmed, context);
-        }
-        let read_index = committed.max(leader.start).max(leader.acknowledged);
-        let confirmation =
-            Self::has_valid_lease(leader, committed, context).then_some(ReadConfirmation::LeaderLease);
-        let heartbeat_round = if confirmation.is_some() { leader.round } else { leader.round + 1 };
         let Role::Leader(leader) = &mut self.role else { return };
-        leader.reads.push(PendingRead { client, sequence, key, read_index, heartbeat_round, confirmation });
-        if confirmation.is_none() {
+        let read_index = committed.max(leader.start).max(leader.acknowledged);
+        let (heartbeat_round, confirmation) = (leader.round, None);
+        let read = PendingRead { client, sequence, key, read_index, heartbeat_round, confirmation };
+        if context.settings().potholes.read_without_asking {
+            return self.answer_read(read, context);
+        }
+        if Self::has_valid_lease(leader, committed, context) {
+            leader.reads.push(PendingRead { confirmation: Some(ReadConfirmation::LeaderLease), ..read });
+        } else {
+            let round = leader.round + 1;
+            leader.reads.push(PendingRead { heartbeat_round: round, ..read });
             context.rule("read", || {
                 format!(
-                    "delays a read at index {read_index} until a majority acknowledges heartbeat round {heartbeat_round}"
+                    "delays a read at index {read_index} until a majority acknowledges heartbeat round {round}"
                 )
             });
             self.start_heartbeat_round(context);
@@ -57,29 +53,22 @@ impl RaftNode {
 
     /// Whether the leader has a valid lease, so that no other leader can have been elected.
     fn has_valid_lease(leader: &LeaderState, committed: LogIndex, context: &mut Context<'_>) -> bool {
-        if context.settings().reads != ReadMode::LeaderLease
-            || leader.lease_given_away
-            || committed < leader.start
-        {
+        let uses_leases = context.settings().reads == ReadMode::LeaderLease;
+        if !uses_leases || leader.lease_given_away || committed < leader.start {
             return false;
         }
         let trusts_wall = context.settings().potholes.lease_under_drift;
-        leader.lease.is_some_and(|until| {
-            if trusts_wall {
-                context.wall_time() < until.wall
-            } else {
-                context.monotonic_time() < until.monotonic
-            }
+        leader.lease.is_some_and(|until| match trusts_wall {
+            true => context.wall_time() < until.wall,
+            false => context.monotonic_time() < until.monotonic,
         })
     }
 
     /// Confirms the reads that were waiting for a round up to `confirmed_round`, which a majority has acknowledged.
     pub(super) fn confirm_reads(&mut self, confirmed_round: u64, context: &mut Context<'_>) {
         let Role::Leader(leader) = &mut self.role else { return };
-        for read in &mut leader.reads {
-            if read.heartbeat_round <= confirmed_round && read.confirmation.is_none() {
-                read.confirmation = Some(ReadConfirmation::ReadIndex);
-            }
+        for read in leader.reads.iter_mut().filter(|read| read.heartbeat_round <= confirmed_round) {
+            read.confirmation.get_or_insert(ReadConfirmation::ReadIndex);
         }
         self.serve_ready_reads(context);
     }
@@ -91,26 +80,19 @@ impl RaftNode {
         let is_ready = |read: &mut PendingRead| read.confirmation.is_some() && read.read_index <= applied;
         let ready: Vec<PendingRead> = leader.reads.extract_if(.., is_ready).collect();
         for read in ready {
-            let confirmation = read.confirmation.unwrap_or(ReadConfirmation::Unconfirmed);
-            self.answer_read(read.client, read.sequence, &read.key, confirmation, context);
+            self.answer_read(read, context);
         }
     }
 
-    fn answer_read(
-        &mut self,
-        client: ActorId,
-        sequence: u64,
-        key: &Arc<str>,
-        confirmation: ReadConfirmation,
-        context: &mut Context<'_>,
-    ) {
-        let value = self.store.get(key).cloned();
+    fn answer_read(&self, read: PendingRead, context: &mut Context<'_>) {
+        let PendingRead { client, sequence, key, .. } = read;
+        let confirmation = read.confirmation.unwrap_or(ReadConfirmation::Unconfirmed);
+        let value = self.store.get(&key).cloned();
         context.rule("read", || {
             format!("answers {client}'s read from its state at index {} {confirmation}", self.last_applied)
         });
-        let read = Operation::Get { key: Arc::clone(key) }.label();
-        let text = format!("{read}: {}", format_optional_value(&value)).into();
+        let text = format!("{}: {}", Operation::Get { key }.label(), format_optional_value(&value)).into();
         context.report_fact(Fact::Read { client, text, sure: confirmation });
-        self.reply_to_client(client, sequence, ClientResponse::Response(Response::Value(value)), context);
+        WaitingClient { client, sequence }.reply(ClientResponse::Response(Response::Value(value)), context);
     }
 }

@@ -7,34 +7,28 @@ use sim::kit::monitor::unordered_pairs;
 use sim::prelude::*;
 
 type Violations = Vec<(Invariant, String)>;
+type Server<'a> = (ActorId, &'a RaftNode);
 
 /// The invariants that the current state violates, each with an explanation.
 pub(super) fn find_violations(cluster: &Cluster<'_, RaftStore>) -> Violations {
-    let servers: Vec<(ActorId, &RaftNode)> = cluster.running(Actor::server).collect();
+    let servers: Vec<Server<'_>> = cluster.running(Actor::server).collect();
     let mut violations = Vec::new();
-    for ((a, node_a), (b, node_b)) in unordered_pairs(&servers) {
+    for (&one, &other) in unordered_pairs(&servers) {
+        let ((a, node_a), (b, node_b)) = (one, other);
         if node_a.is_leader() && node_b.is_leader() && node_a.term() == node_b.term() {
-            violations.push((
-                Invariant::ElectionSafety,
-                format!("{a} and {b} are both leaders of term {}", node_a.term()),
-            ));
+            let sentence = format!("{a} and {b} are both leaders of term {}", node_a.term());
+            violations.push((Invariant::ElectionSafety, sentence));
         }
-        check_log_matching(*a, node_a, *b, node_b, &mut violations);
-        check_state_machine_safety(*a, node_a, *b, node_b, &mut violations);
-        check_leader_completeness(*a, node_a, *b, node_b, &mut violations);
-        check_leader_completeness(*b, node_b, *a, node_a, &mut violations);
+        check_log_matching(one, other, &mut violations);
+        check_state_machine_safety(one, other, &mut violations);
+        check_leader_completeness(one, other, &mut violations);
+        check_leader_completeness(other, one, &mut violations);
     }
     violations
 }
 
 /// Log Matching (§5.3): entries with the same index and term are identical, and so are all earlier entries.
-fn check_log_matching(
-    a: ActorId,
-    node_a: &RaftNode,
-    b: ActorId,
-    node_b: &RaftNode,
-    violations: &mut Violations,
-) {
+fn check_log_matching((a, node_a): Server<'_>, (b, node_b): Server<'_>, violations: &mut Violations) {
     let mut agreed = false;
     for (id, entry) in node_a.durable_state().log.iter().rev() {
         match node_b.entry(id.index) {
@@ -58,18 +52,11 @@ fn check_log_matching(
 }
 
 /// State Machine Safety (§5.4.3): two nodes have the same entry at every index that both have committed.
-fn check_state_machine_safety(
-    a: ActorId,
-    node_a: &RaftNode,
-    b: ActorId,
-    node_b: &RaftNode,
-    violations: &mut Violations,
-) {
+fn check_state_machine_safety((a, node_a): Server<'_>, (b, node_b): Server<'_>, violations: &mut Violations) {
     let upto = node_a.commit_index().min(node_b.commit_index());
     for (id, entry) in node_a.durable_state().log.iter().take_while(|(id, _)| id.index <= upto) {
         if let Some(other) = node_b.entry(id.index).filter(|other| *other != entry) {
-            let at = id.index;
-            let (ours, other) = (entry.payload.short_label(), other.payload.short_label());
+            let (at, ours, other) = (id.index, entry.payload.short_label(), other.payload.short_label());
             let sentence = format!("{a} applied “{ours}” at index {at}, but {b} applied “{other}”");
             violations.push((Invariant::StateMachineSafety, sentence));
         }
@@ -77,13 +64,7 @@ fn check_state_machine_safety(
 }
 
 /// Leader Completeness (§5.4): a leader holds every entry that a node in an earlier term has committed.
-fn check_leader_completeness(
-    a: ActorId,
-    leader: &RaftNode,
-    b: ActorId,
-    other: &RaftNode,
-    violations: &mut Violations,
-) {
+fn check_leader_completeness((a, leader): Server<'_>, (b, other): Server<'_>, violations: &mut Violations) {
     if !leader.is_leader() || other.term() >= leader.term() {
         return;
     }

@@ -7,7 +7,7 @@
 
 use super::node::Role;
 use super::{Actor, Durable, EntryId, LeaderState, Log, LogIndex, RaftClient, RaftNode, RaftStore};
-use sim::kit::capitalized;
+
 use sim::kit::inspector::*;
 use sim::timeline_data::Role as ShownRole;
 
@@ -25,36 +25,20 @@ pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, durable: &Durab
 
 fn describe_server(raft: &RaftNode, view: &mut ActorView) {
     let term = raft.term();
-    let (rank, label) = match raft.role() {
-        Role::Leader(_) => (RoleCategory::Leader, "leader"),
-        Role::Candidate(_) => (RoleCategory::Candidate, "candidate"),
-        Role::PreCandidate(_) => (RoleCategory::Candidate, "pre-candidate"),
-        Role::Follower { .. } if raft.is_voter() => (RoleCategory::Follower, "follower"),
-        Role::Follower { .. } => (RoleCategory::Learner, "not a member"),
+    let (rank, label, headline) = match raft.role() {
+        Role::Leader(_) => (RoleCategory::Leader, "leader", "Leader of"),
+        Role::Candidate(_) => (RoleCategory::Candidate, "candidate", "Candidate in"),
+        Role::PreCandidate(_) => (RoleCategory::Candidate, "pre-candidate", "Pre-candidate in"),
+        Role::Follower { .. } if raft.is_voter() => (RoleCategory::Follower, "follower", "Follower in"),
+        Role::Follower { .. } => (RoleCategory::Learner, "not a member", "Non-member in"),
     };
     view.role = Some(ShownRole::new(rank, label, term.0));
-    view.headline = match raft.role() {
-        Role::Leader(_) => format!("Leader of term {term}"),
-        Role::Candidate(_) => format!("Candidate in term {term}"),
-        _ if rank == RoleCategory::Learner => format!("Non-member in term {term}"),
-        _ => format!("{} in term {term}", capitalized(label)),
-    };
+    view.headline = format!("{headline} term {term}");
     view.subline = status_subtitle(raft, view.reaches);
-    let none = || "nobody".to_owned();
     view.add_field("term", "current term", term, "follower");
-    view.add_field(
-        "voted",
-        "voted for",
-        raft.durable_state().vote.map_or_else(none, |id| id.to_string()),
-        "voted",
-    );
+    view.add_field("voted", "voted for", join_or(raft.durable_state().vote, "", "nobody"), "voted");
     if !raft.is_leader() {
-        view.add_field(
-            "leader",
-            "leader",
-            raft.known_leader().map_or_else(none, |id| id.to_string()),
-            "follows",
-        );
+        view.add_field("leader", "leader", join_or(raft.known_leader(), "", "nobody"), "follows");
     }
     view.add_field("committed", "commit index", raft.commit_index(), "committed");
     view.add_field("applied", "last applied", raft.last_applied(), "applied");
@@ -73,12 +57,8 @@ fn describe_server(raft: &RaftNode, view: &mut ActorView) {
         let matched = leader.progress.iter().map(|(node, progress)| format!("{node} {}", progress.matched));
         view.add_field("matched", "match index", join_with(matched, ", "), "");
         view.add_field("reads", "pending reads", leader.reads.len(), "");
-        view.add_field_if_some(
-            "lease",
-            "lease expiry (local clock)",
-            leader.lease.map(|it| it.monotonic),
-            "",
-        );
+        let expiry = leader.lease.map(|lease| lease.monotonic);
+        view.add_field_if_some("lease", "lease expiry (local clock)", expiry, "");
         let (successor, joining) = (leader.transfer.map(|it| it.to), leader.joining.map(|it| it.node));
         view.add_field_if_some("transfer", "transferring leadership to", successor, "transferring");
         view.add_field_if_some("joining", "node catching up", joining, "catching-up");
@@ -112,9 +92,7 @@ fn status_subtitle(raft: &RaftNode, reachable_count: u16) -> String {
         Role::Leader(_) => format!("Can reach {} of {of} nodes", of.min(usize::from(reachable_count))),
         Role::Follower { leader: Some(leader) } => format!("Following {leader}"),
         Role::Follower { leader: None } => "No known leader".to_owned(),
-        Role::PreCandidate(votes) => {
-            format!("Has {} of {of} pre-votes", votes.granted.len())
-        }
+        Role::PreCandidate(votes) => format!("Has {} of {of} pre-votes", votes.granted.len()),
         Role::Candidate(votes) => format!("Has {} of {of} votes", votes.granted.len()),
     }
 }

@@ -2,7 +2,7 @@
 
 use super::node::Role;
 use super::{Actor, EntryId, EntryPayload, Fact, Log, LogIndex, RaftNode, RaftStore};
-use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED};
+use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED, last_log_positions};
 use sim::prelude::drawing::*;
 use sim::timeline_data::TimelineState;
 
@@ -12,6 +12,7 @@ const MAX_SHOWN_ENTRIES: u64 = 12;
 const MAX_SHOWN_ROLE_CHANGES: usize = 25;
 /// This many elections in the period shown mean that leadership is unstable.
 const UNSTABLE_ELECTION_COUNT: usize = 4;
+type Period = (Time, Time);
 
 /// A server's log, read from its disk if the server is down.
 struct ServerLog<'a> {
@@ -36,11 +37,8 @@ pub(super) fn draw(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>) -> W
             servers.push(ServerLog { id, live_node, log: &disk.log, commit_index });
         }
     }
-    let leaders = cluster
-        .running(Actor::server)
-        .map(|(_, live_node)| live_node)
-        .filter(|live_node| live_node.is_leader());
-    let leader = leaders.max_by_key(|live_node| live_node.term());
+    let running = cluster.running(Actor::server).map(|(_, raft)| raft);
+    let leader = running.filter(|raft| raft.is_leader()).max_by_key(|raft| raft.term());
     let mut terms = terms_panel(cluster, past, &servers);
     if let Some(text) = leader.and_then(|leader| describe_stalled_leader(cluster, leader)) {
         terms.add_note(&text, ItemStyle::Violation);
@@ -55,17 +53,15 @@ fn logs_panel(past: &TraceSoFar<'_>, servers: &[ServerLog<'_>], leader: Option<&
     let mut lost = leader.map_or_else(Vec::new, |leader| lost_entries(past, servers, leader));
     lost.retain(|lost| past.shown_violation().is_some() || lost.id.index.0 + MAX_SHOWN_ENTRIES > last);
     let focus = lost.iter().map(|lost| lost.id.index.0).min().unwrap_or(last);
-    let columns =
-        whiteboard_helpers::last_log_positions(last.min(focus + MAX_SHOWN_ENTRIES / 3), MAX_SHOWN_ENTRIES);
+    let columns = last_log_positions(last.min(focus + MAX_SHOWN_ENTRIES / 3), MAX_SHOWN_ENTRIES);
     let mut grid = whiteboard_helpers::empty_log_grid("log index", &columns, focus);
     for server in servers {
         let cells = columns.clone().map(|index| log_entry_cell(server, LogIndex(index), &lost));
         grid.push_row(server_heading(server, leader), cells);
     }
     if !lost.is_empty() {
-        let item = |lost: &LostEntry| {
-            DiagramItem::new(&format!("{}\nterm {}", lost.label, lost.id.term), ItemStyle::Violation)
-        };
+        let label = |lost: &LostEntry| format!("{}\nterm {}", lost.label, lost.id.term);
+        let item = |lost| DiagramItem::new(&label(lost), ItemStyle::Violation);
         let cells = columns.clone().map(|index| lost.iter().find(|it| it.id.index.0 == index).map(item));
         grid.push_row(DiagramItem::new("lost entry", ItemStyle::Violation), cells);
     }
@@ -88,10 +84,9 @@ fn server_heading(server: &ServerLog<'_>, leader: Option<&RaftNode>) -> DiagramI
     let Some(raft) = server.live_node else {
         return DiagramItem::new(&format!("server {id}\ndown"), ItemStyle::Down).selecting(id);
     };
+    let is_stale = leader.is_some_and(|newest| newest.term() > raft.term());
     let (role, style) = match raft.role() {
-        Role::Leader(_) if leader.is_some_and(|newest| newest.term() > raft.term()) => {
-            ("stale leader", ItemStyle::InTransition)
-        }
+        Role::Leader(_) if is_stale => ("stale leader", ItemStyle::InTransition),
         Role::Leader(_) => ("leader", ItemStyle::Leader),
         Role::Candidate(_) => ("candidate", ItemStyle::InTransition),
         Role::PreCandidate(_) => ("pre-candidate", ItemStyle::InTransition),
@@ -103,9 +98,8 @@ fn server_heading(server: &ServerLog<'_>, leader: Option<&RaftNode>) -> DiagramI
 
 fn log_entry_cell(server: &ServerLog<'_>, index: LogIndex, lost: &[LostEntry]) -> Option<DiagramItem> {
     if index <= server.log.last_compacted().index {
-        return Some(
-            DiagramItem::new("snapshot", ItemStyle::Faint).tooltip("A snapshot has replaced this entry."),
-        );
+        let item = DiagramItem::new("snapshot", ItemStyle::Faint);
+        return Some(item.tooltip("A snapshot has replaced this entry."));
     }
     let entry = server.log.get(index)?;
     let is_committed = index <= server.commit_index;
@@ -155,9 +149,8 @@ fn entry_text(payload: &EntryPayload) -> String {
 /// The period to show: several election timeouts, extended to include the requests that prove a recent violation.
 fn shown_time_range(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>) -> (Time, Time) {
     let elapsed = past.focus_time().since(Time::ZERO);
-    let (from, to) = past.time_window(
-        (cluster.settings.election_max * 10).min(elapsed + Span(elapsed.0 / 5)).max(Span::secs(2)),
-    );
+    let length = (cluster.settings.election_max * 10).min(elapsed + Span(elapsed.0 / 5));
+    let (from, to) = past.time_window(length.max(Span::secs(2)));
     let proof = if past.shown_violation().is_some() { past.counterexample_operations() } else { Vec::new() };
     (proof.iter().map(|request| request.invoked).fold(from, Time::min), to)
 }
@@ -168,7 +161,7 @@ fn terms_panel(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>, servers:
     let mut leaders: Vec<(u64, ActorId)> = Vec::new();
     let mut elections = 0;
     for server in servers {
-        for (from, _, state) in recent_role_periods(past, server.id, period) {
+        for (from, _, state) in recent_roles(past, server.id, period) {
             if let TimelineState::Role(role) = state
                 && role.rank == RoleCategory::Leader
             {
@@ -183,10 +176,8 @@ fn terms_panel(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>, servers:
     lanes.lanes.extend(whiteboard_helpers::client_lanes(past, period, cluster.settings.clients));
     let mut panel = Panel::new("Leader elections and client requests", Diagram::Lanes(lanes));
     if let Some((term, one, other)) = rivals {
-        panel.add_note(
-            &format!("{one} and {other} were both elected leader in term {term}."),
-            ItemStyle::Violation,
-        );
+        let text = format!("{one} and {other} were both elected leader in term {term}.");
+        panel.add_note(&text, ItemStyle::Violation);
     } else if elections >= UNSTABLE_ELECTION_COUNT && past.violation().is_none() {
         let length = period.1.since(period.0).rounded();
         let text = format!("Leadership is unstable: {elections} leaders were elected in {length}.");
@@ -195,11 +186,7 @@ fn terms_panel(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>, servers:
     panel
 }
 
-fn recent_role_periods(
-    past: &TraceSoFar<'_>,
-    server: ActorId,
-    period: (Time, Time),
-) -> Vec<(Time, Time, TimelineState)> {
+fn recent_roles(past: &TraceSoFar<'_>, server: ActorId, period: Period) -> Vec<(Time, Time, TimelineState)> {
     let mut states = past.actor_states(server, period);
     states.drain(..states.len().saturating_sub(MAX_SHOWN_ROLE_CHANGES));
     states
@@ -211,15 +198,10 @@ fn other_leader_of_term(leaders: &[(u64, ActorId)], term: u64, leader: ActorId) 
 }
 
 /// A server's roles in a period. Roles other than leader are labelled only if they last long enough.
-fn server_lane(
-    past: &TraceSoFar<'_>,
-    server: ActorId,
-    period: (Time, Time),
-    leaders: &[(u64, ActorId)],
-) -> Lane {
-    let mut lane =
-        Lane::new(DiagramItem::new(&format!("server {server}"), ItemStyle::Plain).selecting(server));
-    for (from, to, state) in recent_role_periods(past, server, period) {
+fn server_lane(past: &TraceSoFar<'_>, server: ActorId, period: Period, leaders: &[(u64, ActorId)]) -> Lane {
+    let heading = DiagramItem::new(&format!("server {server}"), ItemStyle::Plain);
+    let mut lane = Lane::new(heading.selecting(server));
+    for (from, to, state) in recent_roles(past, server, period) {
         let item = match state {
             TimelineState::Role(role) if role.rank == RoleCategory::Leader => {
                 let term = role.version;
@@ -246,18 +228,15 @@ fn server_lane(
 /// Describes a leader that cannot commit, but that a majority still follows.
 fn describe_stalled_leader(cluster: &Cluster<'_, RaftStore>, leader: &RaftNode) -> Option<String> {
     let Role::Leader(state) = leader.role() else { return None };
-    let silence = cluster
-        .monotonic_and_wall_time(leader.id)?
-        .0
-        .since(state.majority_last_heard_at(leader.id, leader.configuration())?);
+    let (now, _) = cluster.monotonic_and_wall_time(leader.id)?;
+    let silence = now.since(state.majority_last_heard_at(leader.id, leader.configuration())?);
     let followers =
         cluster.running(Actor::server).filter(|(_, raft)| raft.known_leader() == Some(leader.id)).count();
     (silence > cluster.settings.election_max * 3 && followers >= leader.configuration().majority_size()).then(|| {
+        let (id, seconds) = (leader.id, silence.seconds());
         format!(
-            "The leader, {}, cannot commit, because no majority has responded for {:.1} s. The others still follow it, so \
-             nobody starts an election.",
-            leader.id,
-            silence.seconds()
+            "The leader, {id}, cannot commit, because no majority has responded for {seconds:.1} s. The others still \
+             follow it, so nobody starts an election."
         )
     })
 }
