@@ -25,9 +25,10 @@ use super::keys::{SignatureScheme, sign_uncached};
 use super::message::ResentSlot;
 use super::signature_schemes::KeyPair;
 use super::signed_messages::ViewChange;
+use super::signed_messages::VotePhase::{self, Checkpoint, Commit, Prepare};
 use super::{
     Digest, Message, NewView, PreparedCertificate, Reply, SequenceNumber, Settings, Signature,
-    SignedStatement, Snapshot, View, Vote, VotePhase,
+    SignedStatement, Snapshot, View, Vote,
 };
 use crate::store::{ClientCommand, DEFAULT_KEY, KeyValueStore, Operation, Response};
 use sim::ActorId;
@@ -56,28 +57,22 @@ const NON_QUANTUM_BEHAVIOUR_COUNT: usize = 12;
 
 /// The lies that chaos picks from: those that PBFT tolerates and that can make a difference under these settings.
 pub(super) fn chaos_byzantine_behaviours(settings: &Settings) -> &'static [&'static str] {
-    let has_signature_pothole = settings.potholes.scheme_from_message || settings.potholes.count_signatures;
-    match settings.signers.scheme() {
-        SignatureScheme::Ed25519 if has_signature_pothole => {
-            &BYZANTINE_BEHAVIOURS[..NON_QUANTUM_BEHAVIOUR_COUNT]
-        }
-        SignatureScheme::Ed25519 => &BYZANTINE_BEHAVIOURS[..DEFAULT_BEHAVIOUR_COUNT],
-        SignatureScheme::SimulatedEd25519
-            if !has_signature_pothole && !settings.potholes.old_scheme_accepted =>
-        {
-            &BYZANTINE_BEHAVIOURS[..DEFAULT_BEHAVIOUR_COUNT]
-        }
-        _ => BYZANTINE_BEHAVIOURS,
-    }
+    let potholes = settings.potholes;
+    let has_signature_pothole = potholes.scheme_from_message || potholes.count_signatures;
+    let is_default = !has_signature_pothole && !potholes.old_scheme_accepted;
+    let count = match settings.signers.scheme() {
+        SignatureScheme::Ed25519 if has_signature_pothole => NON_QUANTUM_BEHAVIOUR_COUNT,
+        SignatureScheme::Ed25519 => DEFAULT_BEHAVIOUR_COUNT,
+        SignatureScheme::SimulatedEd25519 if is_default => DEFAULT_BEHAVIOUR_COUNT,
+        _ => BYZANTINE_BEHAVIOURS.len(),
+    };
+    &BYZANTINE_BEHAVIOURS[..count]
 }
 
 /// The lies that these settings do not tolerate. With Ed25519, an attacker with a quantum computer can sign for every replica.
 pub(super) fn untolerated_behaviours(settings: &Settings) -> &'static [&'static str] {
-    if settings.signers.scheme() == SignatureScheme::Ed25519 {
-        &BYZANTINE_BEHAVIOURS[NON_QUANTUM_BEHAVIOUR_COUNT..]
-    } else {
-        &[]
-    }
+    let is_breakable = settings.signers.scheme() == SignatureScheme::Ed25519;
+    if is_breakable { &BYZANTINE_BEHAVIOURS[NON_QUANTUM_BEHAVIOUR_COUNT..] } else { &[] }
 }
 
 /// The value that appears in false results and states. No generated request writes it.
@@ -97,36 +92,26 @@ fn random_byzantine_behaviour(random: u64) -> &'static str {
 
 /// Tampers with an outgoing message according to the lie `lie`. Returns `None` if the lie leaves the message unchanged.
 pub(super) fn tamper_with_message(message: &Message, lie: &str, to: ActorId, random: u64) -> Option<Message> {
+    use SignatureScheme::{Ed25519, ForgeableKeyedHash};
     let lie = if lie == "whim" { random_byzantine_behaviour(random) } else { lie };
     match (lie, message) {
         ("equivocate", _) if !is_equivocation_target(to) => None,
         ("equivocate" | "swap", _) => renumber_message(message, swap_with_adjacent),
-        ("skip", _) => {
-            renumber_message(message, |number| SequenceNumber(number.0 + SEQUENCE_NUMBERS_TO_SKIP))
+        ("skip", _) => renumber_message(message, |old| SequenceNumber(old.0 + SEQUENCE_NUMBERS_TO_SKIP)),
+        ("forge", Message::Vote(vote)) if vote.phase != Checkpoint => Some(forge_with_own_key(vote, to)),
+        ("relabel", Message::Vote(vote)) if vote.phase != Checkpoint => {
+            Some(impersonate_replicas(vote, to, |by, claim| sign_uncached(by, ForgeableKeyedHash, claim)))
         }
-        ("forge", Message::Vote(vote)) if vote.phase != VotePhase::Checkpoint => {
-            Some(forge_votes_with_own_key(vote, to))
+        ("quantum", Message::Vote(vote)) if vote.phase != Checkpoint => {
+            Some(impersonate_replicas(vote, to, |by, claim| KeyPair::derive(by, Ed25519).sign(claim, 1)))
         }
-        ("relabel", Message::Vote(vote)) if vote.phase != VotePhase::Checkpoint => {
-            Some(impersonate_replicas(vote, to, |by, statement| {
-                sign_uncached(by, SignatureScheme::ForgeableKeyedHash, statement)
-            }))
-        }
-        ("quantum", Message::Vote(vote)) if vote.phase != VotePhase::Checkpoint => {
-            let sign_with_derived_key = |by, statement: &SignedStatement| {
-                KeyPair::derive(by, SignatureScheme::Ed25519).sign(statement, 1)
-            };
-            Some(impersonate_replicas(vote, to, sign_with_derived_key))
-        }
-        ("repeat", Message::Vote(vote)) if vote.phase == VotePhase::Checkpoint => {
-            Some(forge_state_with_one_signer(vote))
-        }
+        ("repeat", Message::Vote(vote)) if vote.phase == Checkpoint => Some(forge_state_alone(vote)),
         ("contradict", Message::PrePrepare { vote, request }) => {
             let vote = with_own_signature(Vote { digest: Digest::NULL, ..vote.clone() });
             Some(Message::PrePrepare { vote, request: Arc::clone(request) })
         }
         ("contradict", Message::Vote(vote)) => {
-            let digest = if vote.phase == VotePhase::Checkpoint { Digest([random; 4]) } else { Digest::NULL };
+            let digest = if vote.phase == Checkpoint { Digest([random; 4]) } else { Digest::NULL };
             Some(Message::Vote(with_own_signature(Vote { digest, ..vote.clone() })))
         }
         ("falsify", _) => falsify_reply_or_state(message),
@@ -150,10 +135,8 @@ pub(super) fn should_withhold_message(message: &Message, lie: &str, to: ActorId,
 
 /// If the lie `lie` may ignore this incoming request, returns the client that sent it.
 pub(super) fn censored_client(message: &Message, lie: &str) -> Option<ActorId> {
-    match message {
-        Message::Request(request) if lie == "ignore" => Some(request.client),
-        _ => None,
-    }
+    let Message::Request(request) = message else { return None };
+    (lie == "ignore").then_some(request.client)
 }
 
 fn is_equivocation_target(to: ActorId) -> bool {
@@ -171,17 +154,13 @@ fn with_own_signature(vote: Vote) -> Vote {
 }
 
 /// The same pre-prepare, prepare or commit for a different sequence number.
-fn renumber_message(
-    message: &Message,
-    map_number: impl Fn(SequenceNumber) -> SequenceNumber,
-) -> Option<Message> {
-    let renumbered =
-        |vote: &Vote| with_own_signature(Vote { number: map_number(vote.number), ..vote.clone() });
+fn renumber_message(message: &Message, renumber: fn(SequenceNumber) -> SequenceNumber) -> Option<Message> {
+    let renumbered = |vote: &Vote| with_own_signature(Vote { number: renumber(vote.number), ..vote.clone() });
     match message {
         Message::PrePrepare { vote, request } => {
             Some(Message::PrePrepare { vote: renumbered(vote), request: Arc::clone(request) })
         }
-        Message::Vote(vote) if vote.phase != VotePhase::Checkpoint => Some(Message::Vote(renumbered(vote))),
+        Message::Vote(vote) if vote.phase != Checkpoint => Some(Message::Vote(renumbered(vote))),
         _ => None,
     }
 }
@@ -197,7 +176,7 @@ fn impersonate_replicas(
     // Estimate f from the node numbers of the sender and the receiver.
     let f = (vote.by.number().max(to.number()).max(2) + 1) / 3;
     let mut votes = Vec::new();
-    for phase in [VotePhase::Prepare, VotePhase::Commit] {
+    for phase in [Prepare, Commit] {
         let statement = Vote::statement_to_sign(phase, vote.view, number, vote.digest);
         let claim = |by| Vote { phase, number, by, signature: sign(by, &statement), ..vote.clone() };
         votes.extend((1..=3 * f + 1).map(|by| claim(ActorId::node(by))));
@@ -206,18 +185,17 @@ fn impersonate_replicas(
 }
 
 /// Impersonates all replicas using the Byzantine replica's own key, the only one that it has.
-fn forge_votes_with_own_key(vote: &Vote, to: ActorId) -> Message {
-    let signed = |phase| {
-        let statement =
-            Vote::statement_to_sign(phase, vote.view, swap_with_adjacent(vote.number), vote.digest);
+fn forge_with_own_key(vote: &Vote, to: ActorId) -> Message {
+    let number = swap_with_adjacent(vote.number);
+    let both = [Prepare, Commit].map(|phase: VotePhase| {
+        let statement = Vote::statement_to_sign(phase, vote.view, number, vote.digest);
         (statement, sign_uncached(vote.by, vote.signature.scheme(), &statement))
-    };
-    let both = [signed(VotePhase::Prepare), signed(VotePhase::Commit)];
+    });
     impersonate_replicas(vote, to, |_, statement| both[usize::from(both[0].0 != *statement)].1.clone())
 }
 
 /// A false state for a future sequence number, with a quorum of different signatures that all come from one replica.
-fn forge_state_with_one_signer(vote: &Vote) -> Message {
+fn forge_state_alone(vote: &Vote) -> Message {
     let number = SequenceNumber(vote.number.0 * 2);
     let snapshot = falsified_snapshot(number, &KeyValueStore::default());
     let claim = Vote { number, digest: snapshot.digest, ..vote.clone() };
@@ -243,11 +221,8 @@ fn falsify_reply(reply: &Reply) -> Option<Message> {
 fn tamper_with_view_change(change: &ViewChange, random: u64) -> Message {
     let moved = |certificate: &Arc<PreparedCertificate>| {
         let moved = |vote: &Vote| Vote { number: swap_with_adjacent(vote.number), ..vote.clone() };
-        let pre_prepare = moved(&certificate.pre_prepare);
-        Arc::new(PreparedCertificate {
-            pre_prepare,
-            prepares: certificate.prepares.iter().map(moved).collect(),
-        })
+        let prepares = certificate.prepares.iter().map(moved).collect();
+        Arc::new(PreparedCertificate { pre_prepare: moved(&certificate.pre_prepare), prepares })
     };
     let mut tampered = change.clone();
     match random % 3 {
@@ -264,8 +239,7 @@ fn tamper_with_view_change(change: &ViewChange, random: u64) -> Message {
         }
         _ => tampered.view = View(change.view.0 + 5),
     }
-    tampered.signature =
-        sign_uncached(tampered.by, tampered.signature.scheme(), &tampered.signed_statement());
+    tampered.signature = sign_uncached(change.by, change.signature.scheme(), &tampered.signed_statement());
     Message::ViewChange(Arc::new(tampered))
 }
 
@@ -277,12 +251,11 @@ fn tamper_with_new_view(new_view: &NewView, random: u64) -> Option<Message> {
     if random.is_multiple_of(2) {
         tampered.proposals = new_view.proposals.iter().map(null).collect();
     } else {
-        tampered.changes =
-            new_view.changes.iter().filter(|change| change.prepared.is_empty()).cloned().collect();
+        tampered.changes = new_view.changes.iter().filter(|it| it.prepared.is_empty()).cloned().collect();
         tampered.proposals = [].into();
     }
-    tampered.signature =
-        sign_uncached(tampered.by, tampered.signature.scheme(), &tampered.signed_statement());
+    let scheme = new_view.signature.scheme();
+    tampered.signature = sign_uncached(new_view.by, scheme, &tampered.signed_statement());
     (tampered.proposals != new_view.proposals).then(|| Message::NewView(Arc::new(tampered)))
 }
 
@@ -296,26 +269,19 @@ fn falsify_reply_or_state(message: &Message) -> Option<Message> {
             let proof = first.into_iter().chain(proof.iter().cloned()).collect();
             Some(Message::State { proof, snapshot: Arc::clone(snapshot) })
         }
-        Message::State { proof, snapshot } => {
-            Some(false_state_message(proof, snapshot.number, &snapshot.store))
-        }
-        Message::Proof(proof) => {
-            Some(false_state_message(proof, proof.first()?.number, &KeyValueStore::default()))
-        }
-        Message::Vote(vote) if vote.phase == VotePhase::Checkpoint => {
+        Message::State { proof, snapshot } => Some(false_state(proof, snapshot.number, &snapshot.store)),
+        Message::Proof(proof) => Some(false_state(proof, proof.first()?.number, &KeyValueStore::default())),
+        Message::Vote(vote) if vote.phase == Checkpoint => {
             // Claim a future checkpoint, so that every receiver believes that it is lagging.
-            Some(false_state_message(
-                &[vote.clone()].into(),
-                SequenceNumber(vote.number.0 * 2),
-                &KeyValueStore::default(),
-            ))
+            let future = SequenceNumber(vote.number.0 * 2);
+            Some(false_state(&[vote.clone()].into(), future, &KeyValueStore::default()))
         }
         _ => None,
     }
 }
 
 /// A state transfer for sequence number `number` that contains an invented value.
-fn false_state_message(proof: &Arc<[Vote]>, number: SequenceNumber, store: &KeyValueStore) -> Message {
+fn false_state(proof: &Arc<[Vote]>, number: SequenceNumber, store: &KeyValueStore) -> Message {
     Message::State { proof: Arc::clone(proof), snapshot: Arc::new(falsified_snapshot(number, store)) }
 }
 

@@ -7,8 +7,7 @@
 
 use super::message::{ReplicaStatus, ResentSlot};
 use super::{
-    Context, Digest, DiskRecord, Message, RejectionReason, Replica, Request, SequenceNumber, Timer, Vote,
-    VotePhase,
+    Context, Digest, DiskRecord, Message, RejectionReason, Replica, SequenceNumber, Timer, Vote, VotePhase,
 };
 use sim::prelude::*;
 use std::sync::Arc;
@@ -20,28 +19,19 @@ const MAX_STATUS_BACKOFF_FACTOR: u64 = 4;
 
 impl Replica {
     fn current_progress(&self) -> ReplicaStatus {
-        let changing = self.durable_state.changing;
-        ReplicaStatus {
-            view: self.view(),
-            changing,
-            stable: self.stable_checkpoint(),
-            executed: self.last_executed,
-        }
+        let (stable, executed) = (self.stable_checkpoint(), self.last_executed);
+        ReplicaStatus { view: self.view(), changing: self.durable_state.changing, stable, executed }
     }
 
     /// Whether the replica is waiting for something that others may have: a new view, a state, votes or a stable checkpoint.
     fn is_missing_messages(&self) -> bool {
-        let beyond =
-            |number: Option<&SequenceNumber>| number.is_some_and(|number| *number > self.last_executed);
+        let (disk, stable, executed) = (&self.durable_state, self.stable_checkpoint(), self.last_executed);
         self.just_restarted
-            || self.durable_state.changing
-            || self.last_executed < self.stable_checkpoint()
-            || beyond(self.votes_by_slot.last_key_value().map(|(number, _)| number))
-            || beyond(self.durable_state.accepted.last_key_value().map(|(number, _)| number))
-            || self
-                .durable_state
-                .latest_snapshot()
-                .is_some_and(|snapshot| snapshot.number > self.stable_checkpoint())
+            || disk.changing
+            || executed < stable
+            || self.votes_by_slot.last_key_value().is_some_and(|(number, _)| *number > executed)
+            || disk.accepted.last_key_value().is_some_and(|(number, _)| *number > executed)
+            || disk.latest_snapshot().is_some_and(|snapshot| snapshot.number > stable)
     }
 
     /// Starts the status timer, with exponential backoff, if the replica is missing something.
@@ -78,35 +68,27 @@ impl Replica {
     /// Sends `from` whatever its status shows that it lacks and this replica has.
     pub(super) fn on_status(&mut self, from: ActorId, status: ReplicaStatus, context: &mut Context<'_>) {
         let ReplicaStatus { view, changing, stable, executed } = status;
-        let behind = view < self.view() || (view == self.view() && changing);
-        if behind {
+        if view < self.view() || (view == self.view() && changing) {
             self.send_current_view_proof(from, context);
         }
         if stable < self.stable_checkpoint() {
             let proof = Arc::clone(&self.durable_state.proof);
             self.send_when_durable(from, Message::Proof(proof), context);
         } else {
-            self.resend_checkpoints(from, stable, context);
+            // Resend this replica's CHECKPOINT messages for sequence numbers above `stable`.
+            let own = self.checkpoint_votes.values().filter(|it| it.by == self.id && it.number > stable);
+            for vote in own.cloned().collect::<Vec<_>>() {
+                self.send_when_durable(from, Message::Vote(vote), context);
+            }
         }
         let from_number = executed.max(self.stable_checkpoint()).next();
         let voted = self.votes_by_slot.range(from_number..).map(|(number, _)| *number);
         let accepted = self.durable_state.accepted.range(from_number..).map(|(number, _)| *number);
         let numbers: SortedSet<SequenceNumber> = voted.chain(accepted).collect();
-        let entries: Arc<[ResentSlot]> = numbers
-            .into_iter()
-            .take(MAX_RESENT_SLOTS)
-            .filter_map(|number| self.build_resent_slot(number))
-            .collect();
-        if !entries.is_empty() {
-            self.send_when_durable(from, Message::Relay(entries), context);
-        }
-    }
-
-    /// Resends this replica's CHECKPOINT messages for sequence numbers above `stable`.
-    fn resend_checkpoints(&mut self, to: ActorId, stable: SequenceNumber, context: &mut Context<'_>) {
-        let own = self.checkpoint_votes.values().filter(|vote| vote.by == self.id && vote.number > stable);
-        for vote in own.cloned().collect::<Vec<_>>() {
-            self.send_when_durable(to, Message::Vote(vote), context);
+        let numbers = numbers.into_iter().take(MAX_RESENT_SLOTS);
+        let slots: Arc<[_]> = numbers.filter_map(|number| self.build_resent_slot(number)).collect();
+        if !slots.is_empty() {
+            self.send_when_durable(from, Message::Relay(slots), context);
         }
     }
 
@@ -118,40 +100,34 @@ impl Replica {
         let request = digest.and_then(|digest| self.durable_state.request_with_digest(digest)).cloned();
         let votes = slot.into_iter().flat_map(|slot| slot.prepares.values().chain(slot.commits.values()));
         let votes: Arc<[Vote]> = votes.cloned().collect();
-        let something = pre_prepare.is_some() || !votes.is_empty();
-        something.then_some(ResentSlot { number, pre_prepare, request, votes })
+        (pre_prepare.is_some() || !votes.is_empty()).then_some(ResentSlot {
+            number,
+            pre_prepare,
+            request,
+            votes,
+        })
     }
 
     /// Handles relayed messages. Each validly signed vote counts as if its signer had sent it directly.
-    pub(super) fn on_resent_slots(
-        &mut self,
-        from: ActorId,
-        entries: &[ResentSlot],
-        context: &mut Context<'_>,
-    ) {
-        for ResentSlot { number, pre_prepare, request, votes } in entries.iter().take(MAX_RESENT_SLOTS) {
-            if !context.settings().is_within_watermarks(self.stable_checkpoint(), *number) {
+    pub(super) fn on_relay(&mut self, from: ActorId, slots: &[ResentSlot], context: &mut Context<'_>) {
+        for ResentSlot { number, pre_prepare, request, votes } in slots.iter().take(MAX_RESENT_SLOTS) {
+            if !self.is_within_watermarks(*number, context) {
                 continue;
             }
-            let digest = request.as_ref().and_then(|request| self.verify_request(from, request, context));
-            if let Some(pre_prepare_vote) =
-                pre_prepare.as_ref().filter(|pre_prepare_vote| pre_prepare_vote.number == *number)
-            {
-                self.on_pre_prepare(from, pre_prepare_vote.clone(), request.as_ref(), context);
+            let digest = request.as_ref().and_then(|request| Self::verify_request(from, request, context));
+            if let Some(vote) = pre_prepare.as_ref().filter(|vote| vote.number == *number) {
+                self.on_pre_prepare(from, vote.clone(), request.as_ref(), context);
             }
-            let about = |vote: &&Vote| {
-                vote.number == *number && matches!(vote.phase, VotePhase::Prepare | VotePhase::Commit)
-            };
+            let votes = votes.iter().filter(|vote| vote.number == *number);
+            let votes = votes.filter(|vote| matches!(vote.phase, VotePhase::Prepare | VotePhase::Commit));
+            let settings = context.settings();
             let unsigned = context.settings().potholes.unsigned_relay;
-            let valid = |vote: &&Vote| {
-                (unsigned && context.settings().is_member(vote.by))
-                    || context.settings().is_signed_by_member(vote)
-            };
-            let (valid, forged): (Vec<&Vote>, Vec<&Vote>) = votes.iter().filter(about).partition(valid);
+            let valid =
+                |vote: &Vote| (unsigned && settings.is_member(vote.by)) || settings.is_signed_by_member(vote);
+            let (valid, forged): (Vec<Vote>, Vec<Vote>) = votes.cloned().partition(valid);
             if let Some(vote) = forged.first() {
-                self.report_rejection(RejectionReason::InvalidSignature, from, vote.by, context);
+                Self::reject(RejectionReason::InvalidSignature, from, vote.by, context);
             }
-            let valid: Vec<Vote> = valid.into_iter().cloned().collect();
             if !valid.is_empty() {
                 context.rule("relay", || {
                     let how = if unsigned { "without checking" } else { "after checking" };
@@ -160,8 +136,14 @@ impl Replica {
                 });
             }
             self.record_resent_votes(*number, &valid, context);
-            if let (Some(request), Some(digest)) = (request, digest) {
-                self.store_missing_request(*number, digest, request, context);
+            // Store a request that the replica knew only by its digest (the paper's replica that is “missing some request
+            // message m”).
+            if let (Some(request), Some(digest)) = (request, digest)
+                && self.is_missing_request(*number, digest)
+            {
+                let request = Arc::clone(request);
+                self.persist(DiskRecord::Body { number: *number, digest, request }, context);
+                self.try_commit_and_execute(*number, context);
             }
         }
     }
@@ -169,20 +151,16 @@ impl Replica {
     /// Records the votes of one relay. A set of 2f+1 matching commits replaces earlier votes by the same signers. Otherwise a
     /// conflicting vote from a Byzantine replica would block the quorum, because normally a signer's first vote wins.
     fn record_resent_votes(&mut self, number: SequenceNumber, votes: &[Vote], context: &mut Context<'_>) {
-        let settings = context.settings();
+        let (settings, quorum) = (context.settings(), usize::from(context.settings().quorum_size()));
         let commits = || votes.iter().filter(|vote| vote.phase == VotePhase::Commit);
-        let enough = |one: &&Vote| {
-            settings.count_distinct_signers(commits().filter(|vote| vote.matches_slot_and_digest(one)))
-                >= usize::from(settings.quorum_size())
-        };
-        let decided = commits().find(enough);
+        let alike = |one| commits().filter(move |vote| vote.matches_slot_and_digest(one));
+
+        let decided = commits().find(|one| settings.count_distinct_signers(alike(*one)) >= quorum);
         for vote in votes {
-            match decided {
-                Some(one) if vote.phase == VotePhase::Commit && vote.matches_slot_and_digest(one) => {
-                    self.votes_by_slot.entry(number).or_default().commits.insert(vote.by, vote.clone());
-                }
-                _ if vote.by != self.id => self.record_vote(vote.clone()),
-                _ => {}
+            if vote.phase == VotePhase::Commit && decided.is_some_and(|it| vote.matches_slot_and_digest(it)) {
+                self.votes_by_slot.entry(number).or_default().commits.insert(vote.by, vote.clone());
+            } else if vote.by != self.id {
+                self.record_vote(vote.clone());
             }
         }
         if !votes.is_empty() {
@@ -190,25 +168,10 @@ impl Replica {
         }
     }
 
-    /// Stores a request that the replica knew only by its digest (the paper's replica that is “missing some request message
-    /// m”).
-    fn store_missing_request(
-        &mut self,
-        number: SequenceNumber,
-        digest: Digest,
-        request: &Arc<Request>,
-        context: &mut Context<'_>,
-    ) {
-        let accepted = self
-            .durable_state
-            .accepted
-            .get(&number)
-            .is_some_and(|pre_prepare_vote| pre_prepare_vote.digest == digest);
-        let wanted =
-            number > self.stable_checkpoint() && (accepted || self.committed_digest(number) == Some(digest));
-        if wanted && !self.has_request(digest) {
-            self.persist(DiskRecord::Body { number, digest, request: Arc::clone(request) }, context);
-            self.try_commit_and_execute(number, context);
-        }
+    /// Whether the replica has accepted or committed `digest` at `number`, but does not have the request.
+    fn is_missing_request(&self, number: SequenceNumber, digest: Digest) -> bool {
+        let accepted = self.durable_state.accepted.get(&number).is_some_and(|vote| vote.digest == digest);
+        let wanted = accepted || self.committed_digest(number) == Some(digest);
+        number > self.stable_checkpoint() && wanted && !self.has_request(digest)
     }
 }

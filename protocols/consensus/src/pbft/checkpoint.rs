@@ -4,15 +4,31 @@
 //! stable: f+1 honest replicas then have that state on disk, so the log before it can be discarded. A replica that needs
 //! discarded requests fetches the state instead. It can fetch from any replica, because the 2f+1 messages fix the digest.
 
+use super::RejectionReason::{MalformedCertificate, StateDigestMismatch};
 use super::{
-    Context, Digest, DiskRecord, Fact, Message, RejectionReason, Replica, Role, SequenceNumber, Snapshot,
-    Vote, VotePhase,
+    Context, Digest, DiskRecord, Fact, Message, Replica, Role, SequenceNumber, Settings, Snapshot, Vote,
+    VotePhase,
 };
 use sim::ActorId;
 use std::sync::Arc;
 
 /// The maximum number of CHECKPOINT messages stored per sender. An honest replica never has more outstanding.
 const MAX_VOTES_PER_SENDER: usize = 4;
+/// Whether `proof` consists of valid CHECKPOINT messages from 2f+1 replicas for this sequence number and digest.
+fn proves_digest(proof: &[Vote], number: SequenceNumber, digest: Digest, settings: &Settings) -> bool {
+    let claims = |it: &Vote| (it.phase, it.number, it.digest) == (VotePhase::Checkpoint, number, digest);
+    // Every vote must be valid, because the number and digest are later read from the first. No signer may appear twice.
+    let signer_count = settings.count_distinct_signers(proof.iter());
+    settings.is_checkpoint_number(number)
+        && proof.iter().all(|vote| claims(vote) && settings.is_signed_by_member(vote))
+        && signer_count == proof.len()
+        && signer_count >= usize::from(settings.quorum_size())
+}
+
+/// Whether `proof` shows that some state at sequence number `number` is stable.
+pub(super) fn is_checkpoint_proof(proof: &[Vote], number: SequenceNumber, settings: &Settings) -> bool {
+    proof.first().is_some_and(|first| proves_digest(proof, number, first.digest, settings))
+}
 
 impl Replica {
     /// Persists a snapshot of the current state and broadcasts a CHECKPOINT for it.
@@ -39,8 +55,7 @@ impl Replica {
         let quorum = usize::from(context.settings().quorum_size());
         let range = (vote.number, ActorId::node(0))..=(vote.number, ActorId::client(u16::MAX));
         let alike = self.checkpoint_votes.range(range).map(|(_, other)| other);
-        let proof: Arc<[Vote]> =
-            alike.filter(|other| other.digest == vote.digest).take(quorum).cloned().collect();
+        let proof: Arc<[_]> = alike.filter(|it| it.digest == vote.digest).take(quorum).cloned().collect();
         if proof.len() == quorum {
             context.rule("checkpoint", || {
                 format!("has {quorum} matching CHECKPOINT messages for sequence number {}, so it discards its log up to there", vote.number)
@@ -49,45 +64,10 @@ impl Replica {
         }
     }
 
-    /// Whether `proof` consists of valid CHECKPOINT messages from 2f+1 replicas for this sequence number and digest.
-    pub(super) fn proves_checkpoint_digest(
-        &self,
-        proof: &[Vote],
-        number: SequenceNumber,
-        digest: Digest,
-        context: &Context<'_>,
-    ) -> bool {
-        let settings = context.settings();
-        let good = |vote: &&Vote| {
-            vote.phase == VotePhase::Checkpoint
-                && (vote.number, vote.digest) == (number, digest)
-                && settings.is_signed_by_member(vote)
-        };
-        // Every vote must be valid, because the number and digest are later read from the first. No signer may appear twice.
-        let signer_count = settings.count_distinct_signers(proof.iter());
-        settings.is_checkpoint_number(number)
-            && proof.iter().all(|vote| good(&vote))
-            && signer_count == proof.len()
-            && signer_count >= usize::from(settings.quorum_size())
-    }
-
-    /// Whether `proof` shows that some state at sequence number `number` is stable.
-    pub(super) fn is_checkpoint_proof(
-        &self,
-        proof: &[Vote],
-        number: SequenceNumber,
-        context: &Context<'_>,
-    ) -> bool {
-        proof.first().is_some_and(|first| self.proves_checkpoint_digest(proof, number, first.digest, context))
-    }
-
     /// Adopts a proven checkpoint: discards the log up to it and advances the watermarks.
     pub(super) fn adopt_stable_checkpoint(&mut self, proof: Arc<[Vote]>, context: &mut Context<'_>) {
-        let Some(number) =
-            proof.first().map(|vote| vote.number).filter(|number| *number > self.stable_checkpoint())
-        else {
-            return;
-        };
+        let number = proof.first().map(|vote| vote.number);
+        let Some(number) = number.filter(|number| *number > self.stable_checkpoint()) else { return };
         self.persist(DiskRecord::Stable(proof), context);
         self.votes_by_slot.retain(|other, _| *other > number);
         self.checkpoint_votes.retain(|(other, _), _| *other > number);
@@ -101,20 +81,12 @@ impl Replica {
     }
 
     /// Handles a checkpoint proof that another replica has relayed.
-    pub(super) fn on_checkpoint_proof(
-        &mut self,
-        from: ActorId,
-        proof: &Arc<[Vote]>,
-        context: &mut Context<'_>,
-    ) {
-        let Some(number) = proof.first().map(|vote| vote.number) else { return };
-        if number <= self.stable_checkpoint() {
-            return;
-        }
-        if self.is_checkpoint_proof(proof, number, context) {
-            self.adopt_stable_checkpoint(Arc::clone(proof), context);
+    pub(super) fn on_proof(&mut self, from: ActorId, proof: Arc<[Vote]>, context: &mut Context<'_>) {
+        let Some(first) = proof.first().filter(|vote| vote.number > self.stable_checkpoint()) else { return };
+        if is_checkpoint_proof(&proof, first.number, context.settings()) {
+            self.adopt_stable_checkpoint(proof, context);
         } else {
-            self.report_rejection(RejectionReason::MalformedCertificate, from, from, context);
+            Self::reject(MalformedCertificate, from, from, context);
         }
     }
 
@@ -123,28 +95,19 @@ impl Replica {
     /// Asks one other replica for the stable state. Successive calls ask the replicas in turn.
     pub(super) fn request_state_transfer(&mut self, context: &mut Context<'_>) {
         let others: Vec<ActorId> = context.settings().replica_ids().filter(|to| *to != self.id).collect();
-        let Some(to) = others.get(usize::from(self.next_state_transfer_peer) % others.len().max(1)).copied()
-        else {
-            return;
-        };
+        let turn = usize::from(self.next_state_transfer_peer) % others.len().max(1);
+        let Some(&to) = others.get(turn) else { return };
         self.next_state_transfer_peer = self.next_state_transfer_peer.wrapping_add(1);
         context.send(to, Message::Fetch(self.stable_checkpoint()));
     }
 
     /// Sends the state of this replica's stable checkpoint, if it has that state and the checkpoint is at `number` or later.
-    pub(super) fn on_state_request(
-        &mut self,
-        from: ActorId,
-        number: SequenceNumber,
-        context: &mut Context<'_>,
-    ) {
-        let stable = self.stable_checkpoint();
-        let Some(snapshot) = self.durable_state.snapshots.get(&stable).filter(|_| stable >= number).cloned()
-        else {
+    pub(super) fn on_fetch(&mut self, from: ActorId, number: SequenceNumber, context: &mut Context<'_>) {
+        let (disk, stable) = (&self.durable_state, self.stable_checkpoint());
+        let Some(snapshot) = disk.snapshots.get(&stable).filter(|_| stable >= number).cloned() else {
             return;
         };
-        let proof = Arc::clone(&self.durable_state.proof);
-        context.send(from, Message::State { proof, snapshot });
+        context.send(from, Message::State { proof: Arc::clone(&disk.proof), snapshot });
     }
 
     /// Installs a transferred state if 2f+1 replicas vouch for its digest, whichever replica sent it.
@@ -163,12 +126,12 @@ impl Replica {
         let snapshot = Snapshot::new(number, snapshot.store.clone());
         let digest = snapshot.digest;
         let unchecked = context.settings().potholes.unproven_state;
-        if !unchecked && !self.proves_checkpoint_digest(proof, number, digest, context) {
+        if !unchecked && !proves_digest(proof, number, digest, context.settings()) {
             context.rule("state-transfer", || {
                 format!("rejects the state at sequence number {number}, because its digest, {digest}, is not backed by \
                      2f+1 replicas")
             });
-            return self.report_rejection(RejectionReason::StateDigestMismatch, from, from, context);
+            return Self::reject(StateDigestMismatch, from, from, context);
         }
         context.rule("state-transfer", || {
             let how = if unchecked { "without checking" } else { "after checking" };

@@ -1,8 +1,7 @@
 //! The PBFT client (section 4.1). It signs each request, sends it to the primary, and accepts a result once f+1 replicas report
 //! it, because at least one of them is honest. After a timeout, it resends the request to all replicas.
 
-use super::signed_messages::{self};
-use super::{Context, Fact, Message, Pbft, Reply, Settings, Timer, View, keys};
+use super::{Context, Fact, Message, Pbft, Reply, Settings, Timer, View, keys, signed_messages};
 use crate::requests::{self, StoreRequest, WorkloadGenerator};
 use crate::store::Response;
 use sim::prelude::*;
@@ -48,21 +47,16 @@ impl Default for PbftClient {
 }
 
 impl PbftClient {
-    fn matching_replies(
-        &self,
-        response: &Response,
-        last_write_number: u64,
-    ) -> impl Iterator<Item = &ReceivedReply> {
-        self.replies
-            .values()
-            .filter(move |one| (&one.response, one.last_write_number) == (response, last_write_number))
+    /// The replies that have this response and this last write.
+    fn matching_replies(&self, response: &Response, written: u64) -> impl Iterator<Item = &ReceivedReply> {
+        self.replies.values().filter(move |one| (&one.response, one.last_write_number) == (response, written))
     }
 
     /// The size of the largest group of matching replies.
     pub fn max_matching_reply_count(&self) -> usize {
-        let group_size =
-            |reply: &ReceivedReply| self.matching_replies(&reply.response, reply.last_write_number).count();
-        self.replies.values().map(group_size).max().unwrap_or(0)
+        let groups =
+            self.replies.values().map(|it| self.matching_replies(&it.response, it.last_write_number));
+        groups.map(Iterator::count).max().unwrap_or(0)
     }
 
     /// Completes the outstanding request, because enough replies match.
@@ -73,12 +67,9 @@ impl PbftClient {
         // At least one of the matching replies is honest, so the lowest of their views is not inflated.
         let views = memory.matching_replies(&reply.response, reply.written).map(|one| one.view);
         memory.view = memory.view.max(views.min().unwrap_or(memory.view));
-        context.report_fact(Fact::Answered {
-            text: open.request.label(),
-            response: reply.response.clone(),
-            timestamp: (!memory.is_direct_read).then_some(open.number),
-            replies,
-        });
+        let (text, response) = (open.request.label(), reply.response.clone());
+        let timestamp = (!memory.is_direct_read).then_some(open.number);
+        context.report_fact(Fact::Answered { text, response, timestamp, replies });
         client.complete_request(open.id, outcome, output, reply.by, context);
     }
 }
@@ -94,11 +85,8 @@ impl Requests for PbftClient {
     }
 
     fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<StoreRequest> {
-        Some(client.memory.workload.next_request(
-            context.settings().workload_mix(),
-            context.me(),
-            context.new_rng(),
-        ))
+        let mix = context.settings().workload_mix();
+        Some(client.memory.workload.next_request(mix, context.me(), context.new_rng()))
     }
 
     fn begin(&mut self, request: &StoreRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
@@ -118,15 +106,14 @@ impl Requests for PbftClient {
     ) -> Option<Span> {
         let text = open.request.label();
         if is_retry {
-            if self.is_direct_read {
-                self.is_direct_read = false;
+            if std::mem::take(&mut self.is_direct_read) {
                 self.replies.clear();
             }
             self.sends_to_all_replicas = true;
             context.report_fact(Fact::Retried { text });
         } else {
-            context
-                .report_fact(Fact::Asked { text, node: (!self.sends_to_all_replicas).then_some(open.node) });
+            let node = (!self.sends_to_all_replicas).then_some(open.node);
+            context.report_fact(Fact::Asked { text, node });
         }
         let (client, timestamp, direct) = (context.me(), open.number, self.is_direct_read);
         let operation = open.request.operation.clone();
@@ -157,11 +144,10 @@ impl Requests for PbftClient {
         let needed = settings.required_replies();
         let Some(open) = client.open_request() else { return };
         if !signed || (reply.timestamp, reply.direct) != (open.number, client.memory.is_direct_read) {
-            let timestamp = reply.timestamp;
-            context.rule("client", || {
+            return context.rule("client", || {
+                let timestamp = reply.timestamp;
                 format!("ignores a reply to request {timestamp} that is late or has an invalid signature")
             });
-            return;
         }
         let text = open.request.label();
         let memory = &mut client.memory;

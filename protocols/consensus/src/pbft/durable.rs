@@ -76,8 +76,7 @@ impl Durable {
 
     /// A short label for the request with this digest, or the digest itself if the request is not stored.
     pub fn request_label(&self, digest: Digest) -> Arc<str> {
-        self.request_with_digest(digest)
-            .map_or_else(|| digest.to_string().into(), |request| request.short_label())
+        self.request_with_digest(digest).map_or_else(|| digest.to_string().into(), |it| it.short_label())
     }
 
     pub fn requests(&self) -> impl Iterator<Item = (Digest, &Arc<Request>)> {
@@ -98,8 +97,7 @@ impl Durable {
             }
             DiskRecord::Enter(new) => {
                 (self.view, self.changing) = (new.view, false);
-                self.accepted =
-                    Arc::new(new.proposals.iter().map(|vote| (vote.number, vote.clone())).collect());
+                self.accepted = Arc::new(new.proposals.iter().map(|it| (it.number, it.clone())).collect());
                 self.new_view = Some(Arc::clone(new));
                 self.collect_garbage();
             }

@@ -160,18 +160,17 @@ pub enum Fact {
 }
 
 fn describe_view_change(view: View, reason: ViewChangeReason) -> String {
+    use ViewChangeReason::*;
     match reason {
-        ViewChangeReason::RequestTimedOut => {
+        RequestTimedOut => {
             format!("times out waiting for a request to execute and starts a view change to view {view}")
         }
-        ViewChangeReason::UserSuspectedPrimary => {
-            format!("starts a view change to view {view}, as instructed")
-        }
-        ViewChangeReason::NewViewTimedOut => {
+        UserSuspectedPrimary => format!("starts a view change to view {view}, as instructed"),
+        NewViewTimedOut => {
             let previous = view.0.saturating_sub(1);
             format!("times out waiting for view {previous} to start and moves on to view {view}")
         }
-        ViewChangeReason::JoinedOtherReplicas => {
+        JoinedOtherReplicas => {
             format!("joins the view change to view {view}, because f+1 replicas have asked for a new view")
         }
     }
@@ -215,30 +214,21 @@ fn describe_execution(replica: ActorId, number: SequenceNumber, done: Option<&Ex
     let Some(ExecutionResult { client, text, again, .. }) = done else {
         return format!("{replica} executes a null request at sequence number {number}");
     };
-    let request = quote_request(text);
-    if *again {
-        format!("{replica} skips {client}'s duplicate request {request} at sequence number {number}")
-    } else {
-        format!("{replica} executes {client}'s request {request} at sequence number {number}")
-    }
+    let action = if *again { format!("skips {client}'s duplicate") } else { format!("executes {client}'s") };
+    format!("{replica} {action} request {} at sequence number {number}", quote_request(text))
 }
 
-/// Describes an invalid message that `from` sent in the name of `claimed_signer`.
-fn describe_rejection(
-    replica: ActorId,
-    reason: &RejectionReason,
-    from: ActorId,
-    claimed_signer: ActorId,
-) -> String {
+/// Describes an invalid message that `from` sent in the name of `named`.
+fn describe_rejection(replica: ActorId, reason: &RejectionReason, from: ActorId, named: ActorId) -> String {
     let message = match reason {
         RejectionReason::InvalidNewView => "NEW-VIEW message",
         RejectionReason::StateDigestMismatch => "state transfer",
         RejectionReason::InvalidSignature | RejectionReason::MalformedCertificate => reason.name(),
     };
-    if from == claimed_signer {
+    if from == named {
         format!("{replica} rejects an invalid {message} from {from}")
     } else {
-        format!("{replica} rejects an invalid {message} that {from} sent in {claimed_signer}'s name")
+        format!("{replica} rejects an invalid {message} that {from} sent in {named}'s name")
     }
 }
 

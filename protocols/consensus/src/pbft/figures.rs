@@ -2,7 +2,7 @@
 //! comparison with Raft under a Byzantine leader. The paper's timings (tables 1 and 2) depend on its hardware and are not
 //! reproduced.
 
-use super::{Actor, Fact, Pbft, Replica, SequenceNumber, raft_comparison};
+use super::{Actor, Durable, Fact, Pbft, Replica, SequenceNumber, raft_comparison};
 use sim::figure::{Axis, CurvePoint, FigureMethod, PlottedQuantity, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::lab::Running;
@@ -132,13 +132,12 @@ const SIGNATURE_SCHEME_NAMES: &[&str] = &["ed25519", "ml-dsa-44", "ml-dsa-65", "
 
 /// A cluster that tolerates `f` faults, with one idle client, cheap signatures and instantaneous disks.
 fn idle_cluster_experiment(f: u32) -> Experiment {
-    Experiment::new(&super::LAB)
-        .set("clients=1 load=off signatures=tags sync_min=0s sync_max=0s")
-        .set(&format!("f={f}"))
+    let settings = format!("clients=1 load=off signatures=tags sync_min=0s sync_max=0s f={f}");
+    Experiment::new(&super::LAB).set(&settings)
 }
 
 /// Runs an experiment for `seconds`, and returns the replicas' final state along with the trace.
-fn run_to_world_and_trace(experiment: Experiment, seconds: u64) -> (World<Pbft>, Trace) {
+fn run_for(experiment: Experiment, seconds: u64) -> (World<Pbft>, Trace) {
     let mut world = World::new(experiment.into_setup(Span::secs(seconds)));
     let trace = Experiment::record_trace(&mut world);
     (world, trace)
@@ -152,11 +151,8 @@ fn kilobytes_per_write_points(part: u32) -> Vec<CurvePoint> {
     let mut sent = SortedMap::new();
     // Every message is in flight for at least 10 ms, so sampling every 5 ms sees them all.
     for sample in 0..80 {
-        world.advance(
-            RunPosition::end_of(Time::millis(5 * sample)),
-            1_000_000,
-            &mut TraceRecorder::discarding(),
-        );
+        let until = RunPosition::end_of(Time::millis(5 * sample));
+        world.advance(until, 1_000_000, &mut TraceRecorder::discarding());
         sent.extend(world.view().flights.iter().map(|flight| (flight.id, flight.bytes)));
     }
     let bytes: u32 = sent.values().sum();
@@ -171,36 +167,31 @@ fn message_count_points(part: u32) -> Vec<CurvePoint> {
         "request" => trace.count_messages(&["put"]),
         kind => trace.count_messages(&[kind]),
     };
-    (0u32..)
-        .zip(MESSAGE_COUNT_LABELS)
-        .map(|(index, kind)| (part as usize, f64::from(index), count(*kind)))
-        .collect()
+    let labels = (0u32..).zip(MESSAGE_COUNT_LABELS);
+    labels.map(|(index, kind)| (part as usize, f64::from(index), count(*kind))).collect()
 }
 
-fn replica_state(world: &World<Pbft>, number: u16) -> Option<&Replica> {
-    world.actor(ActorId::node(number)).and_then(Actor::replica)
+/// The persistent state of the replica with this number.
+fn disk_of(world: &World<Pbft>, number: u16) -> Option<&Durable> {
+    world.actor(ActorId::node(number)).and_then(Actor::replica).map(Replica::durable_state)
 }
 
 /// Measures each quorum size in runs with f = `part` + 1.
 fn quorum_size_points(part: u32) -> Vec<CurvePoint> {
     let f = part + 1;
-    let (first, trace) = run_to_world_and_trace(idle_cluster_experiment(f).command(PUT_COMMAND), 2);
-    let (stable, _) =
-        run_to_world_and_trace(idle_cluster_experiment(f).set("checkpoint_every=1").command(PUT_COMMAND), 2);
+    let idle = || idle_cluster_experiment(f);
+    let (first, trace) = run_for(idle().command(PUT_COMMAND), 2);
+    let (stable, _) = run_for(idle().set("checkpoint_every=1").command(PUT_COMMAND), 2);
     // f replicas are told to start a view change. The others join only when one more does.
-    let suspecting =
-        idle_cluster_experiment(f).commands((2..=f + 1).map(|n| format!("{}ms suspect n{n}", 100 + n)));
-    let (quiet, _) = run_to_world_and_trace(suspecting.clone(), 2);
-    let (changed, change_trace) =
-        run_to_world_and_trace(suspecting.command(&format!("1s suspect n{}", f + 2)), 3);
-    let prepares = replica_state(&first, 2)
-        .and_then(|it| it.durable_state().prepared.get(&SequenceNumber(1)).map(|c| c.prepares.len()));
-    let proof = replica_state(&stable, 2).map(|it| it.durable_state().proof.len());
-    let begun = replica_state(&changed, 3)
-        .and_then(|it| it.durable_state().new_view.as_ref().map(|new| new.changes.len()));
+    let suspecting = idle().commands((2..=f + 1).map(|n| format!("{}ms suspect n{n}", 100 + n)));
+    let (quiet, _) = run_for(suspecting.clone(), 2);
+    let (changed, change_trace) = run_for(suspecting.command(&format!("1s suspect n{}", f + 2)), 3);
+    let certificate = disk_of(&first, 2).and_then(|disk| disk.prepared.get(&SequenceNumber(1)));
+    let prepares = certificate.map(|certificate| certificate.prepares.len());
+    let proof = disk_of(&stable, 2).map(|disk| disk.proof.len());
+    let begun = disk_of(&changed, 3).and_then(|disk| Some(disk.new_view.as_ref()?.changes.len()));
     // No replica joined while only f had asked, and the rest joined after f+1.
-    let waited =
-        replica_state(&quiet, 3 * u16::try_from(f).unwrap_or(1) + 1).is_some_and(|it| it.view().0 == 1);
+    let waited = disk_of(&quiet, 3 * u16::try_from(f).unwrap_or(1) + 1).is_some_and(|it| it.view().0 == 1);
     let joined = count_facts!(change_trace, Fact::Changing { .. }) > f64::from(f + 1);
     let asked = (waited && joined).then_some(f as usize + 1);
     let replies = trace.facts_of_type().find_map(|(.., fact)| match fact {
@@ -219,12 +210,8 @@ fn commit_messages_received(trace: &Trace) -> Option<usize> {
     let mut at_n2 = trace.facts.iter().filter(|record| record.actor == n2);
     let fact = at_n2.find(|record| matches!(record.downcast(), Some(Fact::Committed { .. })))?;
     let kind = trace.story.kinds.iter().position(|kind| *kind == "commit")?;
-    let heard = trace.story.arrows.iter().filter(|arrow| {
-        usize::from(arrow.kind) == kind
-            && arrow.to == n2
-            && arrow.end_event <= fact.event
-            && arrow.ended <= fact.at
-    });
+    let commits = trace.story.arrows.iter().filter(|arrow| usize::from(arrow.kind) == kind && arrow.to == n2);
+    let heard = commits.filter(|arrow| arrow.end_event <= fact.event && arrow.ended <= fact.at);
     Some(heard.count() + 1)
 }
 

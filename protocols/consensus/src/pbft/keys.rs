@@ -107,13 +107,9 @@ pub(super) fn bytes_to_words<const N: usize>(bytes: &[u8]) -> [u64; N] {
     std::array::from_fn(|index| u64::from_le_bytes(chunks[index]))
 }
 
-/// Signs as `signer`, bypassing the cache.
-pub(super) fn sign_uncached(
-    signer: ActorId,
-    scheme: SignatureScheme,
-    statement: &SignedStatement,
-) -> Signature {
-    KeyPair::derive(signer, scheme).sign(statement, 0)
+/// Signs as `by`, bypassing the cache.
+pub(super) fn sign_uncached(by: ActorId, scheme: SignatureScheme, statement: &SignedStatement) -> Signature {
+    KeyPair::derive(by, scheme).sign(statement, 0)
 }
 
 /// Signs as the actor that is handling the current event.
@@ -200,20 +196,15 @@ impl Keyring {
         })
     }
 
-    /// Whether a receiver accepts `signature` as `signer`'s: its scheme must be accepted, and it must be valid.
-    pub fn accepts_signature(
-        &self,
-        signer: ActorId,
-        statement: &SignedStatement,
-        signature: &Signature,
-    ) -> bool {
+    /// Whether a receiver accepts `signature` as made by `by`: its scheme must be accepted, and it must be valid.
+    pub fn accepts_signature(&self, by: ActorId, statement: &SignedStatement, signature: &Signature) -> bool {
         let named = signature.scheme();
         let accepted = named == self.scheme
             || self.accepts_any_scheme
             || (named == SignatureScheme::Ed25519 && self.accepts_ed25519)
             // Actors that still sign with Ed25519 can already verify its successor.
             || (named == SignatureScheme::MlDsa44 && self.scheme == SignatureScheme::Ed25519);
-        accepted && self.verify_signature(signer, statement, signature)
+        accepted && self.verify_signature(by, statement, signature)
     }
 
     /// Whether `signature` is valid under `signer`'s key for the scheme that it names. Results are cached.
@@ -226,9 +217,8 @@ impl Keyring {
             if cache.created_signatures.get(&claim) == Some(signature) {
                 return true;
             }
-            let known =
-                cache.verifications.get(&claim).and_then(|all| all.iter().find(|(it, _)| it == signature));
-            if let Some((_, genuine)) = known {
+            let mut known = cache.verifications.get(&claim).into_iter().flatten();
+            if let Some((_, genuine)) = known.find(|(other, _)| other == signature) {
                 return *genuine;
             }
             let genuine = cache.key_pair(signer, signature.scheme()).verify(statement, signature);
@@ -238,24 +228,16 @@ impl Keyring {
         })
     }
 
-    /// Whether `signer` really created `signature`, which actors in the cluster cannot always tell. A quantum computer recovers the
+    /// Whether `by` really created `signature`, which actors in the cluster cannot always tell. A quantum computer recovers the
     /// secret scalar of an Ed25519 key but not the seed for its nonces, so a forged signature is valid but differs from the
     /// owner's.
-    pub fn was_signed_by_owner(
-        &self,
-        signer: ActorId,
-        statement: &SignedStatement,
-        signature: &Signature,
-    ) -> bool {
+    pub fn was_signed_by_owner(&self, by: ActorId, signed: &SignedStatement, signature: &Signature) -> bool {
+        use SignatureScheme::{Ed25519, ForgeableKeyedHash};
         match signature.scheme() {
-            SignatureScheme::ForgeableKeyedHash => false,
-            SignatureScheme::Ed25519 if self.scheme == SignatureScheme::Ed25519 => {
-                *signature == self.sign(signer, statement)
-            }
-            SignatureScheme::Ed25519 => {
-                *signature == sign_uncached(signer, SignatureScheme::Ed25519, statement)
-            }
-            _ => self.verify_signature(signer, statement, signature),
+            ForgeableKeyedHash => false,
+            Ed25519 if self.scheme == Ed25519 => *signature == self.sign(by, signed),
+            Ed25519 => *signature == sign_uncached(by, Ed25519, signed),
+            _ => self.verify_signature(by, signed, signature),
         }
     }
 }

@@ -65,12 +65,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let step = settings.latency_max + settings.sync_max + settings.work * 20 + link;
     // While the window is full, requests wait for a checkpoint, which takes four sequential messages.
     let queue = step * 4 * (u64::from(settings.clients) / settings.checkpoint_every);
-    let within = settings.patience_max * u64::from(settings.f + 1)
-        + settings.timeout
-        + settings.status * 6
-        + step * 10
-        + queue
-        + settings.think;
+    let view_changes = settings.patience_max * u64::from(settings.f + 1);
+    let within = view_changes + settings.timeout + settings.status * 6 + step * 10 + queue + settings.think;
     let tolerated = fault_model(settings);
     let mut claims = vec![GuaranteeClaim::always("linearizable", &tolerated)];
     let heard = settings.give_up >= settings.timeout + step * 6 + queue;

@@ -111,28 +111,26 @@ impl Message {
         let first = |votes: &[Vote]| votes.first().map(|vote| vote.signature.scheme());
         // Unsigned payload bytes, signed headers, signed statements, and the signature scheme.
         let (payload, headers, statements, scheme) = match self {
-            Message::Request(it) => (0, 0, 1, Some(it.signature.scheme())),
-            Message::PrePrepare { vote, .. } => (0, 0, 2, Some(vote.signature.scheme())),
-            Message::Vote(it) => (0, 0, 1, Some(it.signature.scheme())),
-            Message::Reply(it) => (0, 0, 1, Some(it.signature.scheme())),
-            Message::ViewChange(it) => (0, 1, count(it.vote_count()), Some(it.signature.scheme())),
-            Message::NewView(it) => {
-                (0, 1 + count(it.changes.len()), count(it.vote_count()), Some(it.signature.scheme()))
-            }
-            Message::Status(_) | Message::Fetch(_) => return 48,
-            Message::Relay(it) => {
+            Self::Request(it) => (0, 0, 1, Some(it.signature.scheme())),
+            Self::PrePrepare { vote, .. } => (0, 0, 2, Some(vote.signature.scheme())),
+            Self::Vote(it) => (0, 0, 1, Some(it.signature.scheme())),
+            Self::Reply(it) => (0, 0, 1, Some(it.signature.scheme())),
+            Self::ViewChange(it) => (0, 1, it.vote_count(), Some(it.signature.scheme())),
+            Self::NewView(it) => (0, 1 + it.changes.len(), it.vote_count(), Some(it.signature.scheme())),
+            Self::Status(_) | Self::Fetch(_) => return 48,
+            Self::Relay(it) => {
                 let statements = it.iter().map(|one| 2 + one.votes.len()).sum();
-                (0, 0, count(statements), it.iter().find_map(|one| first(&one.votes)))
+                (0, 0, statements, it.iter().find_map(|one| first(&one.votes)))
             }
-            Message::Proof(it) => (0, 0, count(it.len()), first(it)),
-            Message::State { proof, snapshot } => {
-                (count(64 * snapshot.store.entry_count()), 0, count(proof.len()), first(proof))
+            Self::Proof(it) => (0, 0, it.len(), first(it)),
+            Self::State { proof, snapshot } => {
+                (64 * snapshot.store.entry_count(), 0, proof.len(), first(proof))
             }
         };
         let signature = scheme.unwrap_or_default().signature_bytes();
-        payload
-            .saturating_add(headers.saturating_mul(HEADER_BYTES + signature))
-            .saturating_add(statements.saturating_mul(UNSIGNED_VOTE_BYTES + signature))
+        count(payload)
+            .saturating_add(count(headers).saturating_mul(HEADER_BYTES + signature))
+            .saturating_add(count(statements).saturating_mul(UNSIGNED_VOTE_BYTES + signature))
     }
 }
 
@@ -147,13 +145,9 @@ fn pre_prepare_label(number: SequenceNumber, request: &str) -> String {
 }
 
 fn describe_sequence_range(entries: &[ResentSlot]) -> String {
-    match (entries.first(), entries.last()) {
-        (Some(first), Some(last)) if first.number < last.number => {
-            format!("{} to {}", first.number, last.number)
-        }
-        (Some(only), _) => only.number.to_string(),
-        (None, _) => "nothing".to_owned(),
-    }
+    let (Some(first), Some(last)) = (entries.first(), entries.last()) else { return "nothing".to_owned() };
+    let (first, last) = (first.number, last.number);
+    if first < last { format!("{first} to {last}") } else { first.to_string() }
 }
 
 crate::deprecated::aliases!(pbft::message);

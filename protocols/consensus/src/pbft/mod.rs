@@ -114,10 +114,7 @@ impl Protocol for Pbft {
     type Write = DiskRecord;
 
     fn write_quorums(settings: &Settings) -> Vec<Quorum> {
-        vec![Quorum {
-            voters: (1..=settings.replica_count()).map(ActorId::node).collect(),
-            required_size: Some(settings.quorum_size()),
-        }]
+        vec![Quorum { voters: settings.replica_ids().collect(), required_size: Some(settings.quorum_size()) }]
     }
 
     fn cast(settings: &Settings) -> Roster {
@@ -141,9 +138,8 @@ impl Protocol for Pbft {
     /// Resolves `@primary` to the primary of the highest view. The primary of an older view may not yet know that it was
     /// replaced.
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
-        let leads = |replica: &Replica| matches!(replica.role(), Role::Primary(_));
-        let primaries =
-            cluster.running(Actor::replica).filter(|(_, replica)| role == "primary" && leads(replica));
+        let leads = |replica: &Replica| role == "primary" && matches!(replica.role(), Role::Primary(_));
+        let primaries = cluster.running(Actor::replica).filter(|(_, replica)| leads(replica));
         primaries.max_by_key(|(_, replica)| replica.view()).map(|(id, _)| id)
     }
 

@@ -6,10 +6,10 @@
 //! [`Monitor`] remembers the first request executed at each sequence number, recent prepared requests and state digests, and
 //! the results of each client's latest requests.
 
+use super::Invariant::{self, *};
 use super::fact::{describe_request, quote_request};
 use super::{
-    Actor, Digest, ExecutionResult, Fact, Invariant, Keyring, Pbft, Replica, SequenceNumber, Settings, View,
-    Vote,
+    Actor, Digest, ExecutionResult, Fact, Keyring, Pbft, Replica, SequenceNumber, Settings, View, Vote,
 };
 use crate::store::{Operation, Response};
 use sim::kit::monitor::keep_highest_keys;
@@ -53,6 +53,8 @@ struct FirstExecution {
 
 /// A prepared request's digest and label, and the first replica to prepare it.
 type FirstPreparedRequest = (Digest, Arc<str>, ActorId);
+/// A sequence number in one view.
+type Slot = (View, SequenceNumber);
 
 /// Identifies a read, by its label, together with its result.
 fn hash_read_result(read: &str, value: &str) -> u64 {
@@ -67,13 +69,13 @@ impl sim::Monitor<Pbft> for Monitor {
     fn on_fact(
         &mut self,
         _: Time,
-        actor: ActorId,
+        id: ActorId,
         fact: &Fact,
         state: Option<&Actor>,
         report: &mut MonitorReport,
     ) {
         Invariant::report_coverage(fact, report);
-        self.check_fact(actor, fact, report);
+        self.check_fact(id, fact, report);
         if let Some(replica) = state.and_then(Actor::replica) {
             if let Fact::Executed { .. } | Fact::Installed { .. } = fact {
                 self.record_stored_values(replica);
@@ -93,8 +95,7 @@ impl Monitor {
     fn check_fact(&mut self, actor: ActorId, fact: &Fact, report: &mut MonitorReport) {
         match fact {
             Fact::Executed { number, view, digest, done } => {
-                let request_label =
-                    done.as_ref().map_or_else(|| "null".into(), |done| Arc::clone(&done.text));
+                let request_label = done.as_ref().map_or_else(|| "null".into(), |it| Arc::clone(&it.text));
                 let first =
                     FirstExecution { digest: Some(*digest), request_label, replica: actor, view: *view };
                 self.check_agreement(*number, first, report);
@@ -103,32 +104,40 @@ impl Monitor {
                 }
                 Arc::make_mut(&mut self.last_executed_by_replica).insert(actor, *number);
             }
-            Fact::Prepared { view, number, digest, text: request_label } => {
-                self.check_unique_prepare(actor, (*view, *number), *digest, request_label, report);
+            Fact::Prepared { view, number, digest, text } => {
+                self.check_unique_prepare((*view, *number), (*digest, Arc::clone(text), actor), report);
             }
             Fact::Entered { view, from, order } => self.check_new_view(actor, *view, *from, order, report),
             Fact::Checkpointed { number, digest } | Fact::Installed { number, digest, .. } => {
-                self.check_state_digest(actor, *number, *digest, report);
+                let states = Arc::make_mut(&mut self.first_checkpoint_digests);
+                let (first, at) = *states.entry(*number).or_insert((*digest, actor));
+                report.violation_if(first != *digest, CheckpointStatesMatch, || {
+                format!("at sequence number {number}, {actor}'s state has digest {digest}, but {at}'s has digest {first}")
+            });
+                keep_highest_keys(states, MAX_TRACKED_MAP_ENTRIES);
             }
-            Fact::Answered { text: request_label, response, timestamp: Some(timestamp), .. } => {
-                self.check_client_result(actor, request_label, *timestamp, response, report);
+            Fact::Answered { text, response, timestamp: Some(timestamp), .. } => {
+                let problem = match self.result_by_request.get(&(actor, *timestamp)) {
+                    Some(result) if result == response => return,
+                    Some(result) => format!("the correct response was {}", quote_result(&result.detail())),
+                    None => "no replica has executed that request".to_owned(),
+                };
+                let accepted = quote_result(&response.detail());
+                let sentence = format!("{actor} accepted {accepted} in response to “{text}”, but {problem}");
+                report.violation(AcceptedResultsWereExecuted, sentence);
             }
-            Fact::Answered {
-                text: request_label,
-                response: response @ Response::Value(Some(value)),
-                timestamp: None,
-                ..
-            } if !self.stored_value_hashes.contains(&hash_read_result(request_label, value)) => {
+            Fact::Answered { text, response: response @ Response::Value(Some(value)), .. }
+                if !self.stored_value_hashes.contains(&hash_read_result(text, value)) =>
+            {
                 let sentence = format!(
-                    "{actor} accepted “{}” as the result of its request “{request_label}”, but no replica has stored that value",
+                    "{actor} accepted “{}” as the result of its request “{text}”, but no replica has stored that value",
                     response.detail()
                 );
-                report.violation(Invariant::AcceptedResultsWereExecuted, sentence);
+                report.violation(AcceptedResultsWereExecuted, sentence);
             }
-            Fact::Recovered { number, .. }
-                if self.last_executed_by_replica.get(&actor).is_some_and(|reached| number < reached) =>
-            {
-                report.goal_reached(Invariant::StaleStateRestartObserved);
+            Fact::Recovered { number, .. } => {
+                let reached = self.last_executed_by_replica.get(&actor);
+                report.goal_reached_if(reached.is_some_and(|it| number < it), StaleStateRestartObserved);
             }
             _ => {}
         }
@@ -143,78 +152,54 @@ impl Monitor {
         }
     }
 
-    /// Checks the votes on which a replica relied when it prepared, committed or made a checkpoint stable.
+    /// Checks the votes on which a replica relied when it prepared, committed or made a checkpoint stable. Each must really be
+    /// signed by the replica that it names, and no replica may be counted twice.
     fn check_quorum_authentic(&self, fact: &Fact, replica: &Replica, report: &mut MonitorReport) {
-        match fact {
+        let (id, disk) = (replica.id(), replica.durable_state());
+        let votes: Vec<&Vote> = match fact {
             Fact::Prepared { number, .. } => {
-                if let Some(certificate) = replica.durable_state().prepared.get(number) {
-                    let order = std::iter::once(&certificate.pre_prepare);
-                    self.check_signers(order.chain(certificate.prepares.iter()), replica, report);
-                }
+                let Some(certificate) = disk.prepared.get(number) else { return };
+                std::iter::once(&certificate.pre_prepare).chain(certificate.prepares.iter()).collect()
             }
             Fact::Committed { number, digest, .. } => {
-                let commits =
-                    replica.votes_by_slot().get(number).into_iter().flat_map(|slot| slot.commits.values());
-                self.check_signers(commits.filter(|vote| vote.digest == *digest), replica, report);
+                let Some(slot) = replica.votes_by_slot().get(number) else { return };
+                slot.commits.values().filter(|vote| vote.digest == *digest).collect()
             }
-            Fact::Stable { .. } => self.check_signers(replica.durable_state().proof.iter(), replica, report),
-            _ => {}
-        }
-    }
-
-    /// Checks that each vote was really signed by the replica that it names, and that no replica is counted twice.
-    fn check_signers<'a>(
-        &self,
-        votes: impl Iterator<Item = &'a Vote>,
-        replica: &Replica,
-        report: &mut MonitorReport,
-    ) {
+            Fact::Stable { .. } => disk.proof.iter().collect(),
+            _ => return,
+        };
         let mut heard = SortedSet::new();
-        for vote in votes {
-            let (id, signer) = (replica.id(), vote.by);
+        for vote @ Vote { by: signer, .. } in votes {
             if !heard.insert(vote.by) {
                 let sentence = format!("{id} relied on a {vote}, but it had already counted {signer}'s vote");
-                return report.violation(Invariant::OneVotePerReplica, sentence);
+                return report.violation(OneVotePerReplica, sentence);
             }
             if !self.keyring.was_signed_by_owner(vote.by, &vote.signed_statement(), &vote.signature) {
                 let sentence = format!("{id} relied on a {vote}, but {signer} never signed that message");
-                return report.violation(Invariant::VotesAreAuthentic, sentence);
+                return report.violation(VotesAreAuthentic, sentence);
             }
         }
     }
 
-    fn check_agreement(
-        &mut self,
-        number: SequenceNumber,
-        execution: FirstExecution,
-        report: &mut MonitorReport,
-    ) {
-        let index = number.0 - 1;
+    fn check_agreement(&mut self, number: SequenceNumber, new: FirstExecution, report: &mut MonitorReport) {
+        let (executions, index) = (&mut self.first_execution_by_slot, number.0 - 1);
         // There can be a gap of numbers that no replica executed, because a pothole can let a made-up state be installed.
-        while self.first_execution_by_slot.len() <= index {
-            self.first_execution_by_slot.push(FirstExecution { digest: None, ..execution.clone() });
+        while executions.len() <= index {
+            executions.push(FirstExecution { digest: None, ..new.clone() });
         }
-        match self.first_execution_by_slot.get(index).cloned() {
-            Some(FirstExecution { digest: Some(first), request_label, replica, .. })
-                if Some(first) != execution.digest =>
-            {
-                let other = if request_label == execution.request_label { "a different " } else { "" };
-                let request = execution.digest.map_or_else(
-                    || quote_request(&execution.request_label),
-                    |digest| describe_request(&execution.request_label, digest),
-                );
-                let sentence = format!(
-                    "{} executed {request} at sequence number {number}, but {replica} had already executed {other}{} there",
-                    execution.replica,
-                    describe_request(&request_label, first)
-                );
-                report.violation(Invariant::Agreement, sentence);
-            }
-            Some(FirstExecution { digest: Some(_), .. }) => {}
-            _ => {
-                self.first_execution_by_slot.set(index, execution);
-            }
-        }
+        let Some(old @ &FirstExecution { digest: Some(first), .. }) = executions.get(index) else {
+            executions.set(index, new);
+            return;
+        };
+        report.violation_if(Some(first) != new.digest, Agreement, || {
+    let (label, earlier) = (&new.request_label, describe_request(&old.request_label, first));
+    let other = if old.request_label == *label { "a different " } else { "" };
+    let request = new.digest.map_or_else(|| quote_request(label), |it| describe_request(label, it));
+    format!(
+        "{} executed {request} at sequence number {number}, but {} had already executed {other}{earlier} there",
+        new.replica, old.replica
+    )
+    });
     }
 
     fn record_result(&mut self, done: &ExecutionResult) {
@@ -227,26 +212,18 @@ impl Monitor {
     }
 
     /// Section 4.2: if one replica has prepared a request at a view and sequence number, no replica may prepare another there.
-    fn check_unique_prepare(
-        &mut self,
-        actor: ActorId,
-        (view, number): (View, SequenceNumber),
-        digest: Digest,
-        text: &Arc<str>,
-        report: &mut MonitorReport,
-    ) {
+    fn check_unique_prepare(&mut self, slot: Slot, new: FirstPreparedRequest, report: &mut MonitorReport) {
         let prepared = Arc::make_mut(&mut self.first_prepared_by_slot);
-        let first = prepared.entry((view, number)).or_insert_with(|| (digest, Arc::clone(text), actor));
-        let (first, before, at) = &*first;
+        let (first, before, at) = &*prepared.entry(slot).or_insert_with(|| new.clone());
+        let ((view, number), &(digest, ref text, actor)) = (slot, &new);
         if *first != digest {
             let other = if before == text { "a different " } else { "" };
+            let (new, old) = (describe_request(text, digest), describe_request(before, *first));
             let sentence = format!(
-                "{actor} prepared {} at sequence number {number} in view {view}, but {at} prepared \
-                 {other}{} at the same number",
-                describe_request(text, digest),
-                describe_request(before, *first)
+                "{actor} prepared {new} at sequence number {number} in view {view}, but {at} prepared \
+                 {other}{old} at the same number"
             );
-            report.violation(Invariant::OnePreparedRequestPerSlot, sentence);
+            report.violation(OnePreparedRequestPerSlot, sentence);
         }
         keep_highest_keys(prepared, MAX_TRACKED_MAP_ENTRIES);
     }
@@ -260,72 +237,24 @@ impl Monitor {
         order: &[(SequenceNumber, Digest, Arc<str>)],
         report: &mut MonitorReport,
     ) {
-        report.goal_reached_if(
-            order.iter().any(|(_, digest, _)| *digest == Digest::NULL),
-            Invariant::NullRequestGapFillObserved,
-        );
-        report.goal_reached_if(
-            order.iter().any(|(_, digest, _)| *digest != Digest::NULL),
-            Invariant::PreparedCarryOverObserved,
-        );
-        let order: SortedMap<SequenceNumber, (Digest, &str)> =
-            order.iter().map(|(n, digest, request_label)| (*n, (*digest, &**request_label))).collect();
-        for (number, first) in
-            (from.0 + 1..).map(SequenceNumber).zip(self.first_execution_by_slot.range(from.0, u64::MAX))
-        {
+        report.goal_reached_if(order.iter().any(|it| it.1 == Digest::NULL), NullRequestGapFillObserved);
+        report.goal_reached_if(order.iter().any(|it| it.1 != Digest::NULL), PreparedCarryOverObserved);
+        let numbers = (from.0 + 1..).map(SequenceNumber);
+        for (number, first) in numbers.zip(self.first_execution_by_slot.range(from.0, u64::MAX)) {
             let FirstExecution { digest, request_label, replica, view: committed } = first.clone();
-
-            let now = order.get(&number).copied();
+            let now = order.iter().rfind(|(other, ..)| *other == number);
             if let Some(digest) = digest
                 && committed < view
-                && now.map(|(now, _)| now) != Some(digest)
+                && now.is_none_or(|(_, now, _)| *now != digest)
             {
-                let now = now.map_or_else(
-                    || "no request".to_owned(),
-                    |(digest, request_label)| describe_request(request_label, digest),
-                );
+                let now = join_or(now.map(|(_, now, text)| describe_request(text, *now)), "", "no request");
                 let sentence = format!(
                     "{replica} executed {} at sequence number {number}, but {actor} entered view {view} with {now} \
                      at that number",
                     describe_request(&request_label, digest)
                 );
-                return report.violation(Invariant::NewViewKeepsExecuted, sentence);
+                return report.violation(NewViewKeepsExecuted, sentence);
             }
         }
-    }
-
-    fn check_state_digest(
-        &mut self,
-        actor: ActorId,
-        number: SequenceNumber,
-        digest: Digest,
-        report: &mut MonitorReport,
-    ) {
-        let states = Arc::make_mut(&mut self.first_checkpoint_digests);
-        let (first, at) = *states.entry(number).or_insert((digest, actor));
-        report.violation_if(first != digest, Invariant::CheckpointStatesMatch, || {
-format!(
-                "at sequence number {number}, {actor}'s state has digest {digest}, but {at}'s has digest {first}"
-            )
-        });
-        keep_highest_keys(states, MAX_TRACKED_MAP_ENTRIES);
-    }
-
-    fn check_client_result(
-        &mut self,
-        client: ActorId,
-        text: &str,
-        timestamp: u64,
-        response: &Response,
-        report: &mut MonitorReport,
-    ) {
-        let problem = match self.result_by_request.get(&(client, timestamp)) {
-            Some(result) if result == response => return,
-            Some(result) => format!("the correct response was {}", quote_result(&result.detail())),
-            None => "no replica has executed that request".to_owned(),
-        };
-        let accepted = quote_result(&response.detail());
-        let sentence = format!("{client} accepted {accepted} in response to “{text}”, but {problem}");
-        report.violation(Invariant::AcceptedResultsWereExecuted, sentence);
     }
 }

@@ -5,11 +5,11 @@
 //! once 2f+1 replicas have prepared a request, every quorum that starts a later view includes an honest replica that remembers
 //! it.
 
-use super::keys::{self};
+use super::RejectionReason::{InvalidSignature, MalformedCertificate};
 use super::replica::PendingRequest;
 use super::{
-    Context, Digest, DiskRecord, ExecutionResult, Fact, Message, PreparedCertificate, RejectionReason,
-    Replica, Reply, Request, Role, SequenceNumber, Signature, Timer, View, Vote, VotePhase,
+    Context, Digest, DiskRecord, ExecutionResult, Fact, Message, PreparedCertificate, Replica, Reply,
+    Request, Role, SequenceNumber, Signature, Timer, View, Vote, VotePhase, keys,
 };
 use crate::store::{ClientCommand, Response};
 use sim::prelude::*;
@@ -20,7 +20,7 @@ impl Replica {
 
     /// Handles a request that a client has sent or a backup has forwarded.
     pub(super) fn on_request(&mut self, from: ActorId, request: Arc<Request>, context: &mut Context<'_>) {
-        if self.verify_request(from, &request, context).is_none() {
+        if Self::verify_request(from, &request, context).is_none() {
             return;
         }
         let Request { client, timestamp, direct, .. } = *request;
@@ -28,27 +28,31 @@ impl Replica {
             return self.serve_direct_read(&request, context);
         }
         match self.store.cached_response(client, timestamp) {
-            Some(Response::Superseded) => {
-                context.rule("request", || {
-                    format!(
-                        "ignores request {timestamp} from {client}, \
-                     because it has already replied to a later request"
-                    )
-                });
-            }
+            Some(Response::Superseded) => context.rule("request", || {
+                format!("ignores request {timestamp} from {client}, because it has already replied to a later request")
+            }),
             Some(response) => {
                 context.rule("request", || format!("resends its reply to {client}'s request {timestamp}"));
                 context.report_fact(Fact::Repeated { client });
-                self.send_reply(client, timestamp, response, None, context);
+                self.reply(&request, response, None, context);
             }
-            None => self.on_new_request(from, request, context),
+            None => {
+// Queue the request. The primary assigns it a sequence number. A backup forwards it to the primary and
+// starts the view-change timer.
+self.enqueue_request(&request);
+match &self.role {
+Role::Primary(_) => self.propose_pending_requests(context),
+Role::Backup if from == client => self.forward_to_primary(request, context),
+Role::Backup | Role::Changing => {}
+}
+self.arm_view_change_timer(context);
+}
         }
     }
 
-    /// Returns the request's digest if its client really signed it. Otherwise reports it as invalid.
+    /// Returns the request's digest if its client really signed it. Otherwise reports that `by` sent an invalid one.
     pub(super) fn verify_request(
-        &self,
-        from: ActorId,
+        by: ActorId,
         request: &Request,
         context: &mut Context<'_>,
     ) -> Option<Digest> {
@@ -59,27 +63,14 @@ impl Replica {
             && (!direct || request.operation.is_read())
             && context.settings().signers.accepts_signature(*client, &statement, signature);
         if !is_valid {
-            self.report_rejection(RejectionReason::InvalidSignature, from, *client, context);
+            Self::reject(InvalidSignature, by, *client, context);
         }
         is_valid.then_some(digest)
     }
 
-    /// Queues a request that has not been executed. The primary assigns it a sequence number. A backup forwards it to the
-    /// primary and starts the view-change timer.
-    fn on_new_request(&mut self, from: ActorId, request: Arc<Request>, context: &mut Context<'_>) {
-        self.enqueue_request(&request);
-        match &self.role {
-            Role::Primary(_) => self.propose_pending_requests(context),
-            Role::Backup if from == request.client => self.forward_to_primary(request, context),
-            Role::Backup | Role::Changing => {}
-        }
-        self.arm_view_change_timer(context);
-    }
-
     fn forward_to_primary(&self, request: Arc<Request>, context: &mut Context<'_>) {
-        let primary = context.settings().primary(self.view());
-        context
-            .rule("request", || format!("forwards {}'s request to the primary, {primary}", request.client));
+        let (primary, client) = (context.settings().primary(self.view()), request.client);
+        context.rule("request", || format!("forwards {client}'s request to the primary, {primary}"));
         context.send(primary, Message::Request(request));
     }
 
@@ -105,42 +96,31 @@ impl Replica {
         }
     }
 
-    /// The oldest pending request.
-    fn oldest_pending_request(&self) -> Option<&PendingRequest> {
-        self.pending_requests.values().min_by_key(|waiting| waiting.place)
-    }
-
     /// Answers a read without ordering it, from the executed and therefore committed state (section 5.1). A replica that
     /// recovered to an older state than it had exposed does not answer until it has caught up.
     fn serve_direct_read(&mut self, request: &Request, context: &mut Context<'_>) {
         let (executed, reached) = (self.last_executed, self.durable_state.reached);
         if executed < reached {
-            context.rule("direct-read", || {
+            return context.rule("direct-read", || {
                 format!(
                     "cannot serve a direct read, because it had reached sequence number {reached} before it \
-                     restarted and has only caught up to {executed}"
+                 restarted and has only caught up to {executed}"
                 )
             });
-            return;
         }
         let key = request.operation.key();
         let (value, written) = (self.store.get(key).cloned(), self.store.last_write_number(key));
         context
             .rule("direct-read", || format!("answers a read from its state at sequence number {executed}"));
-        self.send_reply(request.client, request.timestamp, Response::Value(value), Some(written), context);
+        self.reply(request, Response::Value(value), Some(written), context);
     }
 
-    fn send_reply(
-        &mut self,
-        client: ActorId,
-        timestamp: u64,
-        response: Response,
-        direct_read_version: Option<u64>,
-        context: &mut Context<'_>,
-    ) {
+    /// Replies to a request. `written` is `Some` for a direct read: the sequence number of the key's last write.
+    fn reply(&mut self, to: &Request, response: Response, written: Option<u64>, context: &mut Context<'_>) {
+        let Request { client, timestamp, .. } = *to;
         // The signature is a placeholder until the reply is complete.
         let (view, by, signature) = (self.view(), self.id, Signature::Tag(0));
-        let (direct, written) = (direct_read_version.is_some(), direct_read_version.unwrap_or_default());
+        let (direct, written) = (written.is_some(), written.unwrap_or_default());
         let mut reply = Reply { view, client, timestamp, response, direct, written, by, signature };
         reply.signature = keys::sign(&reply.signed_statement(), context);
         let message = Message::Reply(Arc::new(reply));
@@ -163,29 +143,23 @@ impl Replica {
             };
             let first = self.pending_requests.values().filter(fresh).min_by_key(|waiting| waiting.place);
             let Some(request) = first.map(|waiting| Arc::clone(&waiting.request)) else { return };
-            if !context.settings().is_within_watermarks(self.stable_checkpoint(), number) {
-                context.rule("pre-prepare", || {
+            if !self.is_within_watermarks(number, context) {
+                return context.rule("pre-prepare", || {
                     format!("cannot assign sequence number {number} until the next checkpoint is stable")
                 });
-                return;
             }
-            self.assign_sequence_number(number, request, context);
+            self.propose(number, request, context);
         }
     }
 
-    fn assign_sequence_number(
-        &mut self,
-        number: SequenceNumber,
-        request: Arc<Request>,
-        context: &mut Context<'_>,
-    ) {
+    /// As the primary, assigns `number` to the request and broadcasts the pre-prepare.
+    fn propose(&mut self, number: SequenceNumber, request: Arc<Request>, context: &mut Context<'_>) {
+        let client = request.client;
         if let Role::Primary(order) = &mut self.role {
             order.next = number.next();
-            order.proposed.insert(request.client, request.timestamp);
+            order.proposed.insert(client, request.timestamp);
         }
-        context.rule("pre-prepare", || {
-            format!("assigns sequence number {number} to {}'s request", request.client)
-        });
+        context.rule("pre-prepare", || format!("assigns sequence number {number} to {client}'s request"));
         let vote = self.sign_vote(VotePhase::PrePrepare, number, request.digest(), context);
         self.accept_pre_prepare(&vote, &request, context);
         self.broadcast(&Message::PrePrepare { vote, request }, context);
@@ -207,48 +181,39 @@ impl Replica {
         request: Option<&Arc<Request>>,
         context: &mut Context<'_>,
     ) {
-        let view = self.view();
-        if vote.view > view || (vote.view == view && self.durable_state.changing) {
-            return self.buffer_pre_prepare(from, vote, request, context);
+        let (view, number) = (self.view(), vote.number);
+        if !self.has_entered(vote.view) {
+            let Some(request) = request else { return };
+            return self.buffer_early(from, (vote, Arc::clone(request)), context);
         }
-        if vote.view != view
-            || !context.settings().is_within_watermarks(self.stable_checkpoint(), vote.number)
-        {
-            context.rule("prepare", || {
+        if vote.view != view || !self.is_within_watermarks(number, context) {
+            return context.rule("prepare", || {
                 format!("ignores a {vote}, because it is not for view {view} or is outside the watermarks")
             });
-            return;
         }
-        if !self.verify_or_reject_vote(from, &vote, context) {
+        if !Self::verify_or_reject_vote(from, &vote, context) {
             return;
         }
         if vote.phase != VotePhase::PrePrepare || vote.by != context.settings().primary(view) {
-            return self.report_rejection(RejectionReason::MalformedCertificate, from, vote.by, context);
+            return Self::reject(MalformedCertificate, from, vote.by, context);
         }
-        match self.durable_state.accepted.get(&vote.number) {
-            Some(known) if known.digest == vote.digest => return,
-            Some(known) => {
-                let held = known.digest;
+        if let Some(&Vote { digest: held, .. }) = self.durable_state.accepted.get(&number) {
+            if held != vote.digest {
                 context.rule("prepare", || {
                     format!("rejects a {vote}, because it has already accepted digest {held} at that number")
                 });
-                return context.report_fact(Fact::Equivocation { primary: vote.by, number: vote.number });
+                context.report_fact(Fact::Equivocation { primary: vote.by, number });
             }
-            None => {}
+            return;
         }
         // A pre-prepare needs its request attached. Null requests are allowed only in a NEW-VIEW.
         let Some(request) = request else { return };
-        if self.verify_request(from, request, context) != Some(vote.digest) {
-            context.rule("prepare", || {
-                format!(
-                    "ignores a {vote}, because the attached request \
-                 does not match or has an invalid signature"
-                )
-            });
-            return;
+        if Self::verify_request(from, request, context) != Some(vote.digest) {
+            return context.rule("prepare", || {
+            format!("ignores a {vote}, because the attached request does not match or has an invalid signature")
+        });
         }
         context.rule("prepare", || {
-            let number = vote.number;
             format!(
                 "sends PREPARE, because it has no other request at sequence number {number} in view {view}"
             )
@@ -263,27 +228,16 @@ impl Replica {
 
     /// Buffers a pre-prepare for a view that this replica has not entered. For each sequence number, the earlier view wins, so
     /// a Byzantine replica cannot evict an entry by naming a view that never starts.
-    fn buffer_pre_prepare(
-        &mut self,
-        from: ActorId,
-        vote: Vote,
-        request: Option<&Arc<Request>>,
-        context: &mut Context<'_>,
-    ) {
-        let settings = context.settings();
-        let is_primary = vote.phase == VotePhase::PrePrepare && vote.by == settings.primary(vote.view);
-        let Some(request) = request
-            .filter(|_| is_primary && settings.is_within_watermarks(self.stable_checkpoint(), vote.number))
-        else {
-            return;
-        };
-        let view = self.view();
-        let sooner = |(kept, _): &(Vote, Arc<Request>)| kept.view >= view && kept.view <= vote.view;
-        if !self.early_pre_prepares.get(&vote.number).is_some_and(sooner)
-            && self.verify_or_reject_vote(from, &vote, context)
+    fn buffer_early(&mut self, from: ActorId, early: (Vote, Arc<Request>), context: &mut Context<'_>) {
+        let (vote, primary) = (&early.0, context.settings().primary(early.0.view));
+        let sooner = |(kept, _): &(Vote, Arc<Request>)| kept.view >= self.view() && kept.view <= vote.view;
+        if (vote.phase, vote.by) == (VotePhase::PrePrepare, primary)
+            && self.is_within_watermarks(vote.number, context)
+            && !self.early_pre_prepares.get(&vote.number).is_some_and(sooner)
+            && Self::verify_or_reject_vote(from, vote, context)
         {
             context.rule("prepare", || format!("buffers a {vote} until that view starts"));
-            self.early_pre_prepares.insert(vote.number, (vote, Arc::clone(request)));
+            self.early_pre_prepares.insert(vote.number, early);
         }
     }
 
@@ -298,26 +252,18 @@ impl Replica {
 
     /// Handles a PREPARE, COMMIT or CHECKPOINT.
     pub(super) fn on_vote(&mut self, from: ActorId, vote: Vote, context: &mut Context<'_>) {
-        let settings = context.settings();
+        use VotePhase::*;
+        let (number, settings) = (vote.number, context.settings());
         let in_range = match vote.phase {
-            VotePhase::Checkpoint => {
-                vote.number > self.stable_checkpoint() && settings.is_checkpoint_number(vote.number)
-            }
-            _ => settings.is_within_watermarks(self.stable_checkpoint(), vote.number),
+            Checkpoint => number > self.stable_checkpoint() && settings.is_checkpoint_number(number),
+            _ => self.is_within_watermarks(number, context),
         };
-        if !in_range || vote.by == self.id || !self.verify_or_reject_vote(from, &vote, context) {
+        if !in_range || vote.by == self.id || !Self::verify_or_reject_vote(from, &vote, context) {
             return;
         }
         match vote.phase {
-            VotePhase::Checkpoint => self.on_checkpoint_vote(vote, context),
-            VotePhase::Prepare | VotePhase::Commit => {
-                let number = vote.number;
-                self.record_vote(vote);
-                self.try_commit_and_execute(number, context);
-            }
-            VotePhase::PrePrepare => {
-                self.report_rejection(RejectionReason::MalformedCertificate, from, vote.by, context)
-            }
+            Prepare | Commit | Checkpoint => self.count_vote(vote, context),
+            PrePrepare => Self::reject(MalformedCertificate, from, vote.by, context),
         }
     }
 
@@ -329,17 +275,13 @@ impl Replica {
             && let Some(slot) = self.votes_by_slot.get_mut(&number)
         {
             context.rule("execute", || {
-                let matching =
-                    slot.commits.values().filter(|vote| (vote.view, vote.digest) == (view, digest));
+                let matching = slot.commits.values().filter(|it| (it.view, it.digest) == (view, digest));
                 let commits = pluralize(matching.count() as u64, "matching commit");
                 format!("treats sequence number {number} as committed after {commits}")
             });
             slot.committed = Some((view, digest));
-            context.report_fact(Fact::Committed {
-                number,
-                digest,
-                text: self.durable_state.request_label(digest),
-            });
+            let text = self.durable_state.request_label(digest);
+            context.report_fact(Fact::Committed { number, digest, text });
         }
         self.execute_committed_requests(context);
     }
@@ -347,21 +289,16 @@ impl Replica {
     /// Checks *prepared(m, v, n, i)*: the replica holds the request, its pre-prepare, and 2f matching prepares from different
     /// backups. If so, it persists the certificate and broadcasts a COMMIT.
     fn try_become_prepared(&mut self, number: SequenceNumber, context: &mut Context<'_>) {
-        let Some(order) = self.durable_state.accepted.get(&number).cloned() else { return };
-        if self.durable_state.changing || order.view != self.view() || !self.has_request(order.digest) {
-            return;
-        }
-        if self
-            .durable_state
-            .prepared
-            .get(&number)
-            .is_some_and(|known| known.pre_prepare.matches_slot_and_digest(&order))
-        {
+        let disk = &self.durable_state;
+        let Some(order) = disk.accepted.get(&number).cloned() else { return };
+        let is_active = !disk.changing && order.view == self.view() && self.has_request(order.digest);
+        let known = disk.prepared.get(&number);
+        if !is_active || known.is_some_and(|known| known.pre_prepare.matches_slot_and_digest(&order)) {
             return;
         }
         let Some(slot) = self.votes_by_slot.get(&number) else { return };
-        let matching =
-            slot.prepares.values().filter(|vote| vote.matches_slot_and_digest(&order) && vote.by != order.by);
+        let backups = slot.prepares.values().filter(|vote| vote.by != order.by);
+        let matching = backups.filter(|vote| vote.matches_slot_and_digest(&order));
         let needed = usize::from(context.settings().required_prepares());
         let prepares: Arc<[Vote]> = matching.take(needed).cloned().collect();
         if prepares.len() < needed {
@@ -372,10 +309,8 @@ impl Replica {
             let prepares = pluralize(needed as u64, "matching prepare");
             format!("is prepared at sequence number {number}, because it has the pre-prepare and {prepares}")
         });
-        self.persist(
-            DiskRecord::Prepared(Arc::new(PreparedCertificate { pre_prepare: order, prepares })),
-            context,
-        );
+        let certificate = PreparedCertificate { pre_prepare: order, prepares };
+        self.persist(DiskRecord::Prepared(Arc::new(certificate)), context);
         let text = self.durable_state.request_label(digest);
         context.report_fact(Fact::Prepared { view, number, digest, text });
         if !context.settings().potholes.execute_on_prepare {
@@ -395,11 +330,9 @@ impl Replica {
         {
             return Some((certificate.pre_prepare.view, certificate.pre_prepare.digest));
         }
-        let enough = |vote: &&Vote| {
-            let matching = slot.commits.values().filter(|other| other.matches_slot_and_digest(vote)).count();
-            matching >= usize::from(settings.quorum_size())
-        };
-        slot.commits.values().find(enough).map(|vote| (vote.view, vote.digest))
+        let alike = |vote| slot.commits.values().filter(|it| it.matches_slot_and_digest(vote)).count();
+        let vote = slot.commits.values().find(|vote| alike(vote) >= usize::from(settings.quorum_size()))?;
+        Some((vote.view, vote.digest))
     }
 
     // --- execution ---
@@ -409,31 +342,26 @@ impl Replica {
         loop {
             let number = self.last_executed.next();
             let committed = self.votes_by_slot.get(&number).and_then(|slot| slot.committed);
-            let Some((view, digest)) = committed.filter(|(_, digest)| self.has_request(*digest)) else {
-                return;
-            };
+            let Some((view, digest)) = committed.filter(|it| self.has_request(it.1)) else { return };
             self.last_executed = number;
             if context.settings().uses_direct_reads() {
                 self.persist(DiskRecord::Executed(number), context);
             }
             let request = self.durable_state.request_with_digest(digest).cloned();
-            let done = request.map(|request| self.apply_request(&request, context));
+            let done = request.as_ref().map(|request| self.apply_request(request, context));
             if done.as_ref().is_some_and(|done| !done.again) {
                 self.reset_view_change_backoff(context);
             }
             context.report_fact(Fact::Executed { number, view, digest, done: done.clone() });
-            if let Some(ExecutionResult { client, timestamp, response, .. }) = done
+            if let (Some(request), Some(ExecutionResult { response, .. })) = (request, done)
                 && response != Response::Superseded
             {
-                self.send_reply(client, timestamp, response, None, context);
+                self.reply(&request, response, None, context);
             }
-            if context.settings().potholes.any_progress_calms {
-                if self.timed_queue_position.is_some() {
-                    context.rule("timer", || {
-                        "restarts its view-change timer, whichever request it was waiting for".to_owned()
-                    });
-                }
-                self.timed_queue_position = None;
+            if context.settings().potholes.any_progress_calms && self.timed_queue_position.take().is_some() {
+                context.rule("timer", || {
+                    "restarts its view-change timer, whichever request it was waiting for".to_owned()
+                });
             }
             self.arm_view_change_timer(context);
             if context.settings().is_checkpoint_number(number) {
@@ -474,7 +402,7 @@ impl Replica {
         if self.durable_state.changing {
             return;
         }
-        let first = self.oldest_pending_request().map(|waiting| waiting.place);
+        let first = self.pending_requests.values().map(|waiting| waiting.place).min();
         if first.is_none() || matches!(self.role, Role::Primary(_)) {
             self.timed_queue_position = None;
             context.cancel_timer(Timer::ViewChange);

@@ -55,29 +55,21 @@ pub(super) fn raft_pbft_comparison_points(part: u32) -> Vec<CurvePoint> {
     } else {
         (RAFT_COMPARISON_SETUP, RaftInvariant::StateMachineSafety.name())
     };
-    let experiment = Experiment::new(lab)
-        .set(SHARED_RAFT_PBFT_SETTINGS)
-        .set(own_setting)
-        .commands(byzantine_leader_command(is_pbft, behaviour_index));
+    let command = byzantine_leader_command(is_pbft, behaviour_index);
+    let experiment = Experiment::new(lab).set(SHARED_RAFT_PBFT_SETTINGS).set(own_setting).commands(command);
     let (mut differ, mut answered, mut ended) = (0u32, 0u32, 0u32);
     for seed in 0..RUNS_PER_LAB_AND_BEHAVIOUR {
         let trace = experiment.clone().seed(seed.into()).run(Span::secs(8));
         differ += u32::from(trace.violations.iter().any(|v| lab.invariants()[v.invariant].name == same));
-        let later = trace
-            .story
-            .operations
-            .iter()
-            .filter(|o| o.invoked > BYZANTINE_START_TIME && o.outcome != OperationOutcome::Pending);
-        for operation in later {
+        let later = trace.story.operations.iter().filter(|it| it.invoked > BYZANTINE_START_TIME);
+        for operation in later.filter(|it| it.outcome != OperationOutcome::Pending) {
             ended += 1;
             answered += u32::from(operation.outcome != OperationOutcome::Unknown);
         }
     }
     let (curve, x) = (2 * usize::from(is_pbft), behaviour_index as f64);
-    vec![
-        (curve, x, percent(differ.into(), RUNS_PER_LAB_AND_BEHAVIOUR.into())),
-        (curve + 1, x, percent(answered.into(), ended.into())),
-    ]
+    let diverged = percent(differ.into(), RUNS_PER_LAB_AND_BEHAVIOUR.into());
+    vec![(curve, x, diverged), (curve + 1, x, percent(answered.into(), ended.into()))]
 }
 
 /// The command that makes the leader Byzantine, or `None` for the honest row.

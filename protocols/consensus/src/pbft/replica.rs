@@ -1,12 +1,11 @@
 //! A replica's state, roles and event dispatch. A replica signs its votes and sends them only once the state behind them is
 //! durable.
 
-use super::keys::{self};
 use super::message::ReplicaStatus;
 use super::signed_messages::ViewChange;
 use super::{
     Context, Digest, DiskRecord, Durable, Event, Fact, Message, RejectionReason, Request, SequenceNumber,
-    Timer, View, Vote, VotePhase,
+    Timer, View, Vote, VotePhase, keys,
 };
 use crate::store::KeyValueStore;
 use sim::prelude::*;
@@ -194,9 +193,9 @@ impl Replica {
             Message::ViewChange(change) => self.on_view_change(from, change, context),
             Message::NewView(new) => self.on_new_view(from, &new, context),
             Message::Status(status) => self.on_status(from, status, context),
-            Message::Relay(all) => self.on_resent_slots(from, &all, context),
-            Message::Proof(proof) => self.on_checkpoint_proof(from, &proof, context),
-            Message::Fetch(number) => self.on_state_request(from, number, context),
+            Message::Relay(slots) => self.on_relay(from, &slots, context),
+            Message::Proof(proof) => self.on_proof(from, proof, context),
+            Message::Fetch(number) => self.on_fetch(from, number, context),
             Message::State { proof, snapshot } => self.on_state_transfer(from, &proof, &snapshot, context),
             Message::Reply(_) => {}
         }
@@ -221,14 +220,12 @@ impl Replica {
 
     /// Rebuilds the primary's state, so that it continues after every sequence number that has already been used.
     fn recover_primary_state(&self) -> PrimaryState {
-        let last =
-            self.durable_state.accepted.last_key_value().map_or(SequenceNumber(0), |(number, _)| *number);
+        let disk = &self.durable_state;
+        let last = disk.accepted.last_key_value().map_or(SequenceNumber(0), |(number, _)| *number);
         let mut proposed = SortedMap::new();
-        for order in self.durable_state.accepted.values() {
-            if let Some(request) = self.durable_state.request_with_digest(order.digest) {
-                let newest: &mut u64 = proposed.entry(request.client).or_default();
-                *newest = request.timestamp.max(*newest);
-            }
+        for request in disk.accepted.values().filter_map(|order| disk.request_with_digest(order.digest)) {
+            let newest: &mut u64 = proposed.entry(request.client).or_default();
+            *newest = request.timestamp.max(*newest);
         }
         PrimaryState { next: last.max(self.stable_checkpoint()).max(self.last_executed).next(), proposed }
     }
@@ -236,34 +233,22 @@ impl Replica {
     // --- incoming votes ---
 
     /// Whether the vote was signed by the replica that it names. An invalid signature is reported.
-    pub(super) fn verify_or_reject_vote(
-        &self,
-        from: ActorId,
-        vote: &Vote,
-        context: &mut Context<'_>,
-    ) -> bool {
+    pub(super) fn verify_or_reject_vote(from: ActorId, vote: &Vote, context: &mut Context<'_>) -> bool {
         let genuine = context.settings().is_signed_by_member(vote);
         if !genuine {
-            self.report_rejection(RejectionReason::InvalidSignature, from, vote.by, context);
+            Self::reject(RejectionReason::InvalidSignature, from, vote.by, context);
         }
         genuine
     }
 
-    pub(super) fn report_rejection(
-        &self,
-        reason: RejectionReason,
-        from: ActorId,
-        claimed_signer: ActorId,
-        context: &mut Context<'_>,
-    ) {
-        if reason == RejectionReason::InvalidSignature {
+    /// Reports that `from` has sent an invalid message in the name of `named`.
+    pub(super) fn reject(what: RejectionReason, from: ActorId, named: ActorId, context: &mut Context<'_>) {
+        if what == RejectionReason::InvalidSignature {
             context.rule("verify", || {
-                format!(
-                    "discards a message from {from}, because it lacks a valid signature of {claimed_signer}"
-                )
+                format!("discards a message from {from}, because it lacks a valid signature of {named}")
             });
         }
-        context.report_fact(Fact::Refused { what: reason, from, named: claimed_signer });
+        context.report_fact(Fact::Refused { what, from, named });
     }
 
     /// Stores a prepare or commit. For each replica, the first vote in the highest view wins.
@@ -299,11 +284,12 @@ impl Replica {
         self.broadcast(&Message::Vote(vote.clone()), context);
         match self.pending_syncs.back_mut() {
             Some(sync) => sync.own_votes.push(vote),
-            None => self.count_own_vote(vote, context),
+            None => self.count_vote(vote, context),
         }
     }
 
-    fn count_own_vote(&mut self, vote: Vote, context: &mut Context<'_>) {
+    /// Counts a verified PREPARE, COMMIT or CHECKPOINT, and acts on any quorum that it completes.
+    pub(super) fn count_vote(&mut self, vote: Vote, context: &mut Context<'_>) {
         if vote.phase == VotePhase::Checkpoint {
             self.on_checkpoint_vote(vote, context);
         } else if vote.number > self.stable_checkpoint() {
@@ -353,7 +339,7 @@ impl Replica {
     fn on_synced(&mut self, id: SyncId, context: &mut Context<'_>) {
         while let Some(sync) = self.pending_syncs.pop_front_if(|sync| sync.id <= id) {
             for vote in sync.own_votes {
-                self.count_own_vote(vote, context);
+                self.count_vote(vote, context);
             }
         }
     }
@@ -421,6 +407,14 @@ impl Replica {
     /// The digest of the request committed at `number`, if known.
     pub fn committed_digest(&self, number: SequenceNumber) -> Option<Digest> {
         self.votes_by_slot.get(&number)?.committed.map(|(_, digest)| digest)
+    }
+    /// Whether the replica has entered `view` or moved beyond it.
+    pub(super) fn has_entered(&self, view: View) -> bool {
+        view < self.view() || (view == self.view() && !self.durable_state.changing)
+    }
+
+    pub(super) fn is_within_watermarks(&self, number: SequenceNumber, context: &Context<'_>) -> bool {
+        context.settings().is_within_watermarks(self.stable_checkpoint(), number)
     }
 
     /// Whether the replica has the request with this digest. It always has the null request.

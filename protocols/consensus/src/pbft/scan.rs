@@ -6,27 +6,22 @@ use sim::kit::monitor::unordered_pairs;
 use sim::prelude::*;
 
 type Violations = Vec<(Invariant, String)>;
+type Member<'a> = (ActorId, &'a Replica);
 
 /// The invariants that the current state violates, each with an explanation.
 pub(super) fn find_violations(cluster: &Cluster<'_, Pbft>) -> Violations {
-    let replicas: Vec<(ActorId, &Replica)> = cluster.running(Actor::replica).collect();
+    let replicas: Vec<Member<'_>> = cluster.running(Actor::replica).collect();
     let mut violations = Vec::new();
-    for ((a, replica_a), (b, replica_b)) in unordered_pairs(&replicas) {
-        check_executions_agree(*a, replica_a, *b, replica_b, &mut violations);
-        check_certificates_agree(*a, replica_a, *b, replica_b, &mut violations);
-        check_checkpoints_agree(*a, replica_a, *b, replica_b, &mut violations);
+    for (&one, &other) in unordered_pairs(&replicas) {
+        check_executions(one, other, &mut violations);
+        check_certificates(one, other, &mut violations);
+        check_checkpoints(one, other, &mut violations);
     }
     violations
 }
 
 /// Section 4.5.1: two replicas must have executed the same request at each sequence number that both still hold.
-fn check_executions_agree(
-    a: ActorId,
-    replica_a: &Replica,
-    b: ActorId,
-    replica_b: &Replica,
-    violations: &mut Violations,
-) {
+fn check_executions((a, replica_a): Member<'_>, (b, replica_b): Member<'_>, violations: &mut Violations) {
     let upto = replica_a.last_executed().min(replica_b.last_executed());
     for number in replica_a.votes_by_slot().keys().filter(|number| **number <= upto) {
         if let (Some(x), Some(y)) = (replica_a.committed_digest(*number), replica_b.committed_digest(*number))
@@ -40,18 +35,10 @@ fn check_executions_agree(
 }
 
 /// Section 4.2: certificates for the same view and sequence number must name the same request.
-fn check_certificates_agree(
-    a: ActorId,
-    replica_a: &Replica,
-    b: ActorId,
-    replica_b: &Replica,
-    violations: &mut Violations,
-) {
+fn check_certificates((a, replica_a): Member<'_>, (b, replica_b): Member<'_>, violations: &mut Violations) {
     for (number, certificate) in replica_a.durable_state().prepared.iter() {
-        let (x, y) = (
-            &certificate.pre_prepare,
-            replica_b.durable_state().prepared.get(number).map(|c| &c.pre_prepare),
-        );
+        let x = &certificate.pre_prepare;
+        let y = replica_b.durable_state().prepared.get(number).map(|other| &other.pre_prepare);
         if let Some(y) = y.filter(|y| y.view == x.view && y.digest != x.digest) {
             let sentence =
                 format!("{a} and {b} prepared conflicting requests: {a} holds a {x}, but {b} holds a {y}");
@@ -61,20 +48,10 @@ fn check_certificates_agree(
 }
 
 /// Section 4.3: checkpoints at the same sequence number must have the same digest.
-fn check_checkpoints_agree(
-    a: ActorId,
-    replica_a: &Replica,
-    b: ActorId,
-    replica_b: &Replica,
-    violations: &mut Violations,
-) {
+fn check_checkpoints((a, replica_a): Member<'_>, (b, replica_b): Member<'_>, violations: &mut Violations) {
     for (number, snapshot) in &replica_a.durable_state().snapshots {
-        if replica_b
-            .durable_state()
-            .snapshots
-            .get(number)
-            .is_some_and(|other| other.digest != snapshot.digest)
-        {
+        let other = replica_b.durable_state().snapshots.get(number);
+        if other.is_some_and(|other| other.digest != snapshot.digest) {
             let sentence = format!("{a} and {b} have different states at sequence number {number}");
             violations.push((Invariant::CheckpointStatesMatch, sentence));
         }

@@ -19,6 +19,7 @@ use ml_dsa::{Keypair, MlDsa44};
 use serde::Serializer;
 use sha2::{Digest as _, Sha512};
 use sim::prelude::*;
+use sim::random::{finalize_hash, mix_word};
 use std::sync::Arc;
 
 /// The signature scheme with which actors sign their messages.
@@ -45,12 +46,10 @@ impl SignatureScheme {
     /// The size of a signature, in bytes.
     pub const fn signature_bytes(self) -> u32 {
         match self {
-            SignatureScheme::Ed25519
-            | SignatureScheme::SimulatedEd25519
-            | SignatureScheme::ForgeableKeyedHash => 64,
-            SignatureScheme::MlDsa44 => 2_420,
-            SignatureScheme::MlDsa65 => 3_309,
-            SignatureScheme::SlhDsa128s => 7_856,
+            Self::Ed25519 | Self::SimulatedEd25519 | Self::ForgeableKeyedHash => 64,
+            Self::MlDsa44 => 2_420,
+            Self::MlDsa65 => 3_309,
+            Self::SlhDsa128s => 7_856,
         }
     }
 }
@@ -115,24 +114,17 @@ impl Signature {
 
 /// Computes actor `owner`'s keyed hash of `statement`.
 pub(super) fn keyed_hash(owner: ActorId, statement: &SignedStatement) -> u64 {
-    let secret = sim::random::finalize_hash(sim::random::mix_word(0x7461_6773, u64::from(owner.raw())));
-    sim::random::finalize_hash(
-        statement.0.iter().fold(secret, |hash, word| sim::random::mix_word(hash, *word)),
-    )
+    let secret = finalize_hash(mix_word(0x7461_6773, u64::from(owner.raw())));
+    finalize_hash(statement.0.iter().fold(secret, |hash, word| mix_word(hash, *word)))
 }
 
-fn simulated_signature(
-    signer: ActorId,
-    scheme: SignatureScheme,
-    statement: &SignedStatement,
-    salt: u64,
-) -> Signature {
+/// The keyed hash that stands in for a signature of `scheme`.
+fn simulate(signer: ActorId, scheme: SignatureScheme, statement: &SignedStatement, salt: u64) -> Signature {
+    let hash = keyed_hash(signer, statement);
     if scheme == SignatureScheme::SimulatedEd25519 && salt == 0 {
-        return Signature::Tag(keyed_hash(signer, statement));
+        return Signature::Tag(hash);
     }
-    let hash =
-        sim::random::mix_word(sim::random::mix_word(keyed_hash(signer, statement), scheme as u64), salt);
-    Signature::Played(scheme, [salt, sim::random::finalize_hash(hash)])
+    Signature::Played(scheme, [salt, finalize_hash(mix_word(mix_word(hash, scheme as u64), salt))])
 }
 
 /// An actor's key pair for one scheme.
@@ -147,9 +139,7 @@ impl KeyPair {
         if !matches!(scheme, SignatureScheme::Ed25519 | SignatureScheme::MlDsa44) {
             return KeyPair::Simulated(owner, scheme);
         }
-        let mut text = Sha512::new();
-        text.update(b"potholes: the key of ");
-        text.update(owner.raw().to_le_bytes());
+        let text = Sha512::new_with_prefix(b"potholes: the key of ").chain_update(owner.raw().to_le_bytes());
         let mut seed = [0; 32];
         seed.copy_from_slice(&text.finalize()[..32]);
         match scheme {
@@ -179,7 +169,7 @@ impl KeyPair {
                 let signature = key.expanded_key().sign_internal(&[&[0, 0], &bytes], &randomness.into());
                 Signature::MlDsa44(LargeSignature::new(&signature.encode()))
             }
-            KeyPair::Simulated(owner, scheme) => simulated_signature(*owner, *scheme, statement, salt),
+            KeyPair::Simulated(owner, scheme) => simulate(*owner, *scheme, statement, salt),
         }
     }
 
@@ -192,14 +182,14 @@ impl KeyPair {
             }
             (KeyPair::MlDsa44(key), Signature::MlDsa44(long)) => {
                 let signature = ml_dsa::Signature::<MlDsa44>::try_from(&*long.bytes);
-                let genuine = |it| key.verifying_key().verify_with_context(&statement.to_bytes(), &[], &it);
-                signature.is_ok_and(genuine)
+                signature
+                    .is_ok_and(|it| key.verifying_key().verify_with_context(&statement.to_bytes(), &[], &it))
             }
             (KeyPair::Simulated(owner, scheme), Signature::Tag(word)) => {
                 *scheme == SignatureScheme::SimulatedEd25519 && *word == keyed_hash(*owner, statement)
             }
             (KeyPair::Simulated(owner, scheme), Signature::Played(_, [salt, _])) => {
-                *signature == simulated_signature(*owner, *scheme, statement, *salt)
+                *signature == simulate(*owner, *scheme, statement, *salt)
             }
             _ => false,
         }

@@ -177,17 +177,8 @@ impl Request {
         digest: Digest,
         direct: bool,
     ) -> SignedStatement {
-        let [a, b, c, d] = digest.0;
-        SignedStatement([
-            kind::REQUEST_DOMAIN_TAG,
-            u64::from(client.raw()),
-            timestamp,
-            a,
-            b,
-            c,
-            d,
-            u64::from(direct),
-        ])
+        let ([a, b, c, d], client) = (digest.0, u64::from(client.raw()));
+        SignedStatement([kind::REQUEST_DOMAIN_TAG, client, timestamp, a, b, c, d, u64::from(direct)])
     }
 }
 
@@ -222,17 +213,8 @@ impl Reply {
         if self.direct {
             hasher.update_u64(self.written);
         }
-        let [a, b, c, d] = hasher.finish().0;
-        SignedStatement([
-            kind::REPLY_DOMAIN_TAG,
-            self.view.0,
-            u64::from(self.client.raw()),
-            self.timestamp,
-            a,
-            b,
-            c,
-            d,
-        ])
+        let ([a, b, c, d], client) = (hasher.finish().0, u64::from(self.client.raw()));
+        SignedStatement([kind::REPLY_DOMAIN_TAG, self.view.0, client, self.timestamp, a, b, c, d])
     }
 }
 
@@ -379,8 +361,8 @@ impl NewView {
 impl fmt::Display for ViewChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { view, stable, prepared, by, .. } = self;
-        let prepared = prepared.iter().map(|c| {
-            let Vote { number, view, digest, .. } = &c.pre_prepare;
+        let prepared = prepared.iter().map(|certificate| {
+            let Vote { number, view, digest, .. } = &certificate.pre_prepare;
             format!("sequence number {number} in view {view} (digest {digest})")
         });
         let prepared = join_or_fallback(prepared, "nothing");
@@ -394,8 +376,7 @@ impl fmt::Display for ViewChange {
 impl fmt::Display for NewView {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let from = join_or_fallback(self.changes.iter().map(|change| change.by.to_string()), "no replicas");
-        let describe =
-            |Vote { digest, number, .. }: &Vote| format!("digest {digest} at sequence number {number}");
+        let describe = |vote: &Vote| format!("digest {} at sequence number {}", vote.digest, vote.number);
         let order = join_or_fallback(self.proposals.iter().map(describe), "nothing");
         let Self { by, view, .. } = self;
         write!(f, "NEW-VIEW from {by} for view {view}, requested by {from}; it carries over {order}")

@@ -26,30 +26,23 @@ fn describe_replica(replica: &Replica, view: &mut ActorView) {
         view.badge = "Byzantine".to_owned();
     }
     let number = replica.view();
-    let (rank, label) = match replica.role() {
-        _ if replica.is_excluded_from_group() => (RoleCategory::Learner, "left out"),
-        Role::Primary(_) => (RoleCategory::Leader, "primary"),
-        Role::Backup => (RoleCategory::Follower, "backup"),
-        Role::Changing => (RoleCategory::Candidate, "changing view"),
-    };
-    view.role = Some(ShownRole::new(rank, label, number.0));
     if replica.is_excluded_from_group() {
+        view.role = Some(ShownRole::new(RoleCategory::Learner, "left out", number.0));
         view.headline = "Excluded from the replica group".to_owned();
         return;
     }
-    let asking = replica.view_changes().filter(|change| change.view >= number).count();
-    view.headline = match replica.role() {
-        Role::Primary(_) => format!("Primary of view {number}"),
-        Role::Backup => format!("Backup in view {number}"),
-        Role::Changing => format!("Changing to view {number}"),
+    let (rank, label, headline) = match replica.role() {
+        Role::Primary(_) => (RoleCategory::Leader, "primary", "Primary of"),
+        Role::Backup => (RoleCategory::Follower, "backup", "Backup in"),
+        Role::Changing => (RoleCategory::Candidate, "changing view", "Changing to"),
     };
-    let waits = replica.pending_requests().next();
-    view.subline = match (replica.role(), waits) {
+    view.role = Some(ShownRole::new(rank, label, number.0));
+    view.headline = format!("{headline} view {number}");
+    let asking = replica.view_changes().filter(|change| change.view >= number).count();
+    view.subline = match (replica.role(), replica.pending_requests().next()) {
         (Role::Changing, _) if asking <= 1 => "No other replica has joined yet".to_owned(),
         (Role::Changing, _) => format!("{asking} replicas have requested this view or a later one"),
-        (_, Some(request)) => {
-            format!("Waiting to execute {}'s request “{}”", request.client, request.short_label())
-        }
+        (_, Some(it)) => format!("Waiting to execute {}'s request “{}”", it.client, it.short_label()),
         (_, None) => "No pending requests".to_owned(),
     };
     view.add_field("view", "view", number, "entered");
@@ -57,15 +50,10 @@ fn describe_replica(replica: &Replica, view: &mut ActorView) {
     let last = replica.votes_by_slot().iter().rev().find(|(_, slot)| slot.committed.is_some());
     let last = last.map_or(replica.last_executed(), |(number, _)| *number).max(replica.last_executed());
     view.add_field("committed", "last committed sequence number", last, "committed");
-    view.add_field(
-        "prepared",
-        "prepared certificates",
-        join_or_none(replica.durable_state().prepared.keys()),
-        "prepared",
-    );
+    let prepared = join_or_none(replica.durable_state().prepared.keys());
+    view.add_field("prepared", "prepared certificates", prepared, "prepared");
     view.add_field("stable", "stable checkpoint", replica.stable_checkpoint(), "stable");
-    let pending =
-        replica.pending_requests().map(|request| format!("{} of {}", request.short_label(), request.client));
+    let pending = replica.pending_requests().map(|it| format!("{} of {}", it.short_label(), it.client));
     view.add_field("pending", "pending requests", join_or_none(pending), "pre-prepared");
     view.add_field("patience", "view-change timeout", replica.view_change_timeout(), "changing");
     if matches!(replica.role(), Role::Changing) {
@@ -93,11 +81,8 @@ fn describe_client(client: &Client<PbftClient>, view: &mut ActorView) {
     match (client.open_request(), client.next_queued_request()) {
         (Some(open), _) => {
             let label = open.request.operation.label();
-            let said = client
-                .memory
-                .replies
-                .iter()
-                .map(|(by, reply)| format!("{by} {}", reply.response.trace_text()));
+            let replies = client.memory.replies.iter();
+            let said = replies.map(|(by, reply)| format!("{by} {}", reply.response.trace_text()));
             view.add_field("asks", "request", &label, "asked");
             view.add_field("replies", "replies", join_or_none(said), "differ");
             let heard = match client.memory.max_matching_reply_count() {
@@ -141,30 +126,22 @@ impl RequestLabels {
 pub(super) fn state_strips(cluster: &Cluster<'_, Pbft>) -> Vec<StatePanel> {
     let labels = RequestLabels::from_cluster(cluster);
     let members = cluster.nodes_with_disks(Actor::replica).filter(|(id, ..)| cluster.settings.is_member(*id));
-    let rows = members.map(|(id, replica, durable)| {
-        request_row(id, replica.map_or(durable, Replica::durable_state), replica, &labels)
-    });
+    let rows = members.map(|(id, replica, disk)| request_row(id, disk, replica, &labels));
     let legend = "Number and colour show the view. Thin outline: pre-prepared. Outline: prepared. Filled: committed. \
         Marked: executed.";
     let requests = StatePanel::cells("Requests", legend, rows);
     let legend = "Each row shows what one replica has received from each sender for a sequence number. Outlined votes \
         differ from the majority.";
-    let said = StatePanel::table(
-        "Who says what",
-        legend,
-        cluster.settings.replica_ids(),
-        vote_rows(cluster, &labels),
-    );
-    let waits =
-        (cluster.settings.link > 0 || !cluster.backlog.is_empty()).then(|| send_queues_strip(cluster));
-    waits.into_iter().chain([requests, said]).collect()
+    let votes = vote_rows(cluster, &labels);
+    let said = StatePanel::table("Who says what", legend, cluster.settings.replica_ids(), votes);
+    let has_queues = cluster.settings.link > 0 || !cluster.backlog.is_empty();
+    has_queues.then(|| send_queues_strip(cluster)).into_iter().chain([requests, said]).collect()
 }
 
 /// The strip that shows the bytes queued on each link between replicas.
 fn send_queues_strip(cluster: &Cluster<'_, Pbft>) -> StatePanel {
     let members = || cluster.settings.replica_ids();
-    let links =
-        members().flat_map(|from| members().map(move |to| (from, to))).filter(|(from, to)| from != to);
+    let links = members().flat_map(|from| members().filter(move |to| *to != from).map(move |to| (from, to)));
     let bar = |(from, to): (ActorId, ActorId)| {
         let waits = cluster.backlog.iter().find(|(one, other, _)| (*one, *other) == (from, to));
         let bytes = waits.map_or(0, |(.., bytes)| *bytes);
@@ -184,12 +161,8 @@ fn send_queues_strip(cluster: &Cluster<'_, Pbft>) -> StatePanel {
 }
 
 /// One replica's row: its stable checkpoint, and the state of each later sequence number.
-fn request_row(
-    actor: ActorId,
-    durable: &Durable,
-    replica: Option<&Replica>,
-    labels: &RequestLabels,
-) -> LogRow {
+fn request_row(actor: ActorId, disk: &Durable, replica: Option<&Replica>, labels: &RequestLabels) -> LogRow {
+    let durable = replica.map_or(disk, Replica::durable_state);
     let stable = durable.stable_checkpoint_number();
     let executed = replica.map_or(stable, Replica::last_executed);
     let mut cells = Vec::new();
@@ -201,14 +174,12 @@ fn request_row(
     let known = replica.into_iter().flat_map(|replica| replica.votes_by_slot().keys());
     let numbers: SortedSet<SequenceNumber> = known.chain(durable.accepted.keys()).copied().collect();
     for number in numbers.into_iter().filter(|number| *number > stable) {
-        let accepted = durable.accepted.get(&number);
-        let proof = durable.prepared.get(&number).map(|certificate| &certificate.pre_prepare);
-        let (view, digest, state) = match (committed(number), accepted) {
+        let proof = durable.prepared.get(&number);
+        let is_prepared = |order| proof.is_some_and(|proof| proof.pre_prepare.matches_slot_and_digest(order));
+        let (view, digest, state) = match (committed(number), durable.accepted.get(&number)) {
             (Some((view, digest)), _) if number <= executed => (view, digest, LogCellState::Applied),
             (Some((view, digest)), _) => (view, digest, LogCellState::Committed),
-            (None, Some(order)) if proof.is_some_and(|proof| proof.matches_slot_and_digest(order)) => {
-                (order.view, order.digest, LogCellState::Durable)
-            }
+            (None, Some(order)) if is_prepared(order) => (order.view, order.digest, LogCellState::Durable),
             (None, Some(order)) => (order.view, order.digest, LogCellState::Written),
             (None, None) => continue,
         };
@@ -222,11 +193,8 @@ fn request_row(
 fn sequence_number_in_focus(replicas: &[(ActorId, &Replica)]) -> Option<SequenceNumber> {
     let last = replicas.iter().filter_map(|(_, it)| it.votes_by_slot().keys().next_back()).max()?;
     let behind = replicas.iter().map(|(_, it)| it.last_executed()).min()?;
-    let heard = replicas
-        .iter()
-        .flat_map(|(_, it)| it.votes_by_slot().range(behind.next()..))
-        .map(|(number, _)| *number);
-    Some(heard.min().unwrap_or(*last))
+    let heard = replicas.iter().flat_map(|(_, it)| it.votes_by_slot().range(behind.next()..));
+    Some(heard.map(|(number, _)| *number).min().unwrap_or(*last))
 }
 
 /// The rows of the vote table for that sequence number: for each replica, the latest vote that it has from each sender.
@@ -241,16 +209,13 @@ fn vote_rows(cluster: &Cluster<'_, Pbft>, texts: &RequestLabels) -> Vec<TableRow
         let order = replica.durable_state().accepted.get(&number).filter(|order| order.by == of);
         let earlier_phase = prepare.max(order.map(|order| (order.view, order.digest)));
         match commit {
-            Some((view, digest)) if earlier_phase.is_none_or(|(other, _)| view >= other) => {
-                Some((digest, "commit"))
-            }
+            Some((view, digest)) if earlier_phase.is_none_or(|it| view >= it.0) => Some((digest, "commit")),
             _ => Some((earlier_phase?.1, if prepare.is_some() { "prepare" } else { "pre-prepare" })),
         }
     };
     let digests = |replica| cluster.settings.replica_ids().filter_map(move |of| Some(heard(replica, of)?.0));
     let all: Vec<Digest> = replicas.iter().flat_map(|(_, replica)| digests(*replica)).collect();
-    let majority_digest =
-        all.iter().max_by_key(|one| all.iter().filter(|other| other == one).count()).copied();
+    let majority_digest = all.iter().max_by_key(|one| all.iter().filter(|it| it == one).count()).copied();
     let rows = replicas.iter().map(|(id, replica)| {
         let entries = cluster.settings.replica_ids().map(|of| {
             let Some((digest, phase)) = heard(replica, of) else { return TableEntry::default() };

@@ -10,22 +10,25 @@
 //! messages for exactly the same view, because it assumes that no message is lost. Here a replica may move on before its
 //! VIEW-CHANGE arrives, so its later message counts for the earlier view too.
 
-use super::fact::ViewChangeReason;
-use super::keys::{self};
+use super::RejectionReason::{self, InvalidNewView, InvalidSignature, MalformedCertificate};
+use super::checkpoint::is_checkpoint_proof;
+use super::fact::ViewChangeReason::{self, *};
 use super::signed_messages::ViewChange;
 use super::{
-    Context, Digest, DiskRecord, Fact, Message, NewView, PreparedCertificate, RejectionReason, Replica, Role,
-    SequenceNumber, Settings, Timer, View, Vote, VotePhase,
+    Context, Digest, DiskRecord, Fact, Message, NewView, PreparedCertificate, Replica, Role, SequenceNumber,
+    Settings, Timer, View, Vote, VotePhase, keys,
 };
 use sim::prelude::*;
 use std::sync::Arc;
+/// The request for each sequence number, in order.
+type Assignments = Vec<(SequenceNumber, Digest)>;
+/// Why a message is invalid, and the explanation.
+type Rejection = (RejectionReason, String);
 
 /// Computes a new view's starting point from 2f+1 VIEW-CHANGE messages. Returns the latest stable checkpoint (min-s) and a
 /// request for each later sequence number up to the last one that prepared anywhere (max-s). That request is the one with the
 /// newest certificate, or the null request.
-pub(super) fn new_view_assignments(
-    changes: &[Arc<ViewChange>],
-) -> (SequenceNumber, Vec<(SequenceNumber, Digest)>) {
+fn new_view_assignments(changes: &[Arc<ViewChange>]) -> (SequenceNumber, Assignments) {
     let stable = changes.iter().map(|change| change.stable).max().unwrap_or_default();
     let mut newest: SortedMap<SequenceNumber, (View, Digest)> = SortedMap::new();
     for certificate in changes.iter().flat_map(|change| change.prepared.iter()) {
@@ -44,29 +47,20 @@ pub(super) fn new_view_assignments(
 impl Replica {
     /// Moves on to the next view, because a request did not execute or the requested view did not start in time.
     pub(super) fn on_view_change_timeout(&mut self, context: &mut Context<'_>) {
-        let reason = if self.durable_state.changing {
-            ViewChangeReason::NewViewTimedOut
-        } else {
-            ViewChangeReason::RequestTimedOut
+        let (view, timeout) = (self.view(), self.view_change_timeout);
+        let (reason, what) = match self.durable_state.changing {
+            true => (NewViewTimedOut, "the new view has not started"),
+            false => (RequestTimedOut, "a request has not executed"),
         };
         context.rule("timer", || {
-            let what = if self.durable_state.changing {
-                "the new view has not started"
-            } else {
-                "a request has not executed"
-            };
-            format!(
-                "gives up on view {}, because {what} within {}",
-                self.view(),
-                self.view_change_timeout.rounded()
-            )
+            format!("gives up on view {view}, because {what} within {}", timeout.rounded())
         });
-        self.start_view_change(self.view().next(), reason, context);
+        self.start_view_change(view.next(), reason, context);
     }
 
     /// Handles the user's `suspect` command.
     pub(super) fn on_suspect_primary_command(&mut self, context: &mut Context<'_>) {
-        self.start_view_change(self.view().next(), ViewChangeReason::UserSuspectedPrimary, context);
+        self.start_view_change(self.view().next(), UserSuspectedPrimary, context);
     }
 
     /// Stops taking part in earlier views and broadcasts a VIEW-CHANGE for `view`. The timeout doubles if nothing was executed
@@ -88,10 +82,9 @@ impl Replica {
     /// Builds this replica's signed VIEW-CHANGE: its last stable checkpoint with proof, and its prepared certificates since
     /// then.
     pub(super) fn build_view_change(&self, context: &Context<'_>) -> ViewChange {
-        let (view, stable, proof) =
-            (self.view(), self.stable_checkpoint(), Arc::clone(&self.durable_state.proof));
-        let prepared: Arc<[Arc<PreparedCertificate>]> =
-            self.durable_state.prepared.values().cloned().collect();
+        let (view, stable, disk) = (self.view(), self.stable_checkpoint(), &self.durable_state);
+        let proof = Arc::clone(&disk.proof);
+        let prepared: Arc<[_]> = disk.prepared.values().cloned().collect();
         let signature = keys::sign(&ViewChange::statement_to_sign(view, stable, &proof, &prepared), context);
         ViewChange { view, stable, proof, prepared, by: self.id, signature }
     }
@@ -107,16 +100,16 @@ impl Replica {
         if by == self.id || self.view_change_by_sender.get(&by).is_some_and(|known| known.view >= view) {
             return;
         }
-        if view < self.view() || (view == self.view() && !self.durable_state.changing) {
+        if self.has_entered(view) {
             context.rule("join", || {
                 let current = self.view();
                 format!("ignores {by}'s VIEW-CHANGE for view {view}, because it is already in view {current}")
             });
             return self.send_current_view_proof(by, context);
         }
-        if let Err((what, reason)) = self.check_view_change(&change, context) {
+        if let Err((what, reason)) = check_view_change(&change, context.settings()) {
             context.rule("join", || format!("rejects {by}'s VIEW-CHANGE, because {reason}"));
-            return self.report_rejection(what, from, by, context);
+            return Self::reject(what, from, by, context);
         }
         self.view_change_by_sender.insert(by, change);
         self.advance_view_change(context);
@@ -125,33 +118,26 @@ impl Replica {
     /// Acts on the VIEW-CHANGE messages received so far: joins a later view, starts the timer, or starts the view as its
     /// primary.
     fn advance_view_change(&mut self, context: &mut Context<'_>) {
-        let view = self.view();
-        let settings = context.settings();
+        let (view, settings) = (self.view(), context.settings());
         let (weak, quorum) = (usize::from(settings.weak_quorum_size()), usize::from(settings.quorum_size()));
         let primary = settings.primary(view);
         // Section 4.5.2: if f+1 others ask for later views, join the earliest of them.
-        let later: Vec<View> =
-            self.view_change_by_sender.values().map(|c| c.view).filter(|other| *other > view).collect();
-        if later.len() >= weak
-            && let Some(smallest) = later.iter().min()
-        {
+        let later = || self.view_changes().map(|change| change.view).filter(|other| *other > view);
+        let count = later().count();
+        if let Some(smallest) = later().min().filter(|_| count >= weak) {
             context.rule("join", || {
-                format!(
-                    "joins view {smallest}, because {} replicas want a view above {view}, and f+1 is {weak}",
-                    later.len()
-                )
-            });
-            return self.start_view_change(*smallest, ViewChangeReason::JoinedOtherReplicas, context);
+        format!("joins view {smallest}, because {count} replicas want a view above {view}, and f+1 is {weak}")
+        });
+            return self.start_view_change(smallest, JoinedOtherReplicas, context);
         }
         if !self.durable_state.changing {
             return;
         }
-        let as_far = self.view_change_by_sender.values().filter(|change| change.view >= view).count();
+        let as_far = self.view_changes().filter(|change| change.view >= view).count();
         if as_far >= quorum && !context.is_timer_set(Timer::ViewChange) {
             context.set_timer(Timer::ViewChange, self.view_change_timeout);
         }
-        let here: Arc<[Arc<ViewChange>]> =
-            self.view_change_by_sender.values().filter(|change| change.view == view).cloned().collect();
+        let here: Arc<[_]> = self.view_changes().filter(|change| change.view == view).cloned().collect();
         if primary == self.id && here.len() >= quorum {
             context.rule("new-view", || {
                 let senders = join_and(here.iter().map(|change| change.by));
@@ -165,10 +151,8 @@ impl Replica {
     fn start_view_as_primary(&mut self, changes: Arc<[Arc<ViewChange>]>, context: &mut Context<'_>) {
         let view = self.view();
         let (_, order) = new_view_assignments(&changes);
-        let vote = |(number, digest): &(SequenceNumber, Digest)| {
-            self.sign_vote(VotePhase::PrePrepare, *number, *digest, context)
-        };
-        let proposals: Arc<[Vote]> = order.iter().map(vote).collect();
+        let vote = |(number, digest)| self.sign_vote(VotePhase::PrePrepare, number, digest, context);
+        let proposals: Arc<[Vote]> = order.into_iter().map(vote).collect();
         let signature = keys::sign(&NewView::statement_to_sign(view, &changes, &proposals), context);
         let new_view = Arc::new(NewView { view, changes, proposals, by: self.id, signature });
         self.enter_view(&new_view, context);
@@ -178,35 +162,25 @@ impl Replica {
 
     /// Validates a NEW-VIEW, enters the view and sends a PREPARE for each of its pre-prepares.
     pub(super) fn on_new_view(&mut self, from: ActorId, new_view: &Arc<NewView>, context: &mut Context<'_>) {
-        let view = new_view.view;
-        if view < self.view() || (view == self.view() && !self.durable_state.changing) {
+        let (view, by, settings) = (new_view.view, new_view.by, context.settings());
+        if self.has_entered(view) {
             return;
         }
-        let settings = context.settings();
-        let signed = new_view.by == settings.primary(view)
-            && new_view.by != self.id
-            && settings.signers.accepts_signature(
-                new_view.by,
-                &new_view.signed_statement(),
-                &new_view.signature,
-            );
-        if !signed {
-            return self.report_rejection(RejectionReason::InvalidSignature, from, new_view.by, context);
+        let is_signed =
+            || settings.signers.accepts_signature(by, &new_view.signed_statement(), &new_view.signature);
+        if by != settings.primary(view) || by == self.id || !is_signed() {
+            return Self::reject(InvalidSignature, from, by, context);
         }
         let unchecked = context.settings().potholes.unchecked_new_view;
-        if !unchecked && let Err((what, reason)) = self.check_new_view(new_view, context) {
+        if !unchecked && let Err((what, reason)) = check_new_view(new_view, settings) {
             context.rule("enter-view", || {
-                format!("rejects the NEW-VIEW for view {view} from {}, because {reason}", new_view.by)
+                format!("rejects the NEW-VIEW for view {view} from {by}, because {reason}")
             });
-            return self.report_rejection(what, from, new_view.by, context);
+            return Self::reject(what, from, by, context);
         }
-
         context.rule("enter-view", || {
             let how = if unchecked { "without checking" } else { "after checking" };
-            format!(
-                "enters view {view} {how} that {}'s pre-prepares follow from the VIEW-CHANGE messages",
-                new_view.by
-            )
+            format!("enters view {view} {how} that {by}'s pre-prepares follow from the VIEW-CHANGE messages")
         });
         self.enter_view(new_view, context);
         let stable = self.stable_checkpoint();
@@ -229,7 +203,7 @@ impl Replica {
         self.assume_role_for_view(context);
         let newest = new_view.changes.iter().max_by_key(|change| change.stable);
         if let Some(change) = newest.filter(|change| change.stable > self.stable_checkpoint())
-            && self.is_checkpoint_proof(&change.proof, change.stable, context)
+            && is_checkpoint_proof(&change.proof, change.stable, context.settings())
         {
             self.adopt_stable_checkpoint(Arc::clone(&change.proof), context);
         }
@@ -239,94 +213,74 @@ impl Replica {
 
     /// Sends a lagging replica the NEW-VIEW for the current view, or this replica's VIEW-CHANGE if the view has not started.
     pub(super) fn send_current_view_proof(&mut self, replica: ActorId, context: &mut Context<'_>) {
-        if self.durable_state.changing {
-            if let Some(change) = self.view_change_by_sender.get(&self.id).cloned() {
-                self.send_when_durable(replica, Message::ViewChange(change), context);
-            }
-        } else if let Some(new_view) = self.durable_state.new_view.clone() {
-            self.send_when_durable(replica, Message::NewView(new_view), context);
-        }
-    }
-
-    // --- certificates ---
-
-    /// Checks a VIEW-CHANGE: its signature, its checkpoint proof, and that each prepared certificate is signed by that view's
-    /// primary and 2f backups.
-    fn check_view_change(
-        &self,
-        change: &ViewChange,
-        context: &Context<'_>,
-    ) -> Result<(), (RejectionReason, String)> {
-        let settings = context.settings();
-        if !settings.is_member(change.by)
-            || !settings.signers.accepts_signature(change.by, &change.signed_statement(), &change.signature)
-        {
-            return Err((RejectionReason::InvalidSignature, format!("{}'s signature is invalid", change.by)));
-        }
-        let malformed = |reason: String| Err((RejectionReason::MalformedCertificate, reason));
-        let stable = change.stable;
-        if stable > SequenceNumber(0) && !self.is_checkpoint_proof(&change.proof, stable, context) {
-            return malformed(format!("the checkpoint at sequence number {stable} has no valid proof"));
-        }
-        let mut last = stable;
-        for certificate in change.prepared.iter() {
-            let Vote { number, view, .. } = certificate.pre_prepare;
-            if number <= last || !settings.is_within_watermarks(stable, number) || view >= change.view {
-                return malformed(format!(
-                    "the certificate for sequence number {number} is out of range or out of order"
-                ));
-            }
-            if !is_valid_certificate(certificate, settings) {
-                return malformed(format!(
-                    "the prepared certificate for sequence number {number} is invalid"
-                ));
-            }
-            last = number;
-        }
-        Ok(())
-    }
-
-    /// Checks that a NEW-VIEW has 2f+1 valid VIEW-CHANGE messages and exactly the pre-prepares that follow from them.
-    fn check_new_view(
-        &self,
-        new_view: &NewView,
-        context: &Context<'_>,
-    ) -> Result<(), (RejectionReason, String)> {
-        let settings = context.settings();
-        let false_order = |reason: String| Err((RejectionReason::InvalidNewView, reason));
-        let senders: SortedSet<ActorId> = new_view.changes.iter().map(|change| change.by).collect();
-        let quorum = usize::from(settings.quorum_size());
-        if senders.len() < quorum || senders.len() < new_view.changes.len() {
-            return false_order(format!(
-                "it does not contain one VIEW-CHANGE each from at least {quorum} replicas"
-            ));
-        }
-        for change in new_view.changes.iter() {
-            if change.view != new_view.view {
-                return false_order(format!("{}'s VIEW-CHANGE is for view {}", change.by, change.view));
-            }
-            self.check_view_change(change, context)?;
-        }
-        let (_, order) = new_view_assignments(&new_view.changes);
-        let claimed: Vec<(SequenceNumber, Digest)> =
-            new_view.proposals.iter().map(|v| (v.number, v.digest)).collect();
-        if claimed != order {
-            return false_order("its pre-prepares do not follow from its VIEW-CHANGE messages".to_owned());
-        }
-        let signed = |vote: &Vote| {
-            vote.phase == VotePhase::PrePrepare
-                && (vote.view, vote.by) == (new_view.view, new_view.by)
-                && vote.has_valid_signature(&settings.signers)
+        let proof = match self.durable_state.changing {
+            true => self.view_change_by_sender.get(&self.id).cloned().map(Message::ViewChange),
+            false => self.durable_state.new_view.clone().map(Message::NewView),
         };
-        if new_view.proposals.iter().all(signed) {
-            Ok(())
-        } else {
-            Err((
-                RejectionReason::InvalidSignature,
-                format!("{}'s signature on a pre-prepare is invalid", new_view.by),
-            ))
+        if let Some(proof) = proof {
+            self.send_when_durable(replica, proof, context);
         }
     }
+}
+
+// --- certificates ---
+
+/// Checks a VIEW-CHANGE: its signature, its checkpoint proof, and that each prepared certificate is signed by that view's
+/// primary and 2f backups.
+fn check_view_change(change: &ViewChange, settings: &Settings) -> Result<(), Rejection> {
+    let ViewChange { by, stable, ref signature, .. } = *change;
+    if !settings.is_member(by)
+        || !settings.signers.accepts_signature(by, &change.signed_statement(), signature)
+    {
+        return Err((InvalidSignature, format!("{by}'s signature is invalid")));
+    }
+    let malformed = |reason: String| Err((MalformedCertificate, reason));
+    if stable > SequenceNumber(0) && !is_checkpoint_proof(&change.proof, stable, settings) {
+        return malformed(format!("the checkpoint at sequence number {stable} has no valid proof"));
+    }
+    let mut last = stable;
+    for certificate in change.prepared.iter() {
+        let Vote { number, view, .. } = certificate.pre_prepare;
+        if number <= last || !settings.is_within_watermarks(stable, number) || view >= change.view {
+            let reason =
+                format!("the certificate for sequence number {number} is out of range or out of order");
+            return malformed(reason);
+        }
+        if !is_valid_certificate(certificate, settings) {
+            return malformed(format!("the prepared certificate for sequence number {number} is invalid"));
+        }
+        last = number;
+    }
+    Ok(())
+}
+
+/// Checks that a NEW-VIEW has 2f+1 valid VIEW-CHANGE messages and exactly the pre-prepares that follow from them.
+fn check_new_view(new_view: &NewView, settings: &Settings) -> Result<(), Rejection> {
+    let invalid = |reason: String| Err((InvalidNewView, reason));
+    let senders: SortedSet<ActorId> = new_view.changes.iter().map(|change| change.by).collect();
+    let quorum = usize::from(settings.quorum_size());
+    if senders.len() < quorum || senders.len() < new_view.changes.len() {
+        return invalid(format!("it does not contain one VIEW-CHANGE each from at least {quorum} replicas"));
+    }
+    for change in new_view.changes.iter() {
+        if change.view != new_view.view {
+            return invalid(format!("{}'s VIEW-CHANGE is for view {}", change.by, change.view));
+        }
+        check_view_change(change, settings)?;
+    }
+    let (_, order) = new_view_assignments(&new_view.changes);
+    if !new_view.proposals.iter().map(|vote| (vote.number, vote.digest)).eq(order) {
+        return invalid("its pre-prepares do not follow from its VIEW-CHANGE messages".to_owned());
+    }
+    let signed = |vote: &Vote| {
+        vote.phase == VotePhase::PrePrepare
+            && (vote.view, vote.by) == (new_view.view, new_view.by)
+            && vote.has_valid_signature(&settings.signers)
+    };
+    if !new_view.proposals.iter().all(signed) {
+        return Err((InvalidSignature, format!("{}'s signature on a pre-prepare is invalid", new_view.by)));
+    }
+    Ok(())
 }
 
 /// Whether a prepared certificate is valid: a signed pre-prepare from the primary and 2f matching signed prepares from backups.

@@ -2,7 +2,7 @@
 //! at each replica.
 
 use super::{Digest, Fact, Pbft, SequenceNumber, Settings, View};
-use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED};
+use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED, last_log_positions};
 use sim::command::{ActorSelector, Command, parse_timed_command};
 use sim::ids::EventId;
 use sim::prelude::drawing::*;
@@ -29,11 +29,11 @@ enum RequestStage {
 #[derive(Clone, Copy)]
 struct SlotProgress<'a> {
     replica: ActorId,
-    sequence_number: SequenceNumber,
+    number: SequenceNumber,
     stage: RequestStage,
     view: View,
     digest: Option<Digest>,
-    request_label: &'a str,
+    label: &'a str,
 }
 
 impl SlotProgress<'_> {
@@ -44,16 +44,12 @@ impl SlotProgress<'_> {
             RequestStage::Prepared => other.stage == RequestStage::Prepared && other.view == self.view,
             RequestStage::PrePrepared => false,
         };
-        binds
-            && self.sequence_number == other.sequence_number
-            && other.digest.is_some()
-            && other.digest != self.digest
+        binds && self.number == other.number && other.digest.is_some() && other.digest != self.digest
     }
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, Pbft>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let facts: Vec<(Time, ActorId, &Fact)> =
-        past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED).collect();
+    let facts: Vec<_> = past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED).collect();
     let mut phases = phases_panel(cluster.settings, past, &facts);
     let queued: u64 = cluster.backlog.iter().map(|(.., bytes)| bytes).sum();
     if cluster.settings.link > 0 && queued > cluster.settings.link {
@@ -61,10 +57,8 @@ pub(super) fn draw(cluster: &Cluster<'_, Pbft>, past: &TraceSoFar<'_>) -> Whiteb
         let text = format!(
             "The network is saturated: {queued} kB of messages are queued for links that carry {rate} kB/s."
         );
-        phases.add_note(
-            &text,
-            if past.violation().is_some() { ItemStyle::Violation } else { ItemStyle::InTransition },
-        );
+        let style = if past.violation().is_some() { ItemStyle::Violation } else { ItemStyle::InTransition };
+        phases.add_note(&text, style);
     }
     Whiteboard { panels: vec![request_order_panel(cluster.settings, past, &facts), phases] }
 }
@@ -72,9 +66,8 @@ pub(super) fn draw(cluster: &Cluster<'_, Pbft>, past: &TraceSoFar<'_>) -> Whiteb
 /// Whether a command has recently made this replica Byzantine.
 fn is_byzantine(past: &TraceSoFar<'_>, replica: ActorId) -> bool {
     let marks = &past.trace().story.marks;
-    let earlier = &marks
-        [..marks.partition_point(|mark| mark.event < past.event_count() && mark.at <= past.focus_time())];
-    let recent = earlier.iter().rev().take(100).take_while(|mark| &*mark.text != "heal");
+    let count = marks.partition_point(|mark| mark.event < past.event_count() && mark.at <= past.focus_time());
+    let recent = marks[..count].iter().rev().take(100).take_while(|mark| &*mark.text != "heal");
     let mut lies = recent.filter(|mark| &*mark.word == "lie");
     let is_lying =
         lies.find_map(|mark| match parse_timed_command(&format!("0s {}", mark.text)).ok()?.command {
@@ -89,55 +82,43 @@ fn is_byzantine(past: &TraceSoFar<'_>, replica: ActorId) -> bool {
 /// A replica's role and view at the time that the picture is about.
 fn replica_heading(past: &TraceSoFar<'_>, id: ActorId) -> DiagramItem {
     let (role, state, style) = match past.actor_states(id, (past.focus_time(), past.focus_time())).last() {
-        Some((.., TimelineState::Role(role))) => match role.rank {
-            RoleCategory::Leader => ("primary", format!("view {}", role.version), ItemStyle::Leader),
+        Some((.., TimelineState::Role(Role { rank, version, .. }))) => match rank {
+            RoleCategory::Leader => ("primary", format!("view {version}"), ItemStyle::Leader),
             RoleCategory::Candidate => {
-                ("replica", format!("changing to view {}", role.version), ItemStyle::InTransition)
+                ("replica", format!("changing to view {version}"), ItemStyle::InTransition)
             }
-            _ => ("backup", format!("view {}", role.version), ItemStyle::Plain),
+            _ => ("backup", format!("view {version}"), ItemStyle::Plain),
         },
         Some((.., TimelineState::Paused)) => ("replica", "paused".to_owned(), ItemStyle::Down),
         Some((.., TimelineState::Down)) => ("replica", "down".to_owned(), ItemStyle::Down),
         _ => ("replica", "starting".to_owned(), ItemStyle::Plain),
     };
-    let text = if is_byzantine(past, id) {
-        format!("Byzantine {id}\n{role}, {state}")
-    } else {
-        format!("{role} {id}\n{state}")
+    let text = match is_byzantine(past, id) {
+        true => format!("Byzantine {id}\n{role}, {state}"),
+        false => format!("{role} {id}\n{state}"),
     };
     DiagramItem::new(&text, style).selecting(id)
 }
 
 /// The steps that replicas have taken with sequence numbers, newest first.
 fn replica_slot_progress<'a>(facts: &RecentFacts<'a>) -> Vec<SlotProgress<'a>> {
+    use RequestStage::*;
     let mut entries = Vec::new();
-    for (_, replica, fact) in facts {
-        let mut add =
-            |number: &SequenceNumber, stage, view: &View, digest: Option<&Digest>, request_label: &'a str| {
-                let digest = digest.copied();
-                entries.push(SlotProgress {
-                    replica: *replica,
-                    sequence_number: *number,
-                    stage,
-                    view: *view,
-                    digest,
-                    request_label,
-                });
-            };
+    for &(_, replica, fact) in facts {
+        let mut add = |number, stage, view, digest, label: &'a str| {
+            entries.push(SlotProgress { replica, number, stage, view, digest, label });
+        };
         match *fact {
-            Fact::PrePrepared { view, number, text: request_label } => {
-                add(number, RequestStage::PrePrepared, view, None, request_label)
+            Fact::PrePrepared { view, number, ref text } => add(number, PrePrepared, view, None, text),
+            Fact::Prepared { view, number, digest, ref text } => {
+                add(number, Prepared, view, Some(digest), text)
             }
-            Fact::Prepared { view, number, digest, text: request_label } => {
-                add(number, RequestStage::Prepared, view, Some(digest), request_label)
+            Fact::Executed { number, view, digest, ref done } => {
+                add(number, Executed, view, Some(digest), done.as_ref().map_or("null", |done| &done.text));
             }
-            Fact::Executed { number, view, digest, done } => {
-                let request_label = done.as_ref().map_or("null", |done| &done.text);
-                add(number, RequestStage::Executed, view, Some(digest), request_label);
-            }
-            Fact::Entered { view, order, .. } => {
-                for (number, digest, request_label) in order.iter().rev().take(4 * MAX_SHOWN_SLOTS as usize) {
-                    add(number, RequestStage::PrePrepared, view, Some(digest), request_label);
+            Fact::Entered { view, ref order, .. } => {
+                for (number, digest, text) in order.iter().rev().take(4 * MAX_SHOWN_SLOTS as usize) {
+                    add(*number, PrePrepared, view, Some(*digest), text);
                 }
             }
             _ => {}
@@ -148,24 +129,19 @@ fn replica_slot_progress<'a>(facts: &RecentFacts<'a>) -> Vec<SlotProgress<'a>> {
 
 fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &RecentFacts<'_>) -> Panel {
     let mut entries = replica_slot_progress(facts);
-    let last = entries.iter().map(|entry| entry.sequence_number.0).max().unwrap_or(0);
+    let last = entries.iter().map(|entry| entry.number.0).max().unwrap_or(0);
     let on_violation = past.shown_violation().is_some();
-    let suspects = entries.iter().take(if on_violation { 4 * MAX_SHOWN_SLOTS as usize } else { 0 });
-    let mut conflicts =
-        suspects.filter_map(|new| Some([*entries.iter().find(|old| old.conflicts_with(new))?, *new]));
-    let conflict = conflicts.next();
-    let focus = conflict.map_or(last, |[entry, _]| entry.sequence_number.0);
-    let columns =
-        whiteboard_helpers::last_log_positions(last.min(focus + MAX_SHOWN_SLOTS / 3), MAX_SHOWN_SLOTS);
+    let mut suspects = entries.iter().take(if on_violation { 4 * MAX_SHOWN_SLOTS as usize } else { 0 });
+    let conflict = suspects.find_map(|new| Some([*entries.iter().find(|it| it.conflicts_with(new))?, *new]));
+    let focus = conflict.map_or(last, |[entry, _]| entry.number.0);
+    let columns = last_log_positions(last.min(focus + MAX_SHOWN_SLOTS / 3), MAX_SHOWN_SLOTS);
     let mut grid = whiteboard_helpers::empty_log_grid("sequence no.", &columns, focus);
-    entries.retain(|entry| columns.contains(&entry.sequence_number.0));
+    entries.retain(|entry| columns.contains(&entry.number.0));
     for replica in settings.replica_ids() {
         let cell = |number: u64| {
-            let is_here =
-                |entry: &&SlotProgress<'_>| (entry.replica, entry.sequence_number.0) == (replica, number);
+            let is_here = |entry: &&SlotProgress<'_>| (entry.replica, entry.number.0) == (replica, number);
             let wrong = conflict.iter().flatten().rfind(is_here);
-            let executed =
-                || entries.iter().filter(is_here).find(|entry| entry.stage == RequestStage::Executed);
+            let executed = || entries.iter().filter(is_here).find(|it| it.stage == RequestStage::Executed);
             let entry = wrong.or_else(executed).or_else(|| entries.iter().find(is_here))?;
             let (stage, style) = match entry.stage {
                 RequestStage::PrePrepared => ("pre-prepared", ItemStyle::Pending),
@@ -173,7 +149,7 @@ fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &Recen
                 RequestStage::Executed => ("executed", ItemStyle::Plain),
             };
             let style = if wrong.is_some() { ItemStyle::Violation } else { style };
-            let item = DiagramItem::new(&format!("{}\n{stage}", entry.request_label), style);
+            let item = DiagramItem::new(&format!("{}\n{stage}", entry.label), style);
             Some(item.tooltip(&format!("{replica} {stage} this request in view {}.", entry.view)))
         };
         grid.push_row(replica_heading(past, replica), columns.clone().map(cell));
@@ -182,10 +158,8 @@ fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &Recen
     let mut panel = Panel::new(&format!("Order of requests{when}"), Diagram::Grid(grid));
     let (replicas, f, quorum) = (settings.replica_count(), settings.f, settings.quorum_size());
     let faults = sim::kit::pluralize(f.into(), "Byzantine fault");
-    panel.add_note(
-        &format!("{replicas} replicas use quorums of {quorum} to tolerate {faults}."),
-        ItemStyle::Faint,
-    );
+    let text = format!("{replicas} replicas use quorums of {quorum} to tolerate {faults}.");
+    panel.add_note(&text, ItemStyle::Faint);
     whiteboard_helpers::explain_violation(&mut panel, past);
     panel
 }
@@ -253,9 +227,8 @@ fn message_lanes(
         starts[phase].get_or_insert(message.sent);
     }
     for (phase, start) in starts.iter().enumerate() {
-        lanes.time_markers.extend(start.map(|at| {
-            (at, DiagramItem::new(PHASE_NAMES[phase], ItemStyle::series_colour_for(phase as u64)))
-        }));
+        let marker = || DiagramItem::new(PHASE_NAMES[phase], ItemStyle::series_colour_for(phase as u64));
+        lanes.time_markers.extend(start.map(|at| (at, marker())));
     }
     let name = |id: ActorId| format!("{} {id}", if id.is_client() { "client" } else { "replica" });
     lanes.lanes = actors.iter().map(|id| past.lane_with_downtime(&name(*id), *id, period)).collect();
