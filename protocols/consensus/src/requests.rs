@@ -4,7 +4,7 @@ use crate::store::{ABSENT_VALUE_TEXT, DEFAULT_KEY, LIST_ITEM_SEPARATOR, Operatio
 use sim::client::{UniqueValues, excerpt, split_target_node};
 use sim::prelude::*;
 use sim::random::KeyedRng;
-use sim::timeline_data::{self};
+use sim::timeline_data;
 use std::sync::Arc;
 
 /// The maximum length of a key or value, in bytes.
@@ -20,13 +20,8 @@ pub struct StoreRequest {
 impl StoreRequest {
     /// Records the invocation of this request in the history.
     pub fn record_invocation<P: sim::Protocol>(&self, context: &mut sim::Context<'_, P>) -> sim::OperationId {
-        let asked = &self.operation;
-        context.invoke_operation(
-            asked.history_function(),
-            asked.key(),
-            asked.history_arguments(),
-            asked.label(),
-        )
+        let (asked, function) = (&self.operation, self.operation.history_function());
+        context.invoke_operation(function, asked.key(), asked.history_arguments(), asked.label())
     }
 
     pub fn label(&self) -> Arc<str> {
@@ -154,28 +149,20 @@ pub fn parse_request(verb: &str, args: &[Arc<str>]) -> Result<StoreRequest, Stri
     let operation = match (verb, args) {
         ("get", []) => Operation::Get { key: DEFAULT_KEY.into() },
         ("get", [key]) => Operation::Get { key: require_non_empty(key)? },
-        ("put", [pair]) => {
-            let (key, value) = parse_key_value(pair, "put c1 list=milk")?;
-            Operation::Put { key, value }
-        }
-        ("append", [pair]) => {
-            let (key, value) = parse_key_value(pair, "append c1 list=milk")?;
-            Operation::Append { key, value }
-        }
-        ("push", [pair]) => {
-            let (key, word) = parse_key_value(pair, "push c1 list=milk")?;
-            Operation::Append { key, value: format!("{LIST_ITEM_SEPARATOR}{word}").into() }
-        }
-        ("cas", [key, from, to]) => Operation::Cas {
-            key: require_non_empty(key)?,
-            from: parse_cas_expected_value(from),
-            to: require_non_empty(to)?,
-        },
+        ("put" | "append" | "push", [pair]) => {
+let (key, value) = parse_key_value(pair, &format!("{verb} c1 list=milk"))?;
+match verb {
+"put" => Operation::Put { key, value },
+"append" => Operation::Append { key, value },
+_ => Operation::Append { key, value: format!("{LIST_ITEM_SEPARATOR}{value}").into() },
+}
+}
+("cas", [key, from, to]) => compare_and_set(require_non_empty(key)?, from, to)?,
         ("cas", [change]) => {
             let (key, change) = parse_key_value(change, "cas c1 list=milk→tea")?;
             let halves = change.split_once('→').or_else(|| change.split_once("->"));
             let (from, to) = halves.ok_or("expected a command such as “cas c1 list=milk→tea”")?;
-            Operation::Cas { key, from: parse_cas_expected_value(from), to: require_non_empty(to)? }
+            compare_and_set(key, from, to)?
         }
         ("get", _) => return Err("expected “get c1 list” or “get c1 list to n1”".to_owned()),
         ("put" | "append" | "push", _) => {
@@ -188,7 +175,7 @@ pub fn parse_request(verb: &str, args: &[Arc<str>]) -> Result<StoreRequest, Stri
 
 /// Returns the user command that would repeat `operation`.
 pub fn to_user_command(operation: &timeline_data::OperationRecord) -> Option<String> {
-    let timeline_data::OperationRecord { client, key, .. } = operation;
+    let OperationRecord { client, key, .. } = operation;
     let given = |at: usize| operation.input.get(at).map(Value::to_string);
     Some(match operation.function {
         "append" => {
@@ -207,9 +194,10 @@ fn require_non_empty(word: &str) -> Result<Arc<str>, String> {
     if word.is_empty() { Err("a key or value is missing".to_owned()) } else { Ok(word.into()) }
 }
 
-/// Parses the expected value of a compare-and-set. `nothing` means that the key is absent.
-fn parse_cas_expected_value(word: &str) -> Option<Arc<str>> {
-    (word != ABSENT_VALUE_TEXT && !word.is_empty()).then(|| word.into())
+/// Builds a compare-and-set. An expected value of `nothing` means that the key is absent.
+fn compare_and_set(key: Arc<str>, from: &str, to: &str) -> Result<Operation, String> {
+    let from = (from != ABSENT_VALUE_TEXT && !from.is_empty()).then(|| from.into());
+    Ok(Operation::Cas { key, from, to: require_non_empty(to)? })
 }
 
 fn parse_key_value(word: &str, usage: &str) -> Result<(Arc<str>, Arc<str>), String> {

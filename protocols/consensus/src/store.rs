@@ -37,12 +37,9 @@ pub enum Operation {
 
 impl Operation {
     pub fn key(&self) -> &Arc<str> {
-        match self {
-            Operation::Get { key }
-            | Operation::Put { key, .. }
-            | Operation::Cas { key, .. }
-            | Operation::Append { key, .. } => key,
-        }
+        use Operation::*;
+let (Get { key } | Put { key, .. } | Cas { key, .. } | Append { key, .. }) = self;
+key
     }
 
     /// The operation's name in a history.
@@ -231,7 +228,6 @@ crate::deprecated::aliases!(store);
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim::Message as _;
 
     fn command(sequence: u64, operation: Operation) -> ClientCommand {
         ClientCommand { client: ActorId::client(1), sequence, operation }

@@ -38,12 +38,10 @@ pub(crate) fn explain_violation(panel: &mut Panel, past: &TraceSoFar<'_>) {
         ([write, read], _) if is_read_after_write(write, read) => {
             let server = read.answered_by.map_or_else(String::new, |node| format!(" from {node}"));
             let value = read.output.first().map_or_else(String::new, ToString::to_string);
+            let (reader, value) = (read.client, sim::kit::quote_result(&value));
+            let OperationRecord { client, label, .. } = write;
             format!(
-                "{} read {}{server}, although {}'s “{}” had already been acknowledged",
-                read.client,
-                sim::kit::quote_result(&value),
-                write.client,
-                write.label
+                "{reader} read {value}{server}, although {client}'s “{label}” had already been acknowledged"
             )
         }
         _ => {
@@ -69,11 +67,10 @@ pub(crate) fn client_lanes(past: &TraceSoFar<'_>, period: (Time, Time), clients:
     requests.drain(..requests.len().saturating_sub(MAX_SHOWN_REQUESTS));
     let mut lanes = Vec::new();
     for client in (1..=clients).map(ActorId::client) {
-        let mut lane =
-            Lane::new(DiagramItem::new(&format!("client {client}"), ItemStyle::Plain).selecting(client));
-        for (index, request) in
-            proof.iter().chain(&requests).enumerate().filter(|(_, it)| it.client == client)
-        {
+        let heading = DiagramItem::new(&format!("client {client}"), ItemStyle::Plain);
+        let mut lane = Lane::new(heading.selecting(client));
+        let shown = proof.iter().chain(&requests).enumerate();
+        for (index, request) in shown.filter(|(_, it)| it.client == client) {
             let (style, result) = match request.outcome {
                 _ if index < proof.len() => (ItemStyle::Violation, ""),
                 OperationOutcome::Pending => (ItemStyle::Pending, ""),
@@ -82,10 +79,9 @@ pub(crate) fn client_lanes(past: &TraceSoFar<'_>, period: (Time, Time), clients:
             };
             let text = format!("{}{result}", request.result_label());
             let is_crowded = style == ItemStyle::Plain && requests.len() > MAX_LABELLED_REQUESTS;
-            let item = if is_crowded {
-                DiagramItem::new("", style).tooltip(&text)
-            } else {
-                DiagramItem::new(&text, style)
+            let item = match is_crowded {
+                true => DiagramItem::new("", style).tooltip(&text),
+                false => DiagramItem::new(&text, style),
             };
             lane.add_bar(request.invoked, request.completed.unwrap_or(past.now()), item);
         }

@@ -6,18 +6,12 @@ use sim::prelude::*;
 
 impl PaxosNode {
     /// Phase 1b. A repeated prepare request is answered again, because the first response may have been lost.
-    pub(super) fn on_prepare(
-        &mut self,
-        from: ActorId,
-        ballot: Ballot,
-        slot: Slot,
-        context: &mut Context<'_>,
-    ) {
-        if self.reject_if_ballot_stale("promise", from, ballot, context) {
+    pub(super) fn on_prepare(&mut self, by: ActorId, ballot: Ballot, slot: Slot, context: &mut Context<'_>) {
+        if self.reject_if_ballot_stale("promise", by, ballot, context) {
             return;
         }
         let (promised, forgets) = (self.durable_state.promised, context.settings().potholes.forget_promise);
-        self.raise_promise(from, ballot, context);
+        self.raise_promise(by, ballot, context);
         self.observe_ballot(ballot, context);
         let votes = self.votes_from_slot(slot);
         context.rule("promise", || {
@@ -25,7 +19,7 @@ impl PaxosNode {
             let values = pluralize(votes.len() as u64, "accepted value");
             format!("promises ballot {ballot}{how}, because it is not below its last promise, {promised}, and reports {values}")
         });
-        self.unsynced_writes.send_after_sync(from, Message::Promise { ballot, votes }, context);
+        self.unsynced_writes.send_after_sync(by, Message::Promise { ballot, votes }, context);
     }
 
     /// Phase 2b. Accepting a value also raises the promise. Otherwise a lower ballot could overwrite the accepted value.
@@ -47,7 +41,7 @@ impl PaxosNode {
             let value = payload.quoted_label();
             format!("accepts {value} for slot {slot}, because ballot {ballot} is not below its promise, {promised}{bug}")
         });
-        self.raise_promise_implicitly(from, ballot, context);
+        self.imply_promise(from, ballot, context);
         context.report_fact(Fact::Accepts { payload: payload.clone(), slot, ballot });
         self.persist(DiskRecord::Accept { slot, ballot, payload }, context);
         self.observe_ballot(ballot, context);
@@ -55,12 +49,7 @@ impl PaxosNode {
     }
 
     /// Raises the promise to a ballot that the node accepts in or learns a value from, even without a prepare request.
-    pub(super) fn raise_promise_implicitly(
-        &mut self,
-        from: ActorId,
-        ballot: Ballot,
-        context: &mut Context<'_>,
-    ) {
+    pub(super) fn imply_promise(&mut self, from: ActorId, ballot: Ballot, context: &mut Context<'_>) {
         if !context.settings().potholes.last_overwrites {
             self.raise_promise(from, ballot, context);
         }
@@ -94,9 +83,7 @@ impl PaxosNode {
 
     /// The node's accepted and chosen values, from slot `first_slot` on.
     pub(super) fn votes_from_slot(&self, first_slot: Slot) -> SlotVotes {
-        self.durable_state
-            .votes_in_range(first_slot, self.durable_state.last_slot())
-            .map(|(slot, vote)| (slot, vote.clone()))
-            .collect()
+        let votes = self.durable_state.votes_in_range(first_slot, self.durable_state.last_slot());
+        votes.map(|(slot, vote)| (slot, vote.clone())).collect()
     }
 }

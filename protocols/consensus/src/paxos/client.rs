@@ -32,11 +32,8 @@ impl Requests for PaxosClient {
     }
 
     fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<StoreRequest> {
-        Some(client.memory.workload.next_request(
-            context.settings().workload_mix(),
-            context.me(),
-            context.new_rng(),
-        ))
+        let mix = context.settings().workload_mix();
+        Some(client.memory.workload.next_request(mix, context.me(), context.new_rng()))
     }
 
     fn begin(&mut self, request: &StoreRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
@@ -50,8 +47,8 @@ impl Requests for PaxosClient {
         context: &mut Context<'_>,
     ) -> Option<Span> {
         if is_retry && open.request.only.is_none() {
-            self.preferred_node = next_node(open.node, context.node_count());
-            open.node = self.preferred_node;
+            open.node = next_node(open.node, context.node_count());
+            self.preferred_node = open.node;
         }
         let (text, node) = (open.request.label(), open.node);
         if is_retry {

@@ -76,9 +76,8 @@ pub(super) fn acceptor_role(ballot: Ballot) -> Role {
 }
 
 fn describe_last_promise(promised: Ballot) -> String {
-    if promised == Ballot(0) {
-        "made no promises yet".to_owned()
-    } else {
-        format!("promised ballot {promised}")
+    match promised {
+        Ballot(0) => "made no promises yet".to_owned(),
+        _ => format!("promised ballot {promised}"),
     }
 }

@@ -1,5 +1,6 @@
 //! The learner and the client interface: it receives requests, learns chosen values, applies them in slot order and responds.
 
+use super::log::AcceptedValue as Vote;
 use super::node::PendingRequest;
 use super::{
     Ballot, Context, DiskRecord, Fact, Message, PaxosNode, ProposerRole, Slot, SlotValue, SlotVotes, Timer,
@@ -16,40 +17,30 @@ impl PaxosNode {
 
     pub(super) fn on_request(&mut self, command: ClientCommand, context: &mut Context<'_>) {
         let (client, sequence) = (command.client, command.sequence);
-        match self.store.cached_response(client, sequence) {
-            Some(response) => {
-                context.rule("request", || {
-                    format!("answers {client}'s request {sequence} from its session table")
-                });
-                context.report_fact(Fact::Recognised { client });
-                context.send(client, Message::Reply { sequence, response });
-            }
-            None => self.add_pending_request(Arc::new(command), true, context),
-        }
+        let Some(response) = self.store.cached_response(client, sequence) else {
+            return self.add_pending(Arc::new(command), true, context);
+        };
+        context.rule("request", || format!("answers {client}'s request {sequence} from its session table"));
+        context.report_fact(Fact::Recognised { client });
+        context.send(client, Message::Reply { sequence, response });
     }
 
     /// Handles a request that another node has forwarded. A node that is not proposing drops it, and the sender retries.
     pub(super) fn on_forwarded_request(&mut self, command: Arc<ClientCommand>, context: &mut Context<'_>) {
         let applied = self.store.cached_response(command.client, command.sequence).is_some();
         if !applied && !matches!(self.role, ProposerRole::Acceptor) {
-            self.add_pending_request(command, false, context);
+            self.add_pending(command, false, context);
         }
     }
 
-    /// Records a pending request and tries to get it chosen. `is_own_client` says whether this node must respond to the client.
-    fn add_pending_request(
-        &mut self,
-        command: Arc<ClientCommand>,
-        is_own_client: bool,
-        context: &mut Context<'_>,
-    ) {
+    /// Records a pending request and tries to get it chosen. `mine` says whether this node must respond to the client.
+    fn add_pending(&mut self, command: Arc<ClientCommand>, mine: bool, context: &mut Context<'_>) {
         match self.pending_requests.get_mut(&command.client) {
             Some(known) if known.command.sequence > command.sequence => return,
-            Some(known) if known.command.sequence == command.sequence => known.mine |= is_own_client,
+            Some(known) if known.command.sequence == command.sequence => known.mine |= mine,
             _ => {
                 let sent = self.is_proposed(&command);
-                self.pending_requests
-                    .insert(command.client, PendingRequest { command, mine: is_own_client, sent });
+                self.pending_requests.insert(command.client, PendingRequest { command, mine, sent });
             }
         }
         self.propose_or_forward_pending(context);
@@ -61,37 +52,26 @@ impl PaxosNode {
     /// lower ballot could overwrite a value here, and other nodes ask this node what was chosen.
     pub(super) fn on_chosen(&mut self, from: ActorId, votes: &SlotVotes, context: &mut Context<'_>) {
         let Some(ballot) = votes.iter().map(|(_, vote)| vote.ballot).max() else { return };
-        self.raise_promise_implicitly(from, ballot, context);
+        self.imply_promise(from, ballot, context);
         for (slot, vote) in votes.iter() {
-            self.learn_chosen_value(*slot, vote.ballot, &vote.payload, false, context);
+            self.learn(*slot, vote, false, context);
         }
         if self.own_ballot().is_some_and(|own_ballot| own_ballot < ballot) {
             self.observe_ballot(ballot, context);
         }
     }
 
-    /// Records a chosen value. `counted_majority` says whether this node counted the majority itself. The write is not synced, because
+    /// Records a chosen value. `counted` says whether this node counted the majority itself. The write is not synced, because
     /// the value can be fetched again.
-    pub(super) fn learn_chosen_value(
-        &mut self,
-        slot: Slot,
-        ballot: Ballot,
-        payload: &SlotValue,
-        counted_majority: bool,
-        context: &mut Context<'_>,
-    ) {
+    pub(super) fn learn(&mut self, slot: Slot, vote: &Vote, counted: bool, context: &mut Context<'_>) {
+        let Vote { ballot, ref payload, .. } = *vote;
         if self.durable_state.chosen_value(slot) == Some(payload) {
             return;
         }
         let write = DiskRecord::Chosen { slot, ballot, payload: payload.clone() };
         self.durable_state.apply(&write);
         context.write(write);
-        context.report_fact(Fact::Chosen {
-            payload: payload.clone(),
-            slot,
-            ballot,
-            counted: counted_majority,
-        });
+        context.report_fact(Fact::Chosen { payload: payload.clone(), slot, ballot, counted });
         self.apply_chosen_values(context);
     }
 
@@ -107,24 +87,18 @@ impl PaxosNode {
 
     fn execute_command(&mut self, command: &ClientCommand, context: &mut Context<'_>) {
         let ClientCommand { client, sequence, .. } = *command;
-        let response = match self.store.cached_response(client, sequence) {
-            Some(response) => {
-                context.rule("apply", || {
-                    format!("skips request {sequence} from {client}, because it has already been applied")
-                });
-                response
-            }
-            None => self.store.apply(command),
-        };
-        let Some(pending) =
-            self.pending_requests.get(&client).filter(|pending| pending.command.sequence <= sequence)
-        else {
-            return;
-        };
-        if pending.mine && pending.command.sequence == sequence {
+        let cached = self.store.cached_response(client, sequence);
+        if cached.is_some() {
             context.rule("apply", || {
-                format!("applies slot {} and responds to {client}", self.last_applied_slot)
+                format!("skips request {sequence} from {client}, because it has already been applied")
             });
+        }
+        let response = cached.unwrap_or_else(|| self.store.apply(command));
+        let pending = self.pending_requests.get(&client);
+        let Some(pending) = pending.filter(|pending| pending.command.sequence <= sequence) else { return };
+        if pending.mine && pending.command.sequence == sequence {
+            let slot = self.last_applied_slot;
+            context.rule("apply", || format!("applies slot {slot} and responds to {client}"));
             context.send(client, Message::Reply { sequence, response });
         }
         self.pending_requests.remove(&client);
@@ -157,7 +131,7 @@ impl PaxosNode {
     pub(super) fn on_catch_up_request(&self, from: ActorId, slot: Slot, context: &mut Context<'_>) {
         let to = Slot(self.last_applied_slot.0.min(slot.0.saturating_add(MAX_CATCH_UP_SLOTS)));
         let votes = self.durable_state.votes_in_range(slot, to).filter(|(_, vote)| vote.chosen);
-        let votes = votes.map(|(slot, vote)| (slot, vote.clone())).collect();
-        context.send(from, Message::Chosen { votes });
+        context
+            .send(from, Message::Chosen { votes: votes.map(|(slot, vote)| (slot, vote.clone())).collect() });
     }
 }

@@ -116,8 +116,7 @@ impl Durable {
         match write {
             DiskRecord::Promise(ballot) => self.promised = *ballot,
             DiskRecord::Accept { slot, ballot, payload } => {
-                let chosen =
-                    self.vote_in_slot(*slot).is_some_and(|known| known.chosen && known.payload == *payload);
+                let chosen = self.chosen_value(*slot) == Some(payload);
                 self.set_vote(*slot, AcceptedValue { ballot: *ballot, payload: payload.clone(), chosen });
             }
             DiskRecord::Chosen { slot, ballot, payload } => {

@@ -93,8 +93,7 @@ fn describe_votes(votes: &SlotVotes) -> String {
     let one = |(slot, vote): &(Slot, AcceptedValue)| {
         format!("“{}” in slot {slot} (ballot {})", vote.payload.short_label(), vote.ballot)
     };
-    let all: Vec<String> = votes.iter().map(one).collect();
-    if all.is_empty() { "nothing".to_owned() } else { sim::kit::join_and(all) }
+    if votes.is_empty() { "nothing".to_owned() } else { sim::kit::join_and(votes.iter().map(one)) }
 }
 
 crate::deprecated::aliases!(paxos::message);

@@ -102,8 +102,7 @@ impl Protocol for PaxosStore {
 
     fn start(durable: &Durable, recovery: RecoveryInfo, context: &mut Context<'_>) -> Actor {
         if context.me().is_client() {
-            let asker = PaxosClient::start(context);
-            Actor::Client(Box::new(Client::start(asker, context)))
+            Actor::Client(Box::new(Client::start(PaxosClient::start(context), context)))
         } else {
             Actor::Server(Box::new(PaxosNode::start(durable, recovery, context)))
         }
@@ -112,8 +111,7 @@ impl Protocol for PaxosStore {
     /// Resolves `@leader` to the leader of the highest ballot. The leader of a lower ballot may not yet know that it was
     /// preempted.
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
-        let leaders =
-            cluster.running(Actor::server).filter(|(_, paxos)| role == "leader" && paxos.is_leader());
+        let leaders = cluster.running(Actor::server).filter(|(_, node)| role == "leader" && node.is_leader());
         leaders.max_by_key(|(_, paxos)| paxos.own_ballot()).map(|(id, _)| id)
     }
 }

@@ -1,7 +1,8 @@
 //! Checks the invariants incrementally, from the facts that nodes report and from their disks after a restart.
 
+use super::Invariant::{self, *};
 use super::tally::AcceptorVoteTally;
-use super::{Actor, Ballot, Fact, Invariant, PaxosStore, Settings, Slot, SlotValue};
+use super::{Actor, Ballot, Fact, PaxosStore, Settings, Slot, SlotValue};
 use sim::prelude::*;
 
 #[derive(Clone, Debug, Default)]
@@ -46,24 +47,23 @@ impl sim::Monitor<PaxosStore> for Monitor {
                 self.check_majorities_agree(*slot, report);
             }
             Fact::Chosen { payload, slot, counted, .. } => {
-                self.check_learned_value(node, *slot, payload, report);
+                self.check_learned(node, *slot, payload, report);
                 self.check_majorities_agree(*slot, report);
-                report.goal_reached_if(
-                    !counted && self.latest_election == Some((node, at)),
-                    Invariant::LeaderCatchUpObserved,
-                );
+                let is_new_leader = self.latest_election == Some((node, at));
+                report.goal_reached_if(!counted && is_new_leader, LeaderCatchUpObserved);
             }
             Fact::Leads { .. } => {
                 self.latest_election = Some((node, at));
                 self.current_leaders.insert(node);
-                report.goal_reached_if(self.current_leaders.len() > 1, Invariant::ConcurrentLeadersObserved);
+                report.goal_reached_if(self.current_leaders.len() > 1, ConcurrentLeadersObserved);
             }
-            Fact::GivesWay { .. } => report
-                .goal_reached_if(self.current_leaders.remove(&node), Invariant::LeaderPreemptionObserved),
+            Fact::GivesWay { .. } => {
+                report.goal_reached_if(self.current_leaders.remove(&node), LeaderPreemptionObserved)
+            }
             Fact::Keeps { before, slot, .. } => {
                 let was_chosen = self.chosen_by_slot.get(slot.0 - 1).is_some_and(Option::is_some);
                 let has_crashed = self.crashed_nodes.contains(&before.owner(self.node_count));
-                report.goal_reached_if(!was_chosen && has_crashed, Invariant::ValueAdoptionObserved);
+                report.goal_reached_if(!was_chosen && has_crashed, ValueAdoptionObserved);
             }
             _ => {}
         }
@@ -72,9 +72,8 @@ impl sim::Monitor<PaxosStore> for Monitor {
     fn on_start(&mut self, _: Time, actor: ActorId, state: Option<&Actor>, _: &mut MonitorReport) {
         self.crashed_nodes.remove(&actor);
         if let Some(Actor::Server(node)) = state {
-            self.vote_tally.drop_unsynced_votes(actor, |slot| {
-                node.durable_state().vote_in_slot(slot).map(|vote| vote.ballot)
-            });
+            let stored_ballot = |slot| node.durable_state().vote_in_slot(slot).map(|vote| vote.ballot);
+            self.vote_tally.drop_unsynced_votes(actor, stored_ballot);
         }
     }
 
@@ -85,58 +84,37 @@ impl sim::Monitor<PaxosStore> for Monitor {
 }
 
 impl Monitor {
-    fn check_promise_kept(
-        &self,
-        node: ActorId,
-        ballot: Ballot,
-        promised_or_accepted: &str,
-        report: &mut MonitorReport,
-    ) {
-        if let Some(promised) = self.highest_promise_by_node.get(&node).filter(|promised| **promised > ballot)
-        {
-            let sentence = format!(
-                "{node} {promised_or_accepted} ballot {ballot}, although it had already promised ballot {promised}"
-            );
-            report.violation(Invariant::PromisesNeverDecrease, sentence);
-        }
+    /// Checks that `node` has promised no ballot above `ballot`. `action` says what it has just done in that ballot.
+    fn check_promise_kept(&self, node: ActorId, ballot: Ballot, action: &str, report: &mut MonitorReport) {
+        let Some(&promised) = self.highest_promise_by_node.get(&node) else { return };
+        report.violation_if(promised > ballot, PromisesNeverDecrease, || {
+            format!("{node} {action} ballot {ballot}, although it had already promised ballot {promised}")
+        });
     }
 
     /// Every value that a majority has accepted for the slot must be the same, and must be the one that was learned.
     fn check_majorities_agree(&self, slot: Slot, report: &mut MonitorReport) {
         let learned = self.chosen_by_slot.get(slot.0 - 1).and_then(Option::as_ref);
-        let first = learned.or_else(|| {
-            self.vote_tally.majority_accepted_values(slot, self.node_count).next().map(|(_, payload)| payload)
-        });
-        let Some(first) = first else { return };
-        if let Some((ballot, other)) =
-            self.vote_tally.majority_accepted_values(slot, self.node_count).find(|(_, other)| *other != first)
-        {
+        let accepted = || self.vote_tally.chosen_values(slot, self.node_count);
+        let Some(first) = learned.or_else(|| Some(accepted().next()?.1)) else { return };
+        if let Some((ballot, other)) = accepted().find(|(_, other)| *other != first) {
             let (first, other) = (first.quoted_label(), other.quoted_label());
             let sentence = format!(
                 "{first} was chosen for slot {slot}, but a majority accepted {other} in ballot {ballot}"
             );
-            report.violation(Invariant::OneValueChosenPerSlot, sentence);
+            report.violation(OneValueChosenPerSlot, sentence);
         }
     }
 
-    fn check_learned_value(
-        &mut self,
-        node: ActorId,
-        slot: Slot,
-        payload: &SlotValue,
-        report: &mut MonitorReport,
-    ) {
+    fn check_learned(&mut self, node: ActorId, slot: Slot, payload: &SlotValue, report: &mut MonitorReport) {
         self.chosen_by_slot.pad_to(slot.0);
         let Some(Some(known)) = self.chosen_by_slot.get(slot.0 - 1) else {
             self.chosen_by_slot.set(slot.0 - 1, Some(payload.clone()));
             return;
         };
-        report.violation_if(known != payload, Invariant::OneValueChosenPerSlot, || {
-            format!(
-                "{} was chosen for slot {slot}, but {node} learned {}",
-                known.quoted_label(),
-                payload.quoted_label()
-            )
+        report.violation_if(known != payload, OneValueChosenPerSlot, || {
+            let (chosen, learned) = (known.quoted_label(), payload.quoted_label());
+            format!("{chosen} was chosen for slot {slot}, but {node} learned {learned}")
         });
     }
 }

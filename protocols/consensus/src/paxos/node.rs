@@ -110,20 +110,23 @@ impl PaxosNode {
     }
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
+        use Message::*;
         match message {
-            Message::Prepare { ballot, from: slot } => self.on_prepare(from, ballot, slot, context),
-            Message::Accept { ballot, slot, payload } => self.on_accept(from, ballot, slot, payload, context),
-            Message::Promise { ballot, votes } => self.on_promise(from, ballot, &votes, context),
-            Message::Accepted { ballot, slot } => self.on_accepted(from, ballot, slot, context),
-            Message::Refused { ballot, promised } => self.on_ballot_refused(from, ballot, promised, context),
-            Message::Chosen { votes } => self.on_chosen(from, &votes, context),
-            Message::Heartbeat { ballot, applied } => self.on_heartbeat(from, ballot, applied, context),
-            Message::Lacks { from: slot } => self.on_catch_up_request(from, slot, context),
-            Message::Pass(command) => self.on_forwarded_request(command, context),
-            Message::Request { sequence, operation } => {
+            Prepare { ballot, from: slot } => self.on_prepare(from, ballot, slot, context),
+            Accept { ballot, slot, payload } => self.on_accept(from, ballot, slot, payload, context),
+            Promise { ballot, votes } => self.on_promise(from, ballot, &votes, context),
+            Accepted { ballot, slot } => self.on_accepted(from, ballot, slot, context),
+            Refused { ballot, promised } if self.own_ballot() == Some(ballot) => {
+                self.on_refused(from, promised, context)
+            }
+            Chosen { votes } => self.on_chosen(from, &votes, context),
+            Heartbeat { ballot, applied } => self.on_heartbeat(from, ballot, applied, context),
+            Lacks { from: slot } => self.on_catch_up_request(from, slot, context),
+            Pass(command) => self.on_forwarded_request(command, context),
+            Request { sequence, operation } => {
                 self.on_request(ClientCommand { client: from, sequence, operation }, context);
             }
-            Message::Reply { .. } => {}
+            Refused { .. } | Reply { .. } => {}
         }
     }
 
@@ -138,11 +141,9 @@ impl PaxosNode {
                     self.count_own_promise(context);
                 }
             }
-            ProposerRole::Leading(leading) => {
-                let ballot = leading.ballot;
-                let open = leading.open.iter_mut();
-                let done: Vec<Slot> =
-                    open.filter_map(|(slot, open)| is_done(&mut open.own).then_some(*slot)).collect();
+            ProposerRole::Leading(LeaderState { ballot, open, .. }) => {
+                let done = open.iter_mut().filter_map(|(slot, it)| is_done(&mut it.own).then_some(*slot));
+                let (ballot, done) = (*ballot, done.collect::<Vec<Slot>>());
                 done.into_iter().for_each(|slot| self.on_accepted(self.id, ballot, slot, context));
             }
         }

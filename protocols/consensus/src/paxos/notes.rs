@@ -19,8 +19,6 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
         format_if_changed("eager_announce", format_on_off(set.eager), format_on_off(used.eager)),
         format_span_if_changed("heartbeat", set.heartbeat, used.heartbeat),
     ];
-    [overrides_note(&potholes, changes), used.workload_mix().excess_share_warning()]
-        .into_iter()
-        .flatten()
-        .collect()
+    let notes = [overrides_note(&potholes, changes), used.workload_mix().excess_share_warning()];
+    notes.into_iter().flatten().collect()
 }

@@ -1,6 +1,6 @@
 //! The proposer: when a node starts a ballot, and which values it may propose in it (PMS 2.2, 2.4, 3).
 
-use super::node::{LeaderState, OpenProposal, PendingRequest, PrepareState};
+use super::node::{LeaderState, OpenProposal, PrepareState};
 use super::{
     AcceptedValue, Ballot, Context, DiskRecord, Fact, Message, PaxosNode, ProposerRole, Slot, SlotValue,
     SlotVotes, Timer,
@@ -28,10 +28,10 @@ impl PaxosNode {
                 match self.forwarding_target(context) {
                     Some(leader) => {
                         for command in self.take_unsent_requests() {
-                            context.rule("request", || {
                             let client = command.client;
-                            format!("forwards {client}'s request to {leader}, whose ballot it has seen recently")
-                        });
+                            context.rule("request", || {
+                format!("forwards {client}'s request to {leader}, whose ballot it has seen recently")
+            });
                             context.send(leader, Message::Pass(command));
                         }
                         self.start_backoff_timer(context);
@@ -46,8 +46,7 @@ impl PaxosNode {
     /// Marks the pending requests that were neither proposed nor forwarded as sent, and returns them. The node's own clients go
     /// first.
     fn take_unsent_requests(&mut self) -> Vec<Arc<ClientCommand>> {
-        let mut unsent: Vec<&mut PendingRequest> =
-            self.pending_requests.values_mut().filter(|pending| !pending.sent).collect();
+        let mut unsent: Vec<_> = self.pending_requests.values_mut().filter(|pending| !pending.sent).collect();
         unsent.sort_by_key(|pending| !pending.mine);
         unsent.iter_mut().for_each(|pending| pending.sent = true);
         unsent.iter().map(|pending| Arc::clone(&pending.command)).collect()
@@ -71,11 +70,11 @@ impl PaxosNode {
         }
         if !context.is_timer_set(Timer::ProposerBackoff) {
             let backoff = context.settings().backoff_after(self.failed_ballot_attempts);
-            let jitter = Span(context.new_rng().random_below(backoff.0));
+            let wait = backoff + Span(context.new_rng().random_below(backoff.0));
             context.rule("preempted", || {
-                format!("gives the other proposer {} before it tries again", (backoff + jitter).rounded())
+                format!("gives the other proposer {} before it tries again", wait.rounded())
             });
-            context.set_timer(Timer::ProposerBackoff, backoff + jitter);
+            context.set_timer(Timer::ProposerBackoff, wait);
         }
     }
 
@@ -113,19 +112,13 @@ impl PaxosNode {
         }
     }
 
-    pub(super) fn on_ballot_refused(
-        &mut self,
-        from: ActorId,
-        ballot: Ballot,
-        promised: Ballot,
-        context: &mut Context<'_>,
-    ) {
-        if self.own_ballot() == Some(ballot) {
-            context.rule("preempted", || {
-                format!("abandons ballot {ballot}, because {from} has promised ballot {promised}")
-            });
-            self.observe_ballot(promised, context);
-        }
+    /// Abandons the node's current ballot, which `from` has refused.
+    pub(super) fn on_refused(&mut self, from: ActorId, promised: Ballot, context: &mut Context<'_>) {
+        let Some(ballot) = self.own_ballot() else { return };
+        context.rule("preempted", || {
+            format!("abandons ballot {ballot}, because {from} has promised ballot {promised}")
+        });
+        self.observe_ballot(promised, context);
     }
 
     // --- phase 1 ---
@@ -134,28 +127,21 @@ impl PaxosNode {
     /// reused ballot could carry two different values (PMS 2.5).
     pub(super) fn start_ballot(&mut self, context: &mut Context<'_>) {
         let heard = self.highest_peer_ballot_seen.map_or(Ballot(0), |(ballot, _)| ballot);
-        let ballot = self.durable_state.promised.max(heard).next_owned_by(self.id, context.settings().nodes);
+        let highest = self.durable_state.promised.max(heard);
+        let ballot = highest.next_owned_by(self.id, context.settings().nodes);
         context.rule("prepare", || {
-            format!("starts ballot {ballot}, because it has no leader to rely on and the highest ballot that it has seen is {}", self.durable_state.promised.max(heard))
+            format!("starts ballot {ballot}, because it has no leader to rely on and the highest ballot that it has seen is {highest}")
         });
         self.persist_promise(ballot, context);
-        self.role = ProposerRole::Preparing(PrepareState {
-            ballot,
-            from: self.last_applied_slot.next(),
-            own: self.unsynced_writes.pending_sync(),
-            promised: SortedSet::new(),
-            found: SortedMap::new(),
-        });
+        let (from, own) = (self.last_applied_slot.next(), self.unsynced_writes.pending_sync());
+        let (promised, found) = (SortedSet::new(), SortedMap::new());
+        self.role = ProposerRole::Preparing(PrepareState { ballot, from, own, promised, found });
         context.report_fact(Fact::Begins { ballot });
         context.set_timer(Timer::Heartbeat, context.settings().heartbeat);
         for other in self.acceptors_to_contact_first(context) {
-            self.unsynced_writes.send_after_sync(
-                other,
-                Message::Prepare { ballot, from: self.last_applied_slot.next() },
-                context,
-            );
+            self.unsynced_writes.send_after_sync(other, Message::Prepare { ballot, from }, context);
         }
-        if self.unsynced_writes.pending_sync().is_none() {
+        if own.is_none() {
             self.count_own_promise(context);
         }
     }
@@ -175,21 +161,9 @@ impl PaxosNode {
         others
     }
 
-    fn resend_prepares(&self, context: &mut Context<'_>) {
-        let ProposerRole::Preparing(PrepareState { ballot, from, promised, .. }) = &self.role else { return };
-        for other in self.peer_ids(context).filter(|other| !promised.contains(other)) {
-            self.unsynced_writes.send_after_sync(
-                other,
-                Message::Prepare { ballot: *ballot, from: *from },
-                context,
-            );
-        }
-    }
-
     pub(super) fn count_own_promise(&mut self, context: &mut Context<'_>) {
         if let ProposerRole::Preparing(PrepareState { ballot, from, .. }) = self.role {
-            let votes = self.votes_from_slot(from);
-            self.on_promise(self.id, ballot, &votes, context);
+            self.on_promise(self.id, ballot, &self.votes_from_slot(from), context);
         }
     }
 
@@ -216,7 +190,8 @@ impl PaxosNode {
         });
         for (slot, vote) in votes.iter() {
             let known = preparing.found.entry(*slot).or_insert_with(|| vote.clone());
-            if !potholes.first_report && value_adoption_priority(vote) > value_adoption_priority(known) {
+            // A value known to be chosen wins, and otherwise the higher ballot does.
+            if !potholes.first_report && (vote.chosen, vote.ballot) > (known.chosen, known.ballot) {
                 known.clone_from(vote);
             }
         }
@@ -229,19 +204,14 @@ impl PaxosNode {
     /// because it may have been chosen (PMS 2.2, phase 2a). If no acceptor reported a value, none was chosen, so it proposes a
     /// no-op.
     fn become_leader(&mut self, context: &mut Context<'_>) {
-        let ProposerRole::Preparing(PrepareState { ballot, from, found, .. }) =
-            std::mem::replace(&mut self.role, ProposerRole::Acceptor)
-        else {
-            return;
-        };
+        let role = std::mem::replace(&mut self.role, ProposerRole::Acceptor);
+        let ProposerRole::Preparing(PrepareState { ballot, from, found, .. }) = role else { return };
         let next = found.last_key_value().map_or(from, |(last, _)| last.next());
         self.role = ProposerRole::Leading(LeaderState { ballot, next, open: SortedMap::new() });
         context.report_fact(Fact::Leads { ballot });
         for slot in (from.0..next.0).map(Slot) {
             match found.get(&slot) {
-                Some(AcceptedValue { ballot, payload, chosen: true }) => {
-                    self.learn_chosen_value(slot, *ballot, payload, false, context);
-                }
+                Some(vote) if vote.chosen => self.learn(slot, vote, false, context),
                 Some(AcceptedValue { ballot: before, payload, .. }) => {
                     let unsorted = context.settings().potholes.first_report;
                     context.rule("adopt", || {
@@ -269,13 +239,12 @@ impl PaxosNode {
 
     // --- phase 2 ---
 
-    fn propose_in_next_slot(&mut self, payload: SlotValue, context: &mut Context<'_>) {
+    fn propose_in_next_slot(&mut self, value: SlotValue, context: &mut Context<'_>) {
         let ProposerRole::Leading(leading) = &mut self.role else { return };
         let slot = leading.next;
         leading.next = slot.next();
-        context
-            .rule("propose", || format!("assigns {} to its next free slot, {slot}", payload.quoted_label()));
-        self.propose(slot, payload, context);
+        context.rule("propose", || format!("assigns {} to its next free slot, {slot}", value.quoted_label()));
+        self.propose(slot, value, context);
     }
 
     fn propose(&mut self, slot: Slot, payload: SlotValue, context: &mut Context<'_>) {
@@ -293,22 +262,14 @@ impl PaxosNode {
     /// Whether the command is in an open proposal. A new leader may have adopted it from other acceptors.
     pub(super) fn is_proposed(&self, command: &ClientCommand) -> bool {
         let ProposerRole::Leading(leading) = &self.role else { return false };
-        let is_it =
-            |open: &OpenProposal| matches!(&open.payload, SlotValue::Command(known) if **known == *command);
-        leading.open.values().any(is_it)
+        leading.open.values().any(|open| matches!(&open.payload, SlotValue::Command(it) if **it == *command))
     }
 
-    pub(super) fn on_accepted(
-        &mut self,
-        from: ActorId,
-        ballot: Ballot,
-        slot: Slot,
-        context: &mut Context<'_>,
-    ) {
+    pub(super) fn on_accepted(&mut self, by: ActorId, ballot: Ballot, slot: Slot, context: &mut Context<'_>) {
         let majority = context.settings().majority();
         let ProposerRole::Leading(leading) = &mut self.role else { return };
         let Some(open) = leading.open.get_mut(&slot).filter(|_| leading.ballot == ballot) else { return };
-        open.accepted.insert(from);
+        open.accepted.insert(by);
         if open.accepted.len() < majority {
             return;
         }
@@ -316,12 +277,12 @@ impl PaxosNode {
         context.rule("choose", || {
             format!("has a majority for slot {slot} in ballot {ballot}: {}", join_and(accepted.iter()))
         });
-        let votes: SlotVotes =
-            [(slot, AcceptedValue { ballot, payload: payload.clone(), chosen: true })].into();
+        let vote = AcceptedValue { ballot, payload, chosen: true };
         if context.settings().eager {
-            context.broadcast(self.peer_ids(context), &Message::Chosen { votes });
+            context
+                .broadcast(self.peer_ids(context), &Message::Chosen { votes: [(slot, vote.clone())].into() });
         }
-        self.learn_chosen_value(slot, ballot, &payload, true, context);
+        self.learn(slot, &vote, true, context);
     }
 
     /// Sends heartbeats if the node is the leader, and resends unanswered prepare or accept requests.
@@ -329,7 +290,11 @@ impl PaxosNode {
         let others = self.peer_ids(context);
         match &mut self.role {
             ProposerRole::Acceptor => return,
-            ProposerRole::Preparing(_) => self.resend_prepares(context),
+            &mut ProposerRole::Preparing(PrepareState { ballot, from, ref promised, .. }) => {
+                for other in others.filter(|other| !promised.contains(other)) {
+                    self.unsynced_writes.send_after_sync(other, Message::Prepare { ballot, from }, context);
+                }
+            }
             ProposerRole::Leading(LeaderState { ballot, open, .. }) => {
                 let (ballot, applied) = (*ballot, self.last_applied_slot);
                 for other in others {
@@ -345,11 +310,6 @@ impl PaxosNode {
         }
         context.set_timer(Timer::Heartbeat, context.settings().heartbeat);
     }
-}
-
-/// Ranks the votes reported for a slot. A value known to be chosen wins, and otherwise the higher ballot does.
-fn value_adoption_priority(vote: &AcceptedValue) -> (bool, Ballot) {
-    (vote.chosen, vote.ballot)
 }
 
 crate::deprecated::aliases!(paxos::proposer);

@@ -9,14 +9,9 @@ pub(super) fn find_violations(cluster: &Cluster<'_, PaxosStore>) -> Vec<(Invaria
     let servers: Vec<(ActorId, &PaxosNode)> = cluster.running(Actor::server).collect();
     let mut violations = Vec::new();
     for ((a, one), (b, two)) in unordered_pairs(&servers) {
-        for (slot, vote) in one
-            .durable_state()
-            .votes_in_range(Slot(1), one.durable_state().last_slot())
-            .filter(|(_, vote)| vote.chosen)
-        {
-            if let Some(other) =
-                two.durable_state().chosen_value(slot).filter(|other| **other != vote.payload)
-            {
+        let (ours, theirs) = (one.durable_state(), two.durable_state());
+        for (slot, vote) in ours.votes_in_range(Slot(1), ours.last_slot()).filter(|(_, vote)| vote.chosen) {
+            if let Some(other) = theirs.chosen_value(slot).filter(|other| **other != vote.payload) {
                 let (mine, theirs) = (vote.payload.short_label(), other.short_label());
                 let sentence = format!("{a} learned “{mine}” for slot {slot}, but {b} learned “{theirs}”");
                 violations.push((Invariant::OneValueChosenPerSlot, sentence));

@@ -1,6 +1,6 @@
 //! The lab's settings and potholes, and the values derived from them.
 
-use super::Invariant;
+use super::Invariant::{OneValueChosenPerSlot, PromisesNeverDecrease};
 use crate::requests::WorkloadMix;
 use sim::{ActorId, Parameters, Span};
 
@@ -60,21 +60,16 @@ pub struct Settings {
 pub struct Potholes {
     /// An acceptor does not raise its promise when it accepts a value, so a late proposal from a lower ballot can overwrite
     /// that value.
-    #[breaks("Accept without raising the promise", "linearizable", Invariant::OneValueChosenPerSlot)]
+    #[breaks("Accept without raising the promise", "linearizable", OneValueChosenPerSlot)]
     pub last_overwrites: bool,
     /// A proposer counts promises for one of its earlier ballots towards the majority for its current ballot.
-    #[breaks("Count stale promises", "linearizable", Invariant::OneValueChosenPerSlot)]
+    #[breaks("Count stale promises", "linearizable", OneValueChosenPerSlot)]
     pub stale_promises: bool,
     /// A new leader proposes the first value that an acceptor reports instead of the value with the highest ballot.
-    #[breaks("Adopt the first reported value", "linearizable", Invariant::OneValueChosenPerSlot)]
+    #[breaks("Adopt the first reported value", "linearizable", OneValueChosenPerSlot)]
     pub first_report: bool,
     /// An acceptor keeps its promise only in memory, so it forgets the promise in a crash.
-    #[breaks(
-        "Promises not persisted",
-        "linearizable",
-        Invariant::OneValueChosenPerSlot,
-        Invariant::PromisesNeverDecrease
-    )]
+    #[breaks("Promises not persisted", "linearizable", OneValueChosenPerSlot, PromisesNeverDecrease)]
     pub forget_promise: bool,
     /// A rejected proposer immediately starts a higher ballot, and no node defers to another, so proposers keep preempting
     /// each other.

@@ -29,29 +29,22 @@ fn node_bit(node: ActorId) -> u32 {
 impl AcceptorVoteTally {
     /// Records that `acceptor` has accepted `payload` for a slot in a ballot.
     pub(super) fn record_vote(&mut self, acceptor: ActorId, slot: Slot, ballot: Ballot, payload: &SlotValue) {
+        let acceptor_bitmask = node_bit(acceptor);
         self.proposals_by_slot.pad_to(slot.0);
         let Some(mut proposals) = self.proposals_by_slot.get(slot.0 - 1).cloned() else { return };
         match proposals.iter_mut().find(|known| known.ballot == ballot && known.payload == *payload) {
-            Some(known) => known.acceptor_bitmask |= node_bit(acceptor),
-            None => proposals.push(TalliedProposal {
-                ballot,
-                payload: payload.clone(),
-                acceptor_bitmask: node_bit(acceptor),
-            }),
+            Some(known) => known.acceptor_bitmask |= acceptor_bitmask,
+            None => proposals.push(TalliedProposal { ballot, payload: payload.clone(), acceptor_bitmask }),
         }
         self.proposals_by_slot.set(slot.0 - 1, proposals);
         self.votes_since_restart.entry(acceptor).or_default().push((slot, ballot));
     }
 
-    /// Withdraws the votes that did not reach a restarted acceptor's disk. `stored_ballot` returns the ballot of the vote that its
+    /// Withdraws the votes that did not reach a restarted acceptor's disk. `stored` returns the ballot of the vote that its
     /// disk holds for a slot.
-    pub(super) fn drop_unsynced_votes(
-        &mut self,
-        acceptor: ActorId,
-        stored_ballot: impl Fn(Slot) -> Option<Ballot>,
-    ) {
+    pub(super) fn drop_unsynced_votes(&mut self, acceptor: ActorId, stored: impl Fn(Slot) -> Option<Ballot>) {
         let Some(recent) = self.votes_since_restart.remove(&acceptor) else { return };
-        for (slot, ballot) in recent.iter().filter(|(slot, ballot)| stored_ballot(*slot) < Some(*ballot)) {
+        for (slot, ballot) in recent.iter().filter(|(slot, ballot)| stored(*slot) < Some(*ballot)) {
             let Some(mut proposals) = self.proposals_by_slot.get(slot.0 - 1).cloned() else { continue };
             for proposal in proposals.iter_mut().filter(|proposal| proposal.ballot == *ballot) {
                 proposal.acceptor_bitmask &= !node_bit(acceptor);
@@ -60,15 +53,10 @@ impl AcceptorVoteTally {
         }
     }
 
-    /// The values that a majority of `node_count` acceptors has accepted for a slot, each with its ballot.
-    pub(super) fn majority_accepted_values(
-        &self,
-        slot: Slot,
-        node_count: u16,
-    ) -> impl Iterator<Item = (Ballot, &SlotValue)> {
+    /// The values that a majority of `nodes` acceptors has accepted for a slot, each with its ballot.
+    pub(super) fn chosen_values(&self, slot: Slot, nodes: u16) -> impl Iterator<Item = (Ballot, &SlotValue)> {
         let proposals = self.proposals_by_slot.get(slot.0 - 1).into_iter().flatten();
-        let chosen = proposals
-            .filter(move |proposal| proposal.acceptor_bitmask.count_ones() * 2 > u32::from(node_count));
+        let chosen = proposals.filter(move |it| it.acceptor_bitmask.count_ones() * 2 > u32::from(nodes));
         chosen.map(|proposal| (proposal.ballot, &proposal.payload))
     }
 }
@@ -83,10 +71,10 @@ mod tests {
         for (stored, chosen) in [(Some(Ballot(7)), 1), (Some(ballot), 1), (Some(Ballot(1)), 0), (None, 0)] {
             let mut tally = AcceptorVoteTally::default();
             tally.record_vote(n1, slot, ballot, &SlotValue::NoOp);
-            assert_eq!(tally.majority_accepted_values(slot, 3).count(), 0);
+            assert_eq!(tally.chosen_values(slot, 3).count(), 0);
             tally.record_vote(n2, slot, ballot, &SlotValue::NoOp);
             tally.drop_unsynced_votes(n2, |_| stored);
-            assert_eq!(tally.majority_accepted_values(slot, 3).count(), chosen, "{stored:?}");
+            assert_eq!(tally.chosen_values(slot, 3).count(), chosen, "{stored:?}");
         }
     }
 }

@@ -9,7 +9,7 @@ use super::fact::{LEADER_LABEL, PROPOSER_LABEL, acceptor_role};
 use super::node::{LeaderState, PrepareState};
 use super::{AcceptedValue, Actor, Ballot, Durable, PaxosNode, PaxosStore, ProposerRole, Slot};
 use sim::kit::inspector::*;
-use sim::timeline_data::Role as ShownRole;
+use sim::timeline_data::Role;
 
 /// The maximum number of cells in a row. The newest are shown.
 const MAX_CELLS_PER_ROW: u64 = 200;
@@ -28,7 +28,7 @@ pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, durable: &Durab
 
 fn describe_server(paxos: &PaxosNode, view: &mut ActorView) {
     let promised = paxos.durable_state.promised;
-    let role = |rank, label, ballot: Ballot| ShownRole::new(rank, label, ballot.0);
+
     match &paxos.role {
         ProposerRole::Acceptor => {
             view.role = Some(acceptor_role(promised));
@@ -39,14 +39,14 @@ fn describe_server(paxos: &PaxosNode, view: &mut ActorView) {
             }
         }
         ProposerRole::Preparing(PrepareState { ballot, promised, .. }) => {
-            view.role = Some(role(RoleCategory::Candidate, PROPOSER_LABEL, *ballot));
+            view.role = Some(Role::new(RoleCategory::Candidate, PROPOSER_LABEL, ballot.0));
             view.headline = format!("Proposer in ballot {ballot}");
 
             view.subline = format!("Has received {} so far", pluralize(promised.len() as u64, "promise"));
             view.add_field("promises", "acceptors that have promised", join_with(promised, ", "), "granted");
         }
         ProposerRole::Leading(LeaderState { ballot, open, .. }) => {
-            view.role = Some(role(RoleCategory::Leader, LEADER_LABEL, *ballot));
+            view.role = Some(Role::new(RoleCategory::Leader, LEADER_LABEL, ballot.0));
             view.headline = format!("Leader of ballot {ballot}");
             if !open.is_empty() {
                 view.subline = format!("Waiting for a majority on {}", pluralize(open.len() as u64, "slot"));
@@ -62,16 +62,14 @@ fn describe_server(paxos: &PaxosNode, view: &mut ActorView) {
         view.add_field("hears", "last ballot seen from another node", format!("{ballot}, at {at}"), "");
     }
     if !paxos.pending_requests.is_empty() {
-        let wanted = paxos.pending_requests.values().map(|wanted| wanted.command.operation.short_label());
+        let operations = || paxos.pending_requests.values().map(|pending| &pending.command.operation);
         // The text of a read is just its key, and goals can match that text, so the label has to explain it.
-        let label =
-            match paxos.pending_requests.values().filter(|wanted| wanted.command.operation.is_read()).count()
-            {
-                0 => "pending writes",
-                reads if reads == paxos.pending_requests.len() => "keys with pending reads",
-                _ => "pending writes and keys with pending reads",
-            };
-        view.add_field("wants", label, join_with(wanted, ", "), "");
+        let label = match operations().filter(|operation| operation.is_read()).count() {
+            0 => "pending writes",
+            reads if reads == paxos.pending_requests.len() => "keys with pending reads",
+            _ => "pending writes and keys with pending reads",
+        };
+        view.add_field("wants", label, join_with(operations().map(|it| it.short_label()), ", "), "");
     }
     view.add_field("values", "stored values", paxos.store.describe_values(), "chosen");
 }
@@ -81,12 +79,11 @@ pub(super) fn state_strips(cluster: &Cluster<'_, PaxosStore>) -> Vec<StatePanel>
     let rows = cluster.nodes_with_disks(Actor::server).map(|(actor, server, durable)| {
         let (disk, applied) =
             server.map_or((durable, Slot(0)), |paxos| (&paxos.durable_state, paxos.last_applied_slot));
+        let stored_ballot = |slot| durable.vote_in_slot(slot).map(|known| known.ballot);
         let state_of = |slot: Slot, vote: &AcceptedValue| match vote.chosen {
             true if slot <= applied => LogCellState::Applied,
             true => LogCellState::Committed,
-            false if durable.vote_in_slot(slot).is_some_and(|known| known.ballot == vote.ballot) => {
-                LogCellState::Durable
-            }
+            false if stored_ballot(slot) == Some(vote.ballot) => LogCellState::Durable,
             false => LogCellState::Written,
         };
         let from = Slot(disk.last_slot().0.saturating_sub(MAX_CELLS_PER_ROW) + 1);

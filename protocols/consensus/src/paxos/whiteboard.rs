@@ -1,7 +1,8 @@
 //! The picture of Paxos: the votes of each ballot for one slot, beside the slots that each acceptor holds.
 
-use super::{Actor, Ballot, Fact, PaxosNode, PaxosStore, ProposerRole, Settings, Slot, SlotValue};
-use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED};
+use super::log::{AcceptedValue, Ballot, Slot, SlotValue};
+use super::{Actor, Fact, PaxosNode, PaxosStore, ProposerRole, Settings};
+use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED, last_log_positions};
 use sim::prelude::drawing::*;
 
 /// The maximum number of slots shown for each acceptor.
@@ -10,6 +11,7 @@ const MAX_SHOWN_SLOTS: u64 = 10;
 const MAX_SHOWN_BALLOTS: usize = 5;
 
 /// What the acceptors did in one ballot, for one slot.
+#[derive(Default)]
 struct BallotRound<'a> {
     ballot: Ballot,
     value: Option<&'a SlotValue>,
@@ -20,7 +22,7 @@ struct BallotRound<'a> {
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let mut facts: Vec<(Time, ActorId, &Fact)> =
+    let mut facts: Vec<_> =
         past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED).collect();
     facts.reverse();
     let on_violation = past.shown_violation().is_some();
@@ -36,30 +38,20 @@ pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> 
 }
 
 /// The last ballots that concern a slot, lowest first.
-fn recent_rounds<'a>(facts: &[(Time, ActorId, &'a Fact)], wanted_slot: Slot) -> Vec<BallotRound<'a>> {
+fn recent_rounds<'a>(facts: &[(Time, ActorId, &'a Fact)], wanted: Slot) -> Vec<BallotRound<'a>> {
     let mut rounds: Vec<BallotRound<'a>> = Vec::new();
-    let mut begun: Vec<(ActorId, Ballot)> = Vec::new();
+    let mut ballot_by_proposer = SortedMap::new();
     for (_, actor, fact) in facts {
-        let ballot = match fact {
+        let (ballot, value) = match fact {
             Fact::Begins { ballot } => {
-                begun.retain(|(proposer, _)| proposer != actor);
-                begun.push((*actor, *ballot));
-                *ballot
+                ballot_by_proposer.insert(*actor, *ballot);
+                (*ballot, None)
             }
-            Fact::Granted { ballot, .. } => {
-                begun.iter().find(|(id, _)| id == actor).map_or(*ballot, |it| it.1)
-            }
-            Fact::Promised { ballot, .. } => *ballot,
-            Fact::Proposes { slot, ballot, .. } | Fact::Accepts { slot, ballot, .. }
-                if *slot == wanted_slot =>
-            {
-                *ballot
-            }
+            Fact::Granted { ballot, .. } => (*ballot_by_proposer.get(actor).unwrap_or(ballot), None),
+            Fact::Promised { ballot, .. } => (*ballot, None),
+            Fact::Proposes { slot, ballot, payload } if *slot == wanted => (*ballot, Some(payload)),
+            Fact::Accepts { slot, ballot, payload } if *slot == wanted => (*ballot, Some(payload)),
             _ => continue,
-        };
-        let value = match fact {
-            Fact::Proposes { payload, .. } | Fact::Accepts { payload, .. } => Some(payload),
-            _ => None,
         };
         // A proposer that forgets its ballot can reuse it for another value, which then gets a row of its own.
         let fits = |round: &BallotRound<'_>| {
@@ -67,17 +59,13 @@ fn recent_rounds<'a>(facts: &[(Time, ActorId, &'a Fact)], wanted_slot: Slot) -> 
         };
         let index = rounds.iter().rposition(fits).unwrap_or_else(|| {
             let index = rounds.partition_point(|round| round.ballot <= ballot);
-            let (promised_by, accepted_by, miscounted_promises) = Default::default();
-            rounds
-                .insert(index, BallotRound { ballot, value, promised_by, accepted_by, miscounted_promises });
+            rounds.insert(index, BallotRound { ballot, value, ..BallotRound::default() });
             index
         });
         let round = &mut rounds[index];
         match fact {
-            Fact::Granted { ballot: old, by } if *old != ballot => {
-                round.miscounted_promises.push((*by, *old))
-            }
-            Fact::Granted { .. } => {}
+            Fact::Granted { ballot: old, .. } if *old == ballot => {}
+            Fact::Granted { ballot: old, by } => round.miscounted_promises.push((*by, *old)),
             _ if value.is_some() => {
                 round.value = value;
                 round.accepted_by.retain(|other| other != actor);
@@ -99,11 +87,9 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
     let is_chosen = |round: &BallotRound<'_>| round.accepted_by.len() >= settings.majority();
     for (index, round) in rounds.iter().enumerate() {
         let proposer = round.ballot.owner(settings.nodes);
-        let head =
-            DiagramItem::new(&format!("ballot {}\nproposer {proposer}", round.ballot), ItemStyle::Plain);
-
-        let conflicts =
-            on_violation && rounds.iter().any(|other| is_chosen(other) && other.value != round.value);
+        let heading = format!("ballot {}\nproposer {proposer}", round.ballot);
+        let heading = DiagramItem::new(&heading, ItemStyle::Plain).selecting(proposer);
+        let conflicts = on_violation && rounds.iter().any(|it| is_chosen(it) && it.value != round.value);
         let (votes, majority) = (round.accepted_by.len(), settings.majority());
         let result = match round.value {
             Some(value) if is_chosen(round) => {
@@ -115,7 +101,7 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
             None => DiagramItem::new("phase 1", ItemStyle::Pending),
         };
         let votes = settings.node_ids().map(|id| vote_cell(round, id));
-        grid.push_row(head.selecting(proposer), [Some(result)].into_iter().chain(votes));
+        grid.push_row(heading, [Some(result)].into_iter().chain(votes));
     }
     let mut panel = Panel::new(&format!("Acceptors' votes for slot {slot}"), Diagram::Grid(grid));
     let key = match rounds {
@@ -123,11 +109,9 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
         _ => "A value is chosen once a majority of the acceptors accept it in one ballot.",
     };
     panel.add_note(key, ItemStyle::Faint);
-    if let Some((round, (acceptor, old))) =
-        rounds.iter().find_map(|round| Some((round, round.miscounted_promises.first()?)))
-    {
-        let text =
-            format!("{acceptor}'s promise for ballot {old} was counted towards ballot {}.", round.ballot);
+    let miscounted = rounds.iter().find_map(|round| Some((round.ballot, round.miscounted_promises.first()?)));
+    if let Some((ballot, (acceptor, old))) = miscounted {
+        let text = format!("{acceptor}'s promise for ballot {old} was counted towards ballot {ballot}.");
         panel.add_note(&text, ItemStyle::Violation);
     }
     panel
@@ -136,15 +120,13 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
 /// What one acceptor did in a ballot.
 fn vote_cell(round: &BallotRound<'_>, acceptor: ActorId) -> Option<DiagramItem> {
     let is_stale = round.miscounted_promises.iter().any(|(id, _)| *id == acceptor);
+    let (status, style) = match is_stale {
+        true => ("old promise", ItemStyle::Violation),
+        false => ("accepted", ItemStyle::series_colour_for(round.ballot.0)),
+    };
     match round.value.filter(|_| round.accepted_by.contains(&acceptor)) {
-        Some(value) if is_stale => {
-            Some(DiagramItem::new(&format!("{}\nold promise", value.short_label()), ItemStyle::Violation))
-        }
-        None if is_stale => Some(DiagramItem::new("old promise", ItemStyle::Violation)),
-        Some(value) => Some(DiagramItem::new(
-            &format!("{}\naccepted", value.short_label()),
-            ItemStyle::series_colour_for(round.ballot.0),
-        )),
+        Some(value) => Some(DiagramItem::new(&format!("{}\n{status}", value.short_label()), style)),
+        None if is_stale => Some(DiagramItem::new(status, style)),
         None => round.promised_by.contains(&acceptor).then(|| DiagramItem::new("promised", ItemStyle::Faint)),
     }
 }
@@ -152,12 +134,10 @@ fn vote_cell(round: &BallotRound<'_>, acceptor: ActorId) -> Option<DiagramItem> 
 /// Each acceptor's promise and slots, around the slot of a recent violation if there is one.
 fn slots_panel(cluster: &Cluster<'_, PaxosStore>, focus: Option<Slot>) -> Panel {
     let nodes = cluster.nodes_with_disks(Actor::server);
-    let nodes =
-        nodes.map(|(id, paxos, durable)| (id, paxos, paxos.map_or(durable, PaxosNode::durable_state)));
+    let nodes = nodes.map(|(id, paxos, disk)| (id, paxos, paxos.map_or(disk, PaxosNode::durable_state)));
     let last = nodes.clone().map(|(.., disk)| disk.last_slot().0).max().unwrap_or(0);
     let focus = focus.map_or(last, |slot| slot.0.min(last));
-    let columns =
-        whiteboard_helpers::last_log_positions(last.min(focus + MAX_SHOWN_SLOTS / 3), MAX_SHOWN_SLOTS);
+    let columns = last_log_positions(last.min(focus + MAX_SHOWN_SLOTS / 3), MAX_SHOWN_SLOTS);
     let mut grid = whiteboard_helpers::empty_log_grid("slot", &columns, focus);
     for (id, paxos, disk) in nodes {
         let (role, style) = match paxos.map(|paxos| &paxos.role) {
@@ -166,21 +146,15 @@ fn slots_panel(cluster: &Cluster<'_, PaxosStore>, focus: Option<Slot>) -> Panel 
             Some(ProposerRole::Acceptor) => ("acceptor", ItemStyle::Plain),
             None => ("crashed", ItemStyle::Down),
         };
-        let promise = if disk.promised.0 == 0 {
-            "no promise".to_owned()
-        } else {
-            format!("promised {}", disk.promised)
-        };
+        let promised = disk.promised;
+        let promise = if promised.0 == 0 { "no promise".to_owned() } else { format!("promised {promised}") };
         let cell = |slot| {
-            let vote = disk.vote_in_slot(Slot(slot))?;
-            let style =
-                if vote.chosen { ItemStyle::series_colour_for(vote.ballot.0) } else { ItemStyle::Pending };
-            Some(DiagramItem::new(&format!("{}\nballot {}", vote.payload.short_label(), vote.ballot), style))
+            let AcceptedValue { ballot, payload, chosen } = disk.vote_in_slot(Slot(slot))?;
+            let style = if *chosen { ItemStyle::series_colour_for(ballot.0) } else { ItemStyle::Pending };
+            Some(DiagramItem::new(&format!("{}\nballot {ballot}", payload.short_label()), style))
         };
-        grid.push_row(
-            DiagramItem::new(&format!("{role} {id}\n{promise}"), style).selecting(id),
-            columns.clone().map(cell),
-        );
+        let heading = DiagramItem::new(&format!("{role} {id}\n{promise}"), style).selecting(id);
+        grid.push_row(heading, columns.clone().map(cell));
     }
     let key = "Dashed: accepted, but not known to be chosen.";
     Panel::new("Each replica's log", Diagram::Grid(grid)).with_note(key, ItemStyle::Faint)
