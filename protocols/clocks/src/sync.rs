@@ -116,8 +116,7 @@ pub fn marzullo_intersection(
     // Starts sort before ends, so intervals that only touch count as overlapping.
     let mut edges: SmallVec<[(i64, bool); 16]> = SmallVec::new();
     for source in sources {
-        edges.push((source.low, false));
-        edges.push((source.high, true));
+        edges.extend([(source.low, false), (source.high, true)]);
     }
     edges.sort_unstable();
     let (mut inside, mut best) = (0u32, 0u32);
@@ -161,10 +160,9 @@ impl ClockOffsetFilter {
     /// How far the server's clock is ahead at `now`: the interval on which most samples agree, after widening
     /// each for its age. Returns `None` before the first sample.
     pub fn offset_bounds(&self, now: Time, rate_ppb: i64) -> Option<ClockOffsetBounds> {
-        marzullo_intersection(
-            self.samples.iter().map(|(heard, sample)| sample.widened_by_drift(now.since(*heard), rate_ppb)),
-        )
-        .map(|(bounds, _)| bounds)
+        let widened =
+            self.samples.iter().map(|(at, sample)| sample.widened_by_drift(now.since(*at), rate_ppb));
+        marzullo_intersection(widened).map(|(bounds, _)| bounds)
     }
 
     /// Whether no sample has been added yet.

@@ -56,10 +56,8 @@ impl TrueTime {
     /// synchronisation.
     pub fn now(&self, monotonic: Time, drift_ppb: i64) -> Option<TimeInterval> {
         let bounds = self.offset_filter.offset_bounds(monotonic, drift_ppb)?;
-        Some(TimeInterval {
-            earliest: add_signed_nanos(monotonic, bounds.low),
-            latest: add_signed_nanos(monotonic, bounds.high),
-        })
+        let [earliest, latest] = [bounds.low, bounds.high].map(|offset| add_signed_nanos(monotonic, offset));
+        Some(TimeInterval { earliest, latest })
     }
 
     /// The best estimate of the current time, which is the midpoint of the interval.

@@ -23,6 +23,8 @@ pub struct TargetedRequest {
     pub target_server: Option<ActorId>,
 }
 
+type OpenBoardRequest = OpenRequest<TargetedRequest>;
+
 /// A client's state.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct BoardClient {
@@ -55,16 +57,9 @@ impl Requests for BoardClient {
 
     /// Parses `milk to n2` for a post or pin, or `from n3` for a read.
     fn read(verb: &str, args: &[Arc<str>]) -> Result<TargetedRequest, String> {
+        const READ_USAGE: &str = "read takes only a client and an optional server, as in “read c1 from n3”";
         let (args, target_server) = match args {
-            [rest @ .., way, node] if matches!(&**way, "to" | "from") => match node.parse::<ActorId>() {
-                Ok(node) if node.is_node() && node != Settings::TIME_SERVER => (rest, Some(node)),
-                _ => {
-                    return Err(format!(
-                        "“{}” is not a server. Use a server's ID, such as n2",
-                        excerpt(node)
-                    ));
-                }
-            },
+            [rest @ .., way, node] if matches!(&**way, "to" | "from") => (rest, Some(parse_server(node)?)),
             all => (all, None),
         };
         let text = args.join(" ");
@@ -73,11 +68,7 @@ impl Requests for BoardClient {
         }
         let request = match (verb, args.is_empty()) {
             ("read", true) => ClientRequest::Read,
-            ("read", false) => {
-                return Err(
-                    "read takes only a client and an optional server, as in “read c1 from n3”".to_owned()
-                );
-            }
+            ("read", false) => return Err(READ_USAGE.to_owned()),
             (verb, true) => return Err(format!("{verb} needs some text, as in “{verb} c1 milk to n2”")),
             ("pin", false) => ClientRequest::Pin(text.into()),
             (_, false) => ClientRequest::Post(text.into()),
@@ -89,11 +80,7 @@ impl Requests for BoardClient {
         let (reads, pins) = (context.settings().reads, context.settings().pins);
         let mut draw = context.new_rng();
         let (kind, word) = (draw.random_range(0..100), draw.random_below(SAMPLE_POST_WORDS.len() as u64));
-        let word = usize::try_from(word)
-            .ok()
-            .and_then(|word| SAMPLE_POST_WORDS.get(word))
-            .copied()
-            .unwrap_or_default();
+        let word = SAMPLE_POST_WORDS[word as usize];
         let text = || format!("{word} {}.{}", context.me().number(), client.last_request_number() + 1).into();
         let request = match kind {
             kind if kind < reads => ClientRequest::Read,
@@ -111,8 +98,7 @@ impl Requests for BoardClient {
         };
         let id = context.invoke_operation(ask.kind(), "", input, ask.label());
         let servers = u64::from(context.settings().servers.max(1));
-        let random_server =
-            Settings::server_id(u16::try_from(context.new_rng().random_range(0..servers)).unwrap_or(0));
+        let random_server = Settings::server_id(context.new_rng().random_range(0..servers) as u16);
         let likely = if matches!(ask, ClientRequest::Pin(_)) { self.known_leaseholder } else { None };
         let named = request.target_server.filter(|to| context.settings().is_board_server(*to));
         (id, named.or(likely).unwrap_or(random_server))
@@ -121,7 +107,7 @@ impl Requests for BoardClient {
     /// Sends the open request. A post is retried at the same server, and any other request at the next one.
     fn send(
         &mut self,
-        open: &mut OpenRequest<TargetedRequest>,
+        open: &mut OpenBoardRequest,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -147,7 +133,7 @@ impl Requests for BoardClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<TargetedRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OpenBoardRequest, context: &mut Context<'_>) {
         self.known_leaseholder = None;
         context.report_fact(Fact::GaveUp { text: open.request.request.label().into() });
     }
@@ -155,7 +141,12 @@ impl Requests for BoardClient {
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Reply { number, answer } = message else { return };
         if let Response::NotMine(holder) = answer {
-            return on_redirect(client, number, from, holder, context);
+            let Some(open) = client.open_request_if_current(number, context) else { return };
+            if open.node == from {
+                redirect(open, holder, context);
+            }
+            client.memory.known_leaseholder = holder;
+            return;
         }
         let Some(open) = client.take_request_if_current(number, context) else { return };
         let text = open.request.request.label().into();
@@ -182,6 +173,12 @@ impl Requests for BoardClient {
     }
 }
 
+/// Parses the ID of any node but the time server.
+fn parse_server(word: &str) -> Result<ActorId, String> {
+    let server = word.parse().ok().filter(|node: &ActorId| node.is_node() && *node != Settings::TIME_SERVER);
+    server.ok_or_else(|| format!("“{}” is not a server. Use a server's ID, such as n2", excerpt(word)))
+}
+
 /// The next server after `node`, wrapping around.
 fn next_server_to_try(node: ActorId, context: &Context<'_>) -> ActorId {
     Settings::server_id((Settings::server_index(node) + 1) % context.settings().servers.max(1))
@@ -189,23 +186,13 @@ fn next_server_to_try(node: ActorId, context: &Context<'_>) -> ActorId {
 
 /// Handles a response from a server that does not hold the lease, by retrying shortly at the server that it
 /// names.
-fn on_redirect(
-    client: &mut Client<BoardClient>,
-    number: u64,
-    from: ActorId,
-    holder: Option<ActorId>,
-    context: &mut Context<'_>,
-) {
-    let Some(open) = client.open_request_if_current(number, context) else { return };
-    if open.node == from {
-        if let Some(holder) = holder {
-            // Select the server before the holder, because the retry advances to the next one.
-            let servers = context.settings().servers.max(1);
-            open.node = Settings::server_id((Settings::server_index(holder) + servers - 1) % servers);
-        }
-        context.set_timer(Timer::Retry, Span(context.settings().timeout.0 / 8 + 1));
+fn redirect(open: &mut OpenBoardRequest, holder: Option<ActorId>, context: &mut Context<'_>) {
+    if let Some(holder) = holder {
+        // Select the server before the holder, because the retry advances to the next one.
+        let servers = context.settings().servers.max(1);
+        open.node = Settings::server_id((Settings::server_index(holder) + servers - 1) % servers);
     }
-    client.memory.known_leaseholder = holder;
+    context.set_timer(Timer::Retry, Span(context.settings().timeout.0 / 8 + 1));
 }
 
 /// The command that would issue the same operation. It names the server that responded, because that choice

@@ -93,9 +93,8 @@ fn single_server_experiment() -> Experiment {
 
 /// The uncertainty reported before and after each synchronisation, which gives the corners of the sawtooth.
 fn uncertainty_sawtooth_points(_: u32) -> Vec<CurvePoint> {
-    let trace = single_server_experiment()
-        .set("load=off poll=30s latency_min=1ms latency_max=1ms")
-        .run(Span::secs(91));
+    let experiment = single_server_experiment().set("load=off poll=30s latency_min=1ms latency_max=1ms");
+    let trace = experiment.run(Span::secs(91));
     let corners = trace.facts_of_type().filter_map(|(at, _, fact)| match fact {
         Fact::Doubts { doubt, .. } => Some((0, at.seconds(), uncertainty_in_millis(*doubt))),
         _ => None,
@@ -116,12 +115,10 @@ fn commit_wait_points(part: u32) -> Vec<CurvePoint> {
 
 fn marzullo_points(row: u32) -> Vec<CurvePoint> {
     let (_, sources) = SOURCES[row as usize % SOURCES.len()];
-    let found =
-        marzullo_intersection(sources.iter().map(|(low, high)| ClockOffsetBounds { low: *low, high: *high }));
-    found.map_or_else(Vec::new, |(bounds, count)| {
-        let values = [bounds.low as f64, bounds.high as f64, f64::from(count)];
-        values.into_iter().enumerate().map(|(curve, value)| (curve, f64::from(row), value)).collect()
-    })
+    let sources = sources.iter().map(|&(low, high)| ClockOffsetBounds { low, high });
+    let Some((bounds, count)) = marzullo_intersection(sources) else { return Vec::new() };
+    let row = f64::from(row);
+    vec![(0, row, bounds.low as f64), (1, row, bounds.high as f64), (2, row, f64::from(count))]
 }
 
 /// The maximum difference between wall clocks, in ticks.
@@ -140,11 +137,14 @@ fn logical_clock_lead_points(algorithm_index: u32) -> Vec<CurvePoint> {
         for step in 0..NODE_COUNT * 3 {
             let node = step % NODE_COUNT;
             let wall = Time(tick + MAX_CLOCK_SKEW_TICKS * node as u64 / (NODE_COUNT as u64 - 1));
-            if step < NODE_COUNT {
-                tick_clock(&mut clocks[node], wall, algorithm_index);
-            } else {
-                let other = clocks[draw.random_below(NODE_COUNT as u64) as usize % NODE_COUNT];
-                merge_timestamp(&mut clocks[node], other, wall, algorithm_index);
+            let received =
+                (step >= NODE_COUNT).then(|| clocks[draw.random_below(NODE_COUNT as u64) as usize]);
+            let clock = &mut clocks[node];
+            match (algorithm_index, received) {
+                (0, None) => _ = clock.tick(wall),
+                (0, Some(stamp)) => clock.merge(stamp, wall),
+                (_, None) => clock.latest = Time(clock.latest.0 + 1).max(wall),
+                (_, Some(stamp)) => clock.latest = Time(clock.latest.0.max(stamp.latest.0) + 1).max(wall),
             }
             max_lead = max_lead.max(clocks[node].latest.since(wall).0);
         }
@@ -153,22 +153,6 @@ fn logical_clock_lead_points(algorithm_index: u32) -> Vec<CurvePoint> {
         }
     }
     points
-}
-
-fn tick_clock(clock: &mut HybridClock, wall: Time, algorithm_index: u32) {
-    if algorithm_index == 0 {
-        clock.tick(wall);
-    } else {
-        clock.latest = Time(clock.latest.0 + 1).max(wall);
-    }
-}
-
-fn merge_timestamp(clock: &mut HybridClock, stamp: HybridClock, wall: Time, algorithm_index: u32) {
-    if algorithm_index == 0 {
-        clock.merge(stamp, wall);
-    } else {
-        clock.latest = Time(clock.latest.0.max(stamp.latest.0) + 1).max(wall);
-    }
 }
 
 #[cfg(test)]

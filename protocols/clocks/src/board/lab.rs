@@ -2,7 +2,6 @@
 
 use super::{Invariant, Settings};
 use sim::prelude::*;
-use sim::roster;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "clocks",
@@ -41,21 +40,11 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
 /// The guarantees that the lab claims. Only external consistency and lease exclusivity depend on the drift
 /// bound, and none depends on accurate wall clocks. Progress requires clients to wait long enough.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
-    use Invariant::{
-        AtMostOneLeaseholder, CausalOrderRespected, ExternalConsistency, HybridClockLeadIsBounded,
-        WallClockMonotonic,
-    };
+    use Invariant::*;
     let tolerated = fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), &tolerated);
-    let mut claims = [
-        CausalOrderRespected,
-        ExternalConsistency,
-        AtMostOneLeaseholder,
-        HybridClockLeadIsBounded,
-        WallClockMonotonic,
-    ]
-    .map(always)
-    .to_vec();
+    let mut claims = [CausalOrderRespected, ExternalConsistency, AtMostOneLeaseholder].map(always).to_vec();
+    claims.extend([HybridClockLeadIsBounded, WallClockMonotonic].map(always));
     if settings.clients_wait_long_enough() {
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, &tolerated));
     }
@@ -64,21 +53,16 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 
 /// Lays out the clients, the servers and the time server in three columns.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
-    ClusterLayout::Columns(vec![
-        (1..=settings.clients).map(ActorId::client).collect(),
-        settings.server_ids().collect(),
-        vec![Settings::TIME_SERVER],
-    ])
+    let clients = client_ids(settings.clients);
+    ClusterLayout::Columns(vec![clients, settings.server_ids().collect(), vec![Settings::TIME_SERVER]])
 }
 
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
-    let (servers, master) = (roster::node_ids(2, settings.servers), [Settings::TIME_SERVER]);
-    let cast = Roster::default().with_kind("server", ActorIcon::Server, &servers).with_kind(
-        "time server",
-        ActorIcon::Clock,
-        &master,
-    );
-    cast.with_connections(&servers, &servers)
+    let (servers, master) = (node_ids(2, settings.servers), [Settings::TIME_SERVER]);
+    Roster::default()
+        .with_kind("server", ActorIcon::Server, &servers)
+        .with_kind("time server", ActorIcon::Clock, &master)
+        .with_connections(&servers, &servers)
         .with_connections(&servers, &master)
-        .with_connections(&servers, &roster::client_ids(settings.clients))
+        .with_connections(&servers, &client_ids(settings.clients))
 }

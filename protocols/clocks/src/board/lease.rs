@@ -33,14 +33,14 @@ impl LeaseState {
     /// Starts without a lease. Request numbers are unique across restarts, so a response to an earlier
     /// incarnation is ignored.
     pub fn start(recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
-        let tenure = Self {
+        let state = Self {
             last_lease_request_number: recovery.first_request_number(),
             lease_requested_at: Time::ZERO,
             held_lease: None,
             known_leaseholder: None,
         };
-        tenure.schedule_lease_request(context);
-        tenure
+        state.schedule_lease_request(context);
+        state
     }
 
     /// The lease that this server holds. It may have expired without the server noticing yet.
@@ -85,14 +85,8 @@ impl LeaseState {
     }
 
     /// Handles a grant from the time server.
-    pub fn on_lease_granted(
-        &mut self,
-        request_number: u64,
-        epoch: u64,
-        until_wall: Time,
-        context: &mut Context<'_>,
-    ) {
-        if request_number != self.last_lease_request_number {
+    pub fn on_lease_granted(&mut self, number: u64, epoch: u64, until_wall: Time, context: &mut Context<'_>) {
+        if number != self.last_lease_request_number {
             return context.note_decision(|| {
                 "ignores the response to an earlier lease request, because the start of that lease is unknown".to_owned()
             });

@@ -6,9 +6,10 @@
 //! timestamp reflects that. Only the monitor knows the true time of an event and the time server's reading at
 //! that moment.
 
-use super::fact::{self};
+use super::Invariant::*;
+use super::fact::{format_nanos, to_signed_nanos};
 use super::post::SortKey;
-use super::settings::PostSortOrder;
+use super::settings::PostSortOrder::{self, *};
 use super::{Actor, Fact, Invariant, MessageBoard, Post, PostId, Settings};
 use crate::logical::{HybridClock, LamportClock, VectorClock};
 use sim::kit::monitor::push_bounded;
@@ -19,12 +20,8 @@ use std::fmt::Display;
 use std::sync::Arc;
 
 /// Every sort order. All are tracked, because a bug that changes the order can be toggled during a run.
-const ALL_SORT_ORDERS: [PostSortOrder; 4] = [
-    PostSortOrder::HybridTimestamp,
-    PostSortOrder::LamportTimestamp,
-    PostSortOrder::CommitTimestamp,
-    PostSortOrder::WallClockTime,
-];
+const ALL_SORT_ORDERS: [PostSortOrder; 4] =
+    [HybridTimestamp, LamportTimestamp, CommitTimestamp, WallClockTime];
 
 /// A summary of a causal past: the number of posts from each server, and their highest timestamps.
 #[derive(Clone, Debug, Default)]
@@ -62,12 +59,9 @@ impl CausalPast {
 
     /// Adds another causal past. `None` stands for one that the monitor has discarded.
     fn merge(&mut self, other: Option<&Self>) {
-        let Some(other) = other else {
-            self.may_be_incomplete = true;
-            return;
-        };
+        self.may_be_incomplete |= other.is_none_or(|other| other.may_be_incomplete);
+        let Some(other) = other else { return };
         self.post_counts.merge(&other.post_counts);
-        self.may_be_incomplete |= other.may_be_incomplete;
         for (key, other) in self.max_sort_keys.iter_mut().zip(other.max_sort_keys) {
             *key = (*key).max(other);
         }
@@ -81,16 +75,16 @@ impl CausalPast {
 #[derive(Clone, Debug)]
 struct TrackedPost {
     post: Arc<Post>,
-    causal_past: Arc<CausalPast>,
+    past: Arc<CausalPast>,
 }
 
 /// What the monitor knows about a client.
 #[derive(Clone, Debug)]
 struct TrackedClient {
     /// The causal past of everything that the client has seen.
-    causal_past: Arc<CausalPast>,
+    past: Arc<CausalPast>,
     /// The client's causal past at each of its recent requests, by request number.
-    causal_past_by_request: VecDeque<(u64, Arc<CausalPast>)>,
+    past_by_request: VecDeque<(u64, Arc<CausalPast>)>,
 }
 
 /// The number of requests tracked per client. A post may be accepted long after its client gave up.
@@ -99,7 +93,7 @@ const MAX_TRACKED_REQUESTS: usize = 32;
 /// What the monitor knows about a server.
 #[derive(Clone, Debug, Default)]
 struct TrackedServer {
-    causal_past: CausalPast,
+    past: CausalPast,
     /// The server's newest posts: enough to cover those that a crash may lose and those that others may
     /// receive late.
     recent_posts: VecDeque<TrackedPost>,
@@ -122,7 +116,7 @@ pub struct Monitor {
     clients: SortedMap<ActorId, TrackedClient>,
     recent_posts: VecDeque<Arc<Post>>,
     /// The highest commit timestamp of any published post, with that post's name.
-    newest_published_post: Option<(Time, String)>,
+    newest_published: Option<(Time, String)>,
     /// The highest hybrid timestamp of any published post.
     max_published_hybrid: Option<HybridClock>,
     /// The epoch and holder of the last lease granted.
@@ -131,36 +125,33 @@ pub struct Monitor {
 
 impl sim::Monitor<MessageBoard> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
-        let node =
-            || TrackedServer { causal_past: CausalPast::new(settings.servers), ..TrackedServer::default() };
+        let node = || TrackedServer { past: CausalPast::new(settings.servers), ..TrackedServer::default() };
         let servers = settings.server_ids().map(|id| (id, node())).collect();
         Self { server_count: settings.servers, max_hybrid_lead: settings.ahead, servers, ..Self::default() }
     }
 
-    fn on_fact(
-        &mut self,
-        at: Time,
-        actor: ActorId,
-        fact: &Fact,
-        _: Option<&Actor>,
-        report: &mut MonitorReport,
-    ) {
+    fn on_fact(&mut self, at: Time, me: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Posted { post, order } => self.on_posted(at, post, *order, report),
             Fact::Released { id, text, commit, .. } => {
-                self.on_published(actor, *commit, format!("post {id} “{text}”"))
+                self.on_published(me, *commit, format!("post {id} “{text}”"))
             }
-            Fact::Heard { post, hybrid, wall } => self.on_post_received(actor, post, *hybrid, *wall, report),
-            Fact::Asked { number, .. } => self.on_request(actor, *number),
-            Fact::Answered { post: Some(post), .. } => self.on_response(actor, *post),
+            Fact::Heard { post, hybrid, wall } => {
+                let past = self.causal_past_of(post.id);
+                let Some(node) = self.servers.get_mut(&me) else { return };
+                node.past.merge(past.as_deref());
+                self.check_hybrid_lead(me, *hybrid, *wall, report);
+            }
+            Fact::Asked { number, .. } => self.on_request(me, *number),
+            Fact::Answered { post: Some(post), .. } => self.on_response(me, *post),
 
             Fact::Granted { epoch, holder } => {
                 let has_changed = self.latest_lease.is_some_and(|(_, before)| before != *holder);
-                report.goal_reached_if(has_changed, Invariant::LeaseholderChangeObserved);
+                report.goal_reached_if(has_changed, LeaseholderChangeObserved);
                 self.latest_lease = Some((*epoch, *holder));
             }
-            Fact::Pinned { epoch, text } => self.check_leaseholder(actor, *epoch, text, report),
+            Fact::Pinned { epoch, text } => self.check_leaseholder(me, *epoch, text, report),
             _ => {}
         }
     }
@@ -169,13 +160,12 @@ impl sim::Monitor<MessageBoard> for Monitor {
     fn on_start(&mut self, _: Time, who: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         let Some(Actor::Server(server)) = state else { return };
         let Some(node) = self.servers.get_mut(&who) else { return };
-        report.goal_reached_if(server.unpublished_posts().next().is_some(), Invariant::PostRecoveryObserved);
+        report.goal_reached_if(server.unpublished_posts().next().is_some(), PostRecoveryObserved);
         let (found, seen) = (server.timestamped_post_count(), node.recent_posts.len());
         node.recent_posts.retain(|seen| seen.post.id.number <= found);
-        report.goal_reached_if(node.recent_posts.len() < seen, Invariant::UnsyncedPostLossObserved);
+        report.goal_reached_if(node.recent_posts.len() < seen, UnsyncedPostLossObserved);
         let empty = || CausalPast::new(self.server_count);
-        node.causal_past =
-            node.recent_posts.back().map_or_else(empty, |seen| CausalPast::clone(&seen.causal_past));
+        node.past = node.recent_posts.back().map_or_else(empty, |seen| CausalPast::clone(&seen.past));
     }
 
     fn reference(&self) -> Option<ActorId> {
@@ -186,33 +176,27 @@ impl sim::Monitor<MessageBoard> for Monitor {
 impl Monitor {
     /// The monitor's state for a client, created on first use.
     fn client_state(&mut self, client: ActorId) -> &mut TrackedClient {
-        let nothing = || TrackedClient {
-            causal_past: Arc::new(CausalPast::new(self.server_count)),
-            causal_past_by_request: VecDeque::new(),
-        };
-        self.clients.entry(client).or_insert_with(nothing)
+        let empty = || Arc::new(CausalPast::new(self.server_count));
+        let new = || TrackedClient { past: empty(), past_by_request: VecDeque::new() };
+        self.clients.entry(client).or_insert_with(new)
     }
 
     /// Records the client's causal past at the moment of a request.
     fn on_request(&mut self, client: ActorId, number: u64) {
-        let client_state = self.client_state(client);
-        push_bounded(
-            &mut client_state.causal_past_by_request,
-            (number, Arc::clone(&client_state.causal_past)),
-            MAX_TRACKED_REQUESTS,
-        );
+        let TrackedClient { past, past_by_request } = self.client_state(client);
+        push_bounded(past_by_request, (number, Arc::clone(past)), MAX_TRACKED_REQUESTS);
     }
 
     /// Adds a post that a client has seen, and that post's causal past, to the client's past.
     fn on_response(&mut self, client: ActorId, post: PostId) {
         let known = self.causal_past_of(post);
-        Arc::make_mut(&mut self.client_state(client).causal_past).merge(known.as_deref());
+        Arc::make_mut(&mut self.client_state(client).past).merge(known.as_deref());
     }
 
     /// A post's causal past, including the post itself, if the monitor still has it.
     fn causal_past_of(&self, post: PostId) -> Option<Arc<CausalPast>> {
         let node = self.servers.get(&post.origin)?;
-        node.recent_posts.iter().find(|seen| seen.post.id == post).map(|seen| Arc::clone(&seen.causal_past))
+        node.recent_posts.iter().find(|seen| seen.post.id == post).map(|seen| Arc::clone(&seen.past))
     }
 
     /// Checks a new post's timestamps against its causal past and against true time.
@@ -221,53 +205,39 @@ impl Monitor {
         Self::check_truetime_interval(at, post, report);
         self.check_external_consistency(post, report);
         self.check_against_recent_posts(post, report);
-        let asked = self.clients.get(&post.client).and_then(|client| {
-            client
-                .causal_past_by_request
-                .iter()
-                .find(|(number, _)| *number == post.request)
-                .map(|(_, past)| Arc::clone(past))
-        });
+        let mut requests = self.clients.get(&post.client).into_iter().flat_map(|it| &it.past_by_request);
+        let asked = requests.find(|(number, _)| *number == post.request).map(|(_, past)| &**past);
         let Some(node) = self.servers.get_mut(&post.id.origin) else { return };
-        let has_news = |told: &CausalPast| {
-            told.post_counts.partial_cmp(&node.causal_past.post_counts).is_none_or(Ordering::is_gt)
-        };
-        report.goal_reached_if(asked.as_deref().is_some_and(has_news), Invariant::RelayedTimestampObserved);
-        node.causal_past.merge(asked.as_deref());
-        node.causal_past.post_counts.tick(Settings::server_index(post.id.origin));
-        let (stamps, past) = (&post.stamps, &node.causal_past);
-        if let Some(before) = past.max_sort_key(order).filter(|before| *before >= key) {
+        let known = &node.past.post_counts;
+        let has_news = |told: &CausalPast| told.post_counts.partial_cmp(known).is_none_or(Ordering::is_gt);
+        report.goal_reached_if(asked.is_some_and(has_news), RelayedTimestampObserved);
+        node.past.merge(asked);
+        node.past.post_counts.tick(Settings::server_index(post.id.origin));
+        let (Post { id, client, text, stamps, .. }, past) = (&**post, &node.past);
+        if let Some(SortKey { id: before, .. }) = past.max_sort_key(order).filter(|before| *before >= key) {
             let sentence = format!(
-                "the board lists {}'s post “{}” before an earlier post ({}) that causally precedes it",
-                post.client, post.text, before.id
+                "the board lists {client}'s post “{text}” before an earlier post ({before}) that causally precedes it"
             );
-            report.violation(Invariant::CausalOrderRespected, sentence);
+            report.violation(CausalOrderRespected, sentence);
         }
         let mut report_inversion = |invariant, clock: &str, own: &dyn Display, before: &dyn Display| {
-            let id = post.id;
             let sentence = format!(
                 "post {id} has {clock} timestamp {own}, but a post that happened before it has {before}"
             );
             report.violation(invariant, sentence);
         };
         if let Some(before) = past.max_lamport.filter(|before| *before >= stamps.lamport) {
-            report_inversion(Invariant::LamportRespectsCausality, "Lamport", &stamps.lamport, &before);
+            report_inversion(LamportRespectsCausality, "Lamport", &stamps.lamport, &before);
         }
         if let Some(before) = past.max_hybrid.filter(|before| *before >= stamps.hybrid) {
-            report_inversion(Invariant::HybridRespectsCausality, "hybrid", &stamps.hybrid, &before);
+            report_inversion(HybridRespectsCausality, "hybrid", &stamps.hybrid, &before);
         }
-        if past.post_counts != stamps.vector && !(past.may_be_incomplete && past.post_counts < stamps.vector)
-        {
-            let sentence = format!(
-                "post {} has vector timestamp [{}], but its causal history is [{}]",
-                post.id, stamps.vector, past.post_counts
-            );
-            report.violation(Invariant::VectorMatchesCausalPast, sentence);
-        }
-        report.goal_reached_if(
-            past.max_wall_time.is_some_and(|before| before > stamps.wall),
-            Invariant::WallClockInversionObserved,
-        );
+        let (vector, history) = (&stamps.vector, &past.post_counts);
+        let is_wrong = history != vector && !(past.may_be_incomplete && history < vector);
+        report.violation_if(is_wrong, VectorMatchesCausalPast, || {
+            format!("post {id} has vector timestamp [{vector}], but its causal history is [{history}]")
+        });
+        report.goal_reached_if(past.max_wall_time > Some(stamps.wall), WallClockInversionObserved);
         if let Some(earlier) =
             node.recent_posts.back().filter(|earlier| earlier.post.stamps.wall > stamps.wall)
         {
@@ -275,83 +245,64 @@ impl Monitor {
                 "{}'s wall clock went backwards, from {} for post {} to {} for post {}",
                 post.id.origin, earlier.post.stamps.wall, earlier.post.id, stamps.wall, post.id
             );
-            report.violation(Invariant::WallClockMonotonic, sentence);
+            report.violation(WallClockMonotonic, sentence);
         }
-        node.causal_past.include_timestamps(post);
-        let tracked = TrackedPost { post: Arc::clone(post), causal_past: Arc::new(node.causal_past.clone()) };
+        node.past.include_timestamps(post);
+        let tracked = TrackedPost { post: Arc::clone(post), past: Arc::new(node.past.clone()) };
         push_bounded(&mut node.recent_posts, tracked, MAX_TRACKED_POSTS);
         self.check_hybrid_lead(post.id.origin, stamps.hybrid, stamps.wall, report);
     }
 
     /// Adds a received post, and that post's causal past, to a server's past.
-    fn on_post_received(
-        &mut self,
-        server: ActorId,
-        post: &Arc<Post>,
-        hybrid: HybridClock,
-        wall: Time,
-        report: &mut MonitorReport,
-    ) {
-        let past = self.causal_past_of(post.id);
-        if let Some(node) = self.servers.get_mut(&server) {
-            node.causal_past.merge(past.as_deref());
-        }
-        self.check_hybrid_lead(server, hybrid, wall, report);
-    }
 
     /// Checks that a hybrid clock is not too far ahead of the highest reading of its server's wall clock.
     fn check_hybrid_lead(
         &mut self,
-        server: ActorId,
+        id: ActorId,
         hybrid: HybridClock,
         wall: Time,
         report: &mut MonitorReport,
     ) {
-        let Some(node) = self.servers.get_mut(&server) else { return };
+        let Some(node) = self.servers.get_mut(&id) else { return };
         node.max_wall_reading = node.max_wall_reading.max(wall);
-        report.goal_reached_if(hybrid.count > 0, Invariant::HybridCounterTickObserved);
+        report.goal_reached_if(hybrid.count > 0, HybridCounterTickObserved);
         if hybrid.latest > node.max_wall_reading + self.max_hybrid_lead {
-            let by = fact::format_nanos(fact::to_signed_nanos(hybrid.latest.since(node.max_wall_reading)));
+            let by = format_nanos(to_signed_nanos(hybrid.latest.since(node.max_wall_reading)));
             let sentence =
-                format!("{server}'s hybrid clock is {by} ahead of the highest reading of its wall clock");
-            report.violation(Invariant::HybridClockLeadIsBounded, sentence);
+                format!("{id}'s hybrid clock is {by} ahead of the highest reading of its wall clock");
+            report.violation(HybridClockLeadIsBounded, sentence);
         }
     }
 
     /// Checks that the post's TrueTime interval contains the time server's reading.
     fn check_truetime_interval(at: Time, post: &Post, report: &mut MonitorReport) {
-        let interval = post.stamps.interval;
+        let (id, interval) = (post.id, post.stamps.interval);
         let Some(time) = report.reference_clock_time() else { return };
         report.violation_if(
             interval.earliest > time || interval.latest < time,
-            Invariant::TrueTimeBoundsRealTime,
+            TrueTimeBoundsRealTime,
             || {
                 format!(
-                    "post {} was timestamped at {at}, when the time server's clock read {time}, outside the \
-                 post's TrueTime interval of {interval}",
-                    post.id
-                )
+"post {id} was timestamped at {at}, when the time server's clock read {time}, outside the \
+                 post's TrueTime interval of {interval}"
+)
             },
         );
     }
 
     /// Checks external consistency: every post already published must have a smaller commit timestamp.
     fn check_external_consistency(&self, post: &Post, report: &mut MonitorReport) {
-        if let Some((commit, earlier)) =
-            self.newest_published_post.as_ref().filter(|(commit, _)| *commit >= post.stamps.commit)
-        {
-            let by = commit.since(post.stamps.commit);
+        let Post { id, text, stamps, .. } = post;
+        if let Some((commit, earlier)) = self.newest_published.as_ref().filter(|it| it.0 >= stamps.commit) {
+            let by = commit.since(stamps.commit);
             let sentence = format!(
-                "{earlier} was published before post {} “{}” was timestamped, but the earlier post's \
-                 commit timestamp is {by} later",
-                post.id, post.text
+                "{earlier} was published before post {id} “{text}” was timestamped, but the earlier post's \
+                 commit timestamp is {by} later"
             );
-            report.violation(Invariant::ExternalConsistency, sentence);
+            report.violation(ExternalConsistency, sentence);
         }
-        report.goal_reached_if(
-            self.max_published_hybrid > Some(post.stamps.hybrid),
-            Invariant::HybridRealTimeInversionObserved,
-        );
+        let is_inverted = self.max_published_hybrid > Some(stamps.hybrid);
+        report.goal_reached_if(is_inverted, HybridRealTimeInversionObserved);
     }
 
     /// Reports coverage goals on how the clocks order concurrent posts.
@@ -361,20 +312,20 @@ impl Monitor {
             if a.vector.partial_cmp(&b.vector).is_some() {
                 continue;
             }
-            report.goal_reached(Invariant::ConcurrentPostsObserved);
-            report.goal_reached_if(a.lamport != b.lamport, Invariant::ArbitraryLamportOrderObserved);
+            report.goal_reached(ConcurrentPostsObserved);
+            report.goal_reached_if(a.lamport != b.lamport, ArbitraryLamportOrderObserved);
             if a.interval.ends_before(&b.interval) {
-                report.goal_reached(Invariant::DisjointTrueTimesObserved);
+                report.goal_reached(DisjointTrueTimesObserved);
             } else if !b.interval.ends_before(&a.interval) {
-                report.goal_reached(Invariant::TrueTimeOverlapObserved);
+                report.goal_reached(TrueTimeOverlapObserved);
             }
         }
         push_bounded(&mut self.recent_posts, Arc::clone(post), MAX_COMPARED_POSTS);
     }
 
     fn on_published(&mut self, server: ActorId, commit: Time, name: String) {
-        if self.newest_published_post.as_ref().is_none_or(|(latest, _)| *latest < commit) {
-            self.newest_published_post = Some((commit, name));
+        if self.newest_published.as_ref().is_none_or(|(latest, _)| *latest < commit) {
+            self.newest_published = Some((commit, name));
         }
         let Some(node) = self.servers.get(&server) else { return };
         let seen = node.recent_posts.iter().find(|seen| seen.post.stamps.commit == commit);
@@ -383,7 +334,7 @@ impl Monitor {
 
     fn check_leaseholder(&self, server: ActorId, epoch: u64, text: &str, report: &mut MonitorReport) {
         let Some((newest, holder)) = self.latest_lease else { return };
-        report.violation_if((epoch, server) != (newest, holder), Invariant::AtMostOneLeaseholder, || {
+        report.violation_if((epoch, server) != (newest, holder), AtMostOneLeaseholder, || {
 format!(
                 "{server} served a write (pinning the post “{text}”) under lease {epoch}, after lease {newest} had \
                  been granted to {holder}"

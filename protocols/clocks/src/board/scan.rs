@@ -19,33 +19,28 @@ pub(super) fn find_violations(cluster: &Cluster<'_, MessageBoard>) -> Vec<(Invar
 
 /// Returns the invariants violated by any causally ordered pair of these posts.
 pub(super) fn check_causal_pairs(posts: &[Arc<Post>], settings: &Settings) -> Vec<(Invariant, String)> {
+    use Invariant::*;
     let mut violations = Vec::new();
     for a in posts {
         for b in posts.iter().filter(|b| a.stamps.vector < b.stamps.vector) {
             let mut report = |invariant: Invariant, problem: &str| {
-                violations
-                    .push((invariant, format!("post {} happened before post {}, but {problem}", a.id, b.id)));
+                let sentence = format!("post {} happened before post {}, but {problem}", a.id, b.id);
+                violations.push((invariant, sentence));
             };
             if a.stamps.lamport >= b.stamps.lamport {
                 report(
-                    Invariant::LamportRespectsCausality,
+                    LamportRespectsCausality,
                     "the earlier post does not have a smaller Lamport timestamp",
                 );
             }
             if a.stamps.hybrid >= b.stamps.hybrid {
-                report(
-                    Invariant::HybridRespectsCausality,
-                    "the earlier post does not have a smaller hybrid timestamp",
-                );
+                report(HybridRespectsCausality, "the earlier post does not have a smaller hybrid timestamp");
             }
             if settings.sort_key(a) >= settings.sort_key(b) {
-                report(
-                    Invariant::CausalOrderRespected,
-                    "the message board does not list the earlier post first",
-                );
+                report(CausalOrderRespected, "the message board does not list the earlier post first");
             }
             if a.id.origin == b.id.origin && a.stamps.wall > b.stamps.wall {
-                report(Invariant::WallClockMonotonic, "the earlier post has a later wall-clock timestamp");
+                report(WallClockMonotonic, "the earlier post has a later wall-clock timestamp");
             }
         }
     }

@@ -128,9 +128,13 @@ impl Server {
 
     /// The number of posts that this server has timestamped.
     pub fn timestamped_post_count(&self) -> u32 {
-        let shelf =
-            self.posts_by_origin.get(usize::from(self.server_index)).map_or(0, PostBuffer::last_post_number);
-        self.unpublished_posts.back().map_or(shelf, |pending| pending.post.id.number)
+        let published = self.last_post_from(self.server_index).unwrap_or(0);
+        self.unpublished_posts.back().map_or(published, |pending| pending.post.id.number)
+    }
+
+    /// The number of the last published post from the server with this index, if that server exists.
+    fn last_post_from(&self, server_index: u16) -> Option<u32> {
+        self.posts_by_origin.get(usize::from(server_index)).map(PostBuffer::last_post_number)
     }
 
     /// This server's lease state.
@@ -160,18 +164,14 @@ impl Server {
                 let exchange = NtpExchange { sent, received, answered, heard: context.monotonic_time() };
                 self.on_time_response(&exchange, context);
             }
-            Message::News { posts, skip: may_skip_gap } => {
-                self.on_replicated_posts(&posts, may_skip_gap, context)
-            }
-            Message::Have { counts: version_vector } => {
-                self.on_gossip_request(from, &version_vector, context)
-            }
+            Message::News { posts, skip } => self.on_replicated_posts(&posts, skip, context),
+            Message::Have { counts } => self.on_gossip_request(from, &counts, context),
             Message::Lease { number, epoch, until } => {
                 self.lease_state.on_lease_granted(number, epoch, until, context)
             }
             Message::Taken { holder } => self.lease_state.on_lease_refused(holder),
-            Message::Request { number, ask: request, told: seen } => {
-                self.on_request((from, number), request, seen.as_deref(), context);
+            Message::Request { number, ask, told } => {
+                self.on_request(from, number, ask, told.as_deref(), context)
             }
             _ => {}
         }
@@ -192,10 +192,8 @@ impl Server {
     }
 
     fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
-        for pending in
-            self.unpublished_posts.iter_mut().filter(|pending| pending.sync.is_some_and(|of| of <= sync))
-        {
-            pending.sync = None;
+        for pending in &mut self.unpublished_posts {
+            pending.sync.take_if(|awaited| *awaited <= sync);
         }
         self.publish_ready_posts(context);
     }
@@ -203,13 +201,14 @@ impl Server {
     /// Handles a client request. `seen` holds the timestamps that the client has seen.
     fn on_request(
         &mut self,
-        (client, number): (ActorId, u64),
+        client: ActorId,
+        number: u64,
         request: ClientRequest,
         seen: Option<&MaxSeenTimestamps>,
         context: &mut Context<'_>,
     ) {
         let answer = match request {
-            ClientRequest::Post(text) => return self.on_post((client, number), text, seen, context),
+            ClientRequest::Post(text) => return self.on_post(client, number, text, seen, context),
             ClientRequest::Read => {
                 let newest = self.last_post_in_sort_order(context.settings()).cloned();
                 context.rule("read", || match &newest {
@@ -225,14 +224,11 @@ impl Server {
                     Some(epoch) => format!("pins the post, because lease {epoch} is valid by its own clock"),
                     None => "redirects the client, because it holds no valid lease".to_owned(),
                 });
-                match lease {
-                    Some(epoch) => {
-                        context.report_fact(Fact::Pinned { epoch, text: Arc::clone(&text) });
-                        self.pinned_post_epoch_and_text = Some((epoch, text));
-                        Response::Pinned(epoch)
-                    }
-                    None => Response::NotMine(self.lease_state.known_leaseholder()),
-                }
+                lease.map_or(Response::NotMine(self.lease_state.known_leaseholder()), |epoch| {
+                    context.report_fact(Fact::Pinned { epoch, text: Arc::clone(&text) });
+                    self.pinned_post_epoch_and_text = Some((epoch, text));
+                    Response::Pinned(epoch)
+                })
             }
         };
         context.send(client, Message::Reply { number, answer });
@@ -247,11 +243,8 @@ impl Server {
 
     /// Reads the corrected wall clock.
     fn read_wall_clock(&mut self, context: &Context<'_>) -> Time {
-        self.wall_clock.read(
-            context.wall_time(),
-            context.monotonic_time(),
-            context.settings().potholes.set_back,
-        )
+        let may_go_back = context.settings().potholes.set_back;
+        self.wall_clock.read(context.wall_time(), context.monotonic_time(), may_go_back)
     }
 
     /// The current TrueTime interval, or `None` before the first synchronisation.
@@ -274,7 +267,8 @@ impl Server {
 
     fn on_post(
         &mut self,
-        (client, request): (ActorId, u64),
+        client: ActorId,
+        request: u64,
         text: Arc<str>,
         seen: Option<&MaxSeenTimestamps>,
         context: &mut Context<'_>,
@@ -304,7 +298,7 @@ impl Server {
                 context.write(LogEntry::Refused { client, request });
                 self.last_outcome_by_client
                     .insert(client, PostRequestOutcome { number: request, post: None });
-                return Self::send_rejection_after_sync(client, request, context);
+                return reject_after_sync(client, request, context);
             }
             self.merge_timestamps(seen, wall);
         }
@@ -336,27 +330,15 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
     /// acknowledged later.
     fn on_duplicate_post(&mut self, client: ActorId, request: u64, context: &mut Context<'_>) {
         context.report_fact(Fact::Recognised { client, number: request });
-        let Some(known) = self.last_outcome_by_client.get(&client).filter(|known| known.number == request)
-        else {
-            return;
-        };
+        let last = self.last_outcome_by_client.get(&client);
+        let Some(known) = last.filter(|known| known.number == request) else { return };
         let Some(post) = &known.post else {
-            return Self::send_rejection_after_sync(client, request, context);
+            return reject_after_sync(client, request, context);
         };
         if !self.unpublished_posts.iter().any(|pending| pending.post.id == post.id) {
             let answer = Response::Posted(Arc::clone(post));
             context.send(client, Message::Reply { number: request, answer });
         }
-    }
-
-    /// Sends a rejection once it is durable, so that a retry can never be accepted afterwards.
-    fn send_rejection_after_sync(client: ActorId, number: u64, context: &mut Context<'_>) {
-        let sync = context.sync();
-        context.send_after_sync(
-            sync,
-            client,
-            Message::Reply { number, answer: Response::TimestampTooFarAhead },
-        );
     }
 
     /// Publishes the durable posts whose commit timestamps have certainly passed (commit wait; Corbett et
@@ -387,10 +369,8 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
             context.report_fact(Fact::Released { id: post.id, text, commit, waited });
             let answer = Response::Posted(Arc::clone(&post));
             context.send(post.client, Message::Reply { number: post.request, answer });
-            context.broadcast(
-                self.other_servers(context),
-                &Message::News { posts: [Arc::clone(&post)].into(), skip: false },
-            );
+            let news = Message::News { posts: [Arc::clone(&post)].into(), skip: false };
+            context.broadcast(self.other_servers(context), &news);
             if let Some(shelf) = self.posts_by_origin.get_mut(usize::from(self.server_index)) {
                 shelf.push(post);
             }
@@ -407,11 +387,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
     fn on_replicated_posts(&mut self, posts: &[Arc<Post>], may_skip_gap: bool, context: &mut Context<'_>) {
         for (index, post) in posts.iter().enumerate() {
             let server_index = Settings::server_index(post.id.origin);
-            let Some(last) =
-                self.posts_by_origin.get(usize::from(server_index)).map(PostBuffer::last_post_number)
-            else {
-                return;
-            };
+            let Some(last) = self.last_post_from(server_index) else { return };
             if server_index == self.server_index || post.id.number <= last {
                 continue;
             }
@@ -420,7 +396,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
                     format!("ignores post {} until it has fetched an earlier post that is missing", post.id)
                 });
             }
-            if !self.try_add_remote_post(post, usize::from(server_index), context) {
+            if !self.try_add_remote_post(post, context) {
                 return;
             }
         }
@@ -428,12 +404,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
 
     /// Adds another server's post to the board. Returns false, and rejects it, if its timestamp is too far
     /// ahead.
-    fn try_add_remote_post(
-        &mut self,
-        post: &Arc<Post>,
-        server_index: usize,
-        context: &mut Context<'_>,
-    ) -> bool {
+    fn try_add_remote_post(&mut self, post: &Arc<Post>, context: &mut Context<'_>) -> bool {
         let wall = self.read_wall_clock(context);
         if let Some(ahead) = self.clock_lead_if_excessive(post.stamps.hybrid, wall, context) {
             context.rule("merge", || {
@@ -444,15 +415,11 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         }
         self.merge_timestamps(&MaxSeenTimestamps::from_timestamps(&post.stamps), wall);
         context.rule("merge", || {
-            format!(
-                "advances to Lamport {}, vector {} and hybrid {}",
-                self.lamport_clock, self.vector_clock, self.hybrid_clock
-            )
+            let (lamport, vector, hybrid) = self.logical_clocks();
+            format!("advances to Lamport {lamport}, vector {vector} and hybrid {hybrid}")
         });
         context.report_fact(Fact::Heard { post: Arc::clone(post), hybrid: self.hybrid_clock, wall });
-        if let Some(shelf) = self.posts_by_origin.get_mut(server_index) {
-            shelf.push(Arc::clone(post));
-        }
+        self.posts_by_origin[usize::from(Settings::server_index(post.id.origin))].push(Arc::clone(post));
         true
     }
 
@@ -461,25 +428,19 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
     fn send_gossip_request(&mut self, context: &mut Context<'_>) {
         context.set_timer(Timer::Gossip, context.settings().gossip);
         let others = self.other_servers(context);
-        let Some(other) = others.get(context.new_rng().random_below(others.len() as u64) as usize) else {
-            return;
-        };
+        let pick = context.new_rng().random_below(others.len() as u64);
+        let Some(other) = others.get(pick as usize) else { return };
         let version_vector = self.posts_by_origin.iter().map(PostBuffer::last_post_number).collect();
         context.send(*other, Message::Have { counts: version_vector });
     }
 
     /// Sends another server the posts that are missing from its version vector.
     fn on_gossip_request(&mut self, from: ActorId, version_vector: &[u32], context: &mut Context<'_>) {
-        for (shelf, count) in self
-            .posts_by_origin
-            .iter()
-            .zip(version_vector)
-            .filter(|(shelf, count)| shelf.last_post_number() > **count)
-        {
-            let posts: Arc<[Arc<Post>]> =
-                shelf.posts_after(*count).take(MAX_POSTS_PER_MESSAGE).cloned().collect();
-            context
-                .send(from, Message::News { posts, skip: shelf.oldest_buffered_post_number() > count + 1 });
+        let shelves = self.posts_by_origin.iter().zip(version_vector.iter().copied());
+        for (shelf, count) in shelves.filter(|(shelf, count)| shelf.last_post_number() > *count) {
+            let posts = shelf.posts_after(count).take(MAX_POSTS_PER_MESSAGE).cloned().collect();
+            let skip = shelf.oldest_buffered_post_number() > count + 1;
+            context.send(from, Message::News { posts, skip });
         }
     }
 
@@ -489,29 +450,21 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         self.last_time_poll_number += 1;
         let known = self.truetime_now(context);
         if let Some(now) = known {
-            context.report_fact(Fact::Doubts {
-                doubt: now.uncertainty(),
-                behind: self.nanos_behind_time_server(context),
-            });
+            let behind = self.nanos_behind_time_server(context);
+            context.report_fact(Fact::Doubts { doubt: now.uncertainty(), behind });
         }
-        context.send(
-            Settings::TIME_SERVER,
-            Message::Poll { number: self.last_time_poll_number, sent: context.monotonic_time() },
-        );
+        let (number, sent) = (self.last_time_poll_number, context.monotonic_time());
+        context.send(Settings::TIME_SERVER, Message::Poll { number, sent });
         let poll = context.settings().poll;
-        context.set_timer(
-            Timer::PollTimeServer,
-            if known.is_some() { poll } else { poll.min(INITIAL_POLL_INTERVAL) },
-        );
+        let interval = if known.is_some() { poll } else { poll.min(INITIAL_POLL_INTERVAL) };
+        context.set_timer(Timer::PollTimeServer, interval);
     }
 
     /// The estimated number of nanoseconds by which the wall clock is behind the time server.
     fn nanos_behind_time_server(&self, context: &Context<'_>) -> i64 {
         let monotonic = context.monotonic_time();
-        let likely = self.truetime.best_estimate(monotonic, context.settings().rate);
-        likely.map_or(0, |likely| {
-            signed_nanos_between(likely, self.wall_clock.unclamped_reading(context.wall_time(), monotonic))
-        })
+        let Some(likely) = self.truetime.best_estimate(monotonic, context.settings().rate) else { return 0 };
+        signed_nanos_between(likely, self.wall_clock.unclamped_reading(context.wall_time(), monotonic))
     }
 
     /// Handles the time server's response, which narrows the uncertainty and corrects the wall clock.
@@ -521,17 +474,15 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         let behind = self.nanos_behind_time_server(context);
         let small =
             behind.unsigned_abs() <= settings.step_over.0 && settings.adjust == ClockCorrectionPolicy::Slew;
-        let (manner, how) = match (settings.potholes.set_back, small, behind < 0) {
-            (true, _, true) => (ClockCorrectionMethod::Stepped, ClockCorrection::SteppedBackwards),
-            (true, _, false) | (false, false, false) => {
-                (ClockCorrectionMethod::Stepped, ClockCorrection::Stepped)
-            }
-            (false, false, true) => (ClockCorrectionMethod::Stepped, ClockCorrection::FrozenUntilCaughtUp),
+        let (method, how) = match (settings.potholes.set_back, small, behind < 0) {
             (false, true, _) => (ClockCorrectionMethod::Slewed(settings.slew), ClockCorrection::Slewed),
+            (_, _, false) => (ClockCorrectionMethod::Stepped, ClockCorrection::Stepped),
+            (true, _, true) => (ClockCorrectionMethod::Stepped, ClockCorrection::SteppedBackwards),
+            (false, false, true) => (ClockCorrectionMethod::Stepped, ClockCorrection::FrozenUntilCaughtUp),
         };
         // Read the clock before adjusting it, so that a held clock holds at the current reading.
         self.read_wall_clock(context);
-        self.wall_clock.apply_correction(behind, context.monotonic_time(), manner);
+        self.wall_clock.apply_correction(behind, context.monotonic_time(), method);
         if let Some(now) = self.truetime_now(context) {
             context.report_fact(Fact::Doubts { doubt: now.uncertainty(), behind });
         }
@@ -545,6 +496,12 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         }
         self.publish_ready_posts(context);
     }
+}
+
+/// Sends a rejection once it is durable, so that a retry can never be accepted afterwards.
+fn reject_after_sync(client: ActorId, number: u64, context: &mut Context<'_>) {
+    let sync = context.sync();
+    context.send_after_sync(sync, client, Message::Reply { number, answer: Response::TimestampTooFarAhead });
 }
 
 crate::deprecated::aliases!(board::server);

@@ -51,12 +51,8 @@ impl TimeServer {
     /// Builds a lease that starts now and lasts for the full lease duration.
     fn new_grant(epoch: u64, holder: ActorId, context: &Context<'_>) -> LeaseGrant {
         let duration = context.settings().lease;
-        LeaseGrant {
-            epoch,
-            holder,
-            until: context.monotonic_time() + duration,
-            until_wall: context.wall_time() + duration,
-        }
+        let (until, until_wall) = (context.monotonic_time() + duration, context.wall_time() + duration);
+        LeaseGrant { epoch, holder, until, until_wall }
     }
 
     pub(super) fn handle(&mut self, event: Event, context: &mut Context<'_>) {
@@ -67,36 +63,25 @@ impl TimeServer {
 
     /// Handles a time request or a lease request.
     pub fn on_message(&mut self, from: ActorId, message: &Message, context: &mut Context<'_>) {
-        match message {
-            Message::Poll { number: request_number, sent } => {
+        match *message {
+            Message::Poll { number, sent } => {
                 let received = context.monotonic_time();
-                context.send(
-                    from,
-                    Message::Told { number: *request_number, sent: *sent, received, answered: received },
-                );
+                context.send(from, Message::Told { number, sent, received, answered: received });
             }
-            Message::AskLease { number: request_number } => {
-                self.on_lease_request(from, *request_number, context)
-            }
+            Message::AskLease { number } => self.on_lease_request(from, number, context),
             _ => {}
         }
     }
 
-    fn on_lease_request(&mut self, from: ActorId, request_number: u64, context: &mut Context<'_>) {
-        let held = self
-            .latest_grant
-            .filter(|grant| grant.holder != from && !Self::has_lease_expired(grant, context));
+    fn on_lease_request(&mut self, from: ActorId, number: u64, context: &mut Context<'_>) {
+        let held = self.latest_grant.filter(|it| it.holder != from && !Self::has_lease_expired(it, context));
         if let Some(LeaseGrant { epoch, holder, .. }) = held {
             context.rule("grant", || {
                 format!("refuses the lease because {holder}'s lease {epoch} has not expired")
             });
             return context.send(from, Message::Taken { holder });
         }
-        let epoch = match self.latest_grant {
-            Some(grant) if grant.holder == from => grant.epoch,
-            Some(grant) => grant.epoch + 1,
-            None => 1,
-        };
+        let epoch = self.latest_grant.map_or(1, |it| if it.holder == from { it.epoch } else { it.epoch + 1 });
         let grant = Self::new_grant(epoch, from, context);
         self.latest_grant = Some(grant);
         context.write(LogEntry::Granted { epoch, holder: from });
@@ -105,11 +90,7 @@ impl TimeServer {
             format!("grants lease {epoch} to {from}, because no other lease is valid by its clock")
         });
         context.report_fact(Fact::Granted { epoch, holder: from });
-        context.send_after_sync(
-            sync,
-            from,
-            Message::Lease { number: request_number, epoch, until: grant.until_wall },
-        );
+        context.send_after_sync(sync, from, Message::Lease { number, epoch, until: grant.until_wall });
     }
 
     fn has_lease_expired(grant: &LeaseGrant, context: &Context<'_>) -> bool {

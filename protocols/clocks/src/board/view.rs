@@ -14,7 +14,7 @@ use std::sync::Arc;
 const MAX_SHOWN_POSTS: usize = 10;
 
 pub(super) fn describe_actor(
-    _actor: ActorId,
+    _: ActorId,
     state: Option<&Actor>,
     durable: &DurableState,
     view: &mut ActorView,
@@ -28,8 +28,7 @@ pub(super) fn describe_actor(
 }
 
 fn describe_time_server(master: &TimeServer, view: &mut ActorView) {
-    view.role = Some(fact::TIME_SERVER_ROLE);
-    view.headline = "Time server".to_owned();
+    view.introduce(fact::TIME_SERVER_ROLE, "Time server");
     view.subline = "provides the reference time and grants leases".to_owned();
     if let Some(grant) = master.latest_lease_grant() {
         view.add_field("granted", "latest lease", format!("{} to {}", grant.epoch, grant.holder), "granted");
@@ -40,11 +39,10 @@ fn describe_time_server(master: &TimeServer, view: &mut ActorView) {
 fn describe_server(server: &Server, durable: &DurableState, view: &mut ActorView) {
     let (lamport, vector, hybrid) = server.logical_clocks();
     let held = server.lease_state().held_lease();
-    view.role = Some(held.map_or(fact::SERVER_ROLE, |held| fact::leaseholder_role(held.epoch)));
-    view.headline = match held {
-        Some(held) => format!("Leaseholder (lease {})", held.epoch),
-        None => "Message board server".to_owned(),
-    };
+    match held.map(|held| held.epoch) {
+        Some(epoch) => view.introduce(fact::leaseholder_role(epoch), &format!("Leaseholder (lease {epoch})")),
+        None => view.introduce(fact::SERVER_ROLE, "Message board server"),
+    }
     view.badge = format!("L {lamport}");
     let waiting: Vec<&str> = server.unpublished_posts().map(|pending| &*pending.post.text).collect();
     if !waiting.is_empty() {
@@ -91,32 +89,26 @@ pub(super) fn running_server_clocks<'a>(
     settings.server_ids().filter_map(move |id| {
         let server = cluster.actor_state(id)?.server()?;
         let (monotonic, wall) = cluster.monotonic_and_wall_time(id)?;
-        let wall_reading = server.wall_clock().peek_reading(wall, monotonic, settings.potholes.set_back);
-        Some((id, server, wall_reading, server.truetime().now(monotonic, settings.rate)))
+        let reading = server.wall_clock().peek_reading(wall, monotonic, settings.potholes.set_back);
+        Some((id, server, reading, server.truetime().now(monotonic, settings.rate)))
     })
 }
 
 /// A strip that plots each clock's offset from true time.
 fn clock_offsets_strip(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
-    let now = cluster.now;
-    let mark = |time: Time, name: &str, tone| ClockReading {
-        at: signed_nanos_between(time, now),
-        name: name.into(),
-        tone,
-    };
+    let offset = |time| signed_nanos_between(time, cluster.now);
+    let mark = |time, name: &str, tone| ClockReading { at: offset(time), name: name.into(), tone };
     let mut rows = Vec::new();
     if let Some((monotonic, _)) = cluster.monotonic_and_wall_time(Settings::TIME_SERVER) {
         let marks = smallvec![mark(monotonic, "time server", Emphasis::Leader)];
         rows.push(ClockOffsetRow { actor: Settings::TIME_SERVER, marks, doubt: None });
     }
-    rows.extend(running_server_clocks(cluster).map(|(actor, server, wall_reading, time)| {
+    rows.extend(running_server_clocks(cluster).map(|(actor, server, reading, time)| {
         let (_, _, hybrid) = server.logical_clocks();
         // A hybrid clock advances only on events, so show it only when it is ahead of the wall clock.
-        let hybrid =
-            (hybrid.latest > wall_reading).then(|| mark(hybrid.latest, "hybrid", Emphasis::InTransition));
-        let marks = [mark(wall_reading, "wall", Emphasis::Plain)].into_iter().chain(hybrid).collect();
-        let doubt = time
-            .map(|time| (signed_nanos_between(time.earliest, now), signed_nanos_between(time.latest, now)));
+        let hybrid = (hybrid.latest > reading).then(|| mark(hybrid.latest, "hybrid", Emphasis::InTransition));
+        let marks = [mark(reading, "wall", Emphasis::Plain)].into_iter().chain(hybrid).collect();
+        let doubt = time.map(|time| (offset(time.earliest), offset(time.latest)));
         ClockOffsetRow { actor, marks, doubt }
     }));
     StatePanel {
@@ -127,9 +119,14 @@ fn clock_offsets_strip(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
     }
 }
 
+/// Describes how many nanoseconds a clock is ahead, such as `3.2 ms behind` for a negative number.
+pub(super) fn describe_offset(nanos: i64) -> String {
+    format!("{} {}", format_nanos(nanos.saturating_abs()), if nanos < 0 { "behind" } else { "ahead" })
+}
+
 /// A table of each server's current clock readings.
 fn clock_readings_strip(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
-    let rows = running_server_clocks(cluster).map(|(actor, server, wall_reading, time)| {
+    let rows = running_server_clocks(cluster).map(|(actor, server, reading, time)| {
         let (lamport, vector, hybrid) = server.logical_clocks();
         let doubt = match time {
             Some(time) => {
@@ -138,11 +135,9 @@ fn clock_readings_strip(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
             }
             None => TableEntry::new("not synced").emphasised(Emphasis::Faint),
         };
-        let off = signed_nanos_between(wall_reading, cluster.now);
-        let side = if off < 0 { "behind" } else { "ahead" };
+        let offset = describe_offset(signed_nanos_between(reading, cluster.now));
         let entries = vec![
-            TableEntry::new(wall_reading.to_string())
-                .with_tooltip(format!("{} {side}", format_nanos(off.saturating_abs()))),
+            TableEntry::new(reading.to_string()).with_tooltip(offset),
             TableEntry::new(lamport.to_string()),
             TableEntry::new(vector.to_string())
                 .with_tooltip("the number of posts that this server has seen from each server"),
@@ -153,23 +148,17 @@ fn clock_readings_strip(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
     });
     let legend =
         "Each server's current clock readings. A vector clock has one post count per server, in node order.";
-    StatePanel::table(
-        "What the clocks show",
-        legend,
-        ["wall", "Lamport", "vector", "hybrid", "TrueTime"],
-        rows,
-    )
+    let columns = ["wall", "Lamport", "vector", "hybrid", "TrueTime"];
+    StatePanel::table("What the clocks show", legend, columns, rows)
 }
 
 /// A table of the newest published posts in the board's order, with their timestamps. A timestamp that
 /// contradicts happens-before is highlighted.
 fn message_board_strip(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
-    let mut posts: SortedMap<_, Arc<Post>> = SortedMap::new();
-    for (_, server, ..) in running_server_clocks(cluster) {
-        for post in server.posts_by_origin().iter().flat_map(|shelf| shelf.iter().rev().take(MAX_SHOWN_POSTS))
-        {
-            posts.insert(cluster.settings.sort_key(post), Arc::clone(post));
-        }
+    let shelves = running_server_clocks(cluster).flat_map(|(_, server, ..)| server.posts_by_origin());
+    let mut posts = SortedMap::new();
+    for post in shelves.flat_map(|shelf| shelf.iter().rev().take(MAX_SHOWN_POSTS)) {
+        posts.insert(cluster.settings.sort_key(post), Arc::clone(post));
     }
     let all: Vec<Arc<Post>> = posts.into_values().collect();
     let shown = &all[all.len().saturating_sub(MAX_SHOWN_POSTS)..];

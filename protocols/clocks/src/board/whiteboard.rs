@@ -1,7 +1,8 @@
 //! The whiteboard: posts in a space-time diagram, beside the message board in timestamp order and each
 //! server's clock error.
 
-use super::fact::format_nanos;
+use sim::whiteboard::ItemStyle::{Faint, Violation};
+
 use super::settings::PostSortOrder;
 use super::{Fact, Invariant, MessageBoard, Post, Settings, Timestamps, view};
 use crate::sync::signed_nanos_between;
@@ -13,27 +14,27 @@ const MAX_SHOWN_POSTS: usize = 5;
 const RECENT_POSTS_WINDOW: Span = Span::secs(20);
 
 /// A post, and the true time at which it was timestamped.
-type PostWithTrueTime<'a> = (Time, &'a Post);
+type TimedPost<'a> = (Time, &'a Post);
 
 pub(super) fn draw(cluster: &Cluster<'_, MessageBoard>, past: &TraceSoFar<'_>) -> Whiteboard {
     let posted = past.recent_facts(RECENT_POSTS_WINDOW).filter_map(|(at, _, fact)| match fact {
         Fact::Posted { post, .. } => Some((at, &**post)),
         _ => None,
     });
-    let mut posts: Vec<PostWithTrueTime<'_>> = posted.take(MAX_SHOWN_POSTS).collect();
+    let mut posts: Vec<TimedPost<'_>> = posted.take(MAX_SHOWN_POSTS).collect();
     posts.reverse();
     let problem = describe_violation(cluster.settings, past, &posts);
-    let violating_post = problem.as_ref().and_then(|(post, _)| *post);
-    let mut board = sorted_board_panel(cluster.settings, &posts, violating_post);
-    board.notes.extend(problem.map(|(_, note)| DiagramItem::new(&note, ItemStyle::Violation)));
-    Whiteboard { panels: vec![space_time_panel(cluster, past, &posts, violating_post), board] }
+    let culprit = problem.as_ref().and_then(|(post, _)| *post);
+    let mut board = sorted_board_panel(cluster.settings, &posts, culprit);
+    board.notes.extend(problem.map(|(_, note)| DiagramItem::new(&note, Violation)));
+    Whiteboard { panels: vec![space_time_panel(cluster, past, &posts, culprit), board] }
 }
 
 /// Describes a recent violation, and returns the post that revealed it, if there is one.
 fn describe_violation<'a>(
     settings: &Settings,
     past: &TraceSoFar<'_>,
-    posts: &[PostWithTrueTime<'a>],
+    posts: &[TimedPost<'a>],
 ) -> Option<(Option<&'a Post>, String)> {
     let violation = past.shown_violation()?;
     let is = |invariant: Invariant| violation.id == invariant.name();
@@ -68,22 +69,18 @@ fn describe_violation<'a>(
     Some((Some(post), note))
 }
 
-fn post_style(post: &Post, violating_post: Option<&Post>) -> ItemStyle {
-    let is_wrong = violating_post.is_some_and(|violating_post| violating_post.id == post.id);
-    if is_wrong {
-        ItemStyle::Violation
-    } else {
-        ItemStyle::series_colour_for(Settings::server_index(post.id.origin).into())
-    }
+fn post_style(post: &Post, culprit: Option<&Post>) -> ItemStyle {
+    let colour = ItemStyle::series_colour_for(Settings::server_index(post.id.origin).into());
+    if culprit.is_some_and(|culprit| culprit.id == post.id) { Violation } else { colour }
 }
 
 fn space_time_panel(
     cluster: &Cluster<'_, MessageBoard>,
     past: &TraceSoFar<'_>,
-    posts: &[PostWithTrueTime<'_>],
-    violating_post: Option<&Post>,
+    posts: &[TimedPost<'_>],
+    culprit: Option<&Post>,
 ) -> Panel {
-    let time_of = |posted: Option<&PostWithTrueTime<'_>>| posted.map_or(past.focus_time(), |(at, _)| *at);
+    let time_of = |posted: Option<&TimedPost<'_>>| posted.map_or(past.focus_time(), |(at, _)| *at);
     let (first, last) = (time_of(posts.first()), time_of(posts.last()));
     let margin = Span(last.since(first).0 / 5).max(Span::millis(100));
     let period = (Time(first.0.saturating_sub(margin.0)), last + margin);
@@ -92,66 +89,48 @@ fn space_time_panel(
         // The error when the server last timestamped a post explains that timestamp; the clock may have been corrected since.
         let last_post = posts.iter().rfind(|(_, post)| post.id.origin == server);
         let at_post = last_post.map(|(at, post)| signed_nanos_between(post.stamps.wall, *at));
-        let at_present = || {
-            view::running_server_clocks(cluster)
-                .find(|it| it.0 == server)
-                .map(|it| signed_nanos_between(it.2, cluster.now))
-        };
-        let error = at_post.or_else(at_present);
-        let clock = error.map_or("down".to_owned(), |error| {
-            let side = if error < 0 { "behind" } else { "ahead" };
-            format!("clock {} {side}", format_nanos(error.saturating_abs()))
-        });
+        let running = || view::running_server_clocks(cluster).find(|(id, ..)| *id == server);
+        let error =
+            at_post.or_else(|| running().map(|(_, _, wall, _)| signed_nanos_between(wall, cluster.now)));
+        let clock = error.map_or("down".to_owned(), |it| format!("clock {}", view::describe_offset(it)));
         lanes.lanes.push(past.lane_with_downtime(&format!("server {server}\n{clock}"), server, period));
     }
     let lane = |server| usize::from(Settings::server_index(server));
     for (at, post) in posts {
-        let item = DiagramItem::new(&post.text, post_style(post, violating_post))
+        let item = DiagramItem::new(&post.text, post_style(post, culprit))
             .tooltip(&format!("{} posts “{}”", post.client, post.text));
         lanes.lanes[lane(post.id.origin)].points.push((*at, item));
     }
     for (at, server, fact) in past.facts::<Fact>(period) {
         let Fact::Heard { post, .. } = fact else { continue };
         if let Some((sent, _)) = posts.iter().find(|(_, shown)| shown.id == post.id) {
-            let item = DiagramItem::new("", post_style(post, None));
-            lanes.arrows.push(LaneArrow {
-                from: (lane(post.id.origin), *sent),
-                to: (lane(server), at),
-                item,
-            });
+            let (to, item) = ((lane(server), at), DiagramItem::new("", post_style(post, None)));
+            lanes.arrows.push(LaneArrow { from: (lane(post.id.origin), *sent), to, item });
         }
     }
     Panel::new("Posts in true time", Diagram::Lanes(lanes))
 }
 
 /// The posts in the board's order, with their timestamps.
-fn sorted_board_panel(
-    settings: &Settings,
-    posts: &[PostWithTrueTime<'_>],
-    violating_post: Option<&Post>,
-) -> Panel {
+fn sorted_board_panel(settings: &Settings, posts: &[TimedPost<'_>], culprit: Option<&Post>) -> Panel {
     let (clock, sorted_by) = match settings.order {
         PostSortOrder::WallClockTime => ("wall-clock", 0),
         PostSortOrder::LamportTimestamp => ("Lamport", 1),
         PostSortOrder::HybridTimestamp => ("hybrid", 3),
         PostSortOrder::CommitTimestamp => ("commit", 3),
     };
-    let last = if settings.order == PostSortOrder::CommitTimestamp { "commit" } else { "hybrid" };
+    let by_commit = settings.order == PostSortOrder::CommitTimestamp;
+    let last = if by_commit { "commit" } else { "hybrid" };
     let mut grid = Grid::with_columns("", ["wall clock", "Lamport", "vector", last]);
     let sorted: SortedMap<_, _> =
         posts.iter().rev().map(|(_, post)| (settings.sort_key(post), *post)).collect();
     for post in sorted.into_values() {
         let Timestamps { wall, lamport, vector, hybrid, commit, .. } = &post.stamps;
-        let last = if settings.order == PostSortOrder::CommitTimestamp {
-            commit.to_string()
-        } else {
-            hybrid.to_string()
-        };
+        let last = if by_commit { commit.to_string() } else { hybrid.to_string() };
         let texts = [wall.to_string(), lamport.to_string(), vector.to_string(), last];
-        let cell_style =
-            |column| if column == sorted_by { post_style(post, violating_post) } else { ItemStyle::Faint };
+        let cell_style = |column| if column == sorted_by { post_style(post, culprit) } else { Faint };
         let cells = texts.iter().enumerate().map(|(column, text)| DiagramItem::new(text, cell_style(column)));
-        grid.push_row(DiagramItem::new(&post.text, post_style(post, violating_post)), cells);
+        grid.push_row(DiagramItem::new(&post.text, post_style(post, culprit)), cells);
     }
     Panel::new(&format!("Message board, sorted by {clock} timestamp"), Diagram::Grid(grid))
 }

@@ -7,6 +7,7 @@
 //! over. A client that does not know the outcome of its write lets the lease expire instead of releasing it,
 //! because the write may still be in flight.
 
+use self::ClientPhase::{AcquiringLock, EditingList, Idle, ReadingList, WritingList};
 use super::message::StoreResponse;
 use super::names::modernize_wording;
 use super::shopping_list::{DayIndex, day_name};
@@ -32,6 +33,8 @@ pub struct ListOperation {
     /// The value to write, or `None` for a read.
     pub put: Option<Arc<str>>,
 }
+
+type OpenOperation = OpenRequest<ListOperation>;
 
 impl fmt::Display for ListOperation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -99,17 +102,15 @@ impl LockClient {
     fn request_lock(&mut self, context: &mut Context<'_>) -> Span {
         // The time identifies the request, so keep it unique even if no time has passed.
         self.last_lock_requested_at = context.monotonic_time().max(self.last_lock_requested_at + Span(1));
-        if self.step == ClientPhase::Idle {
+        if self.step == Idle {
             self.lock_attempt_started_at = self.last_lock_requested_at;
         }
-        self.step = ClientPhase::AcquiringLock;
+        self.step = AcquiringLock;
         self.granting_lock_nodes.clear();
         self.refusing_lock_nodes.clear();
         context.rule("acquire", || "requests the lock, and counts its lease from now".to_owned());
-        context.broadcast(
-            context.settings().lock_nodes(),
-            &Message::Lock { asked: self.last_lock_requested_at },
-        );
+        let asked = self.last_lock_requested_at;
+        context.broadcast(context.settings().lock_nodes(), &Message::Lock { asked });
         context.settings().timeout
     }
 
@@ -125,19 +126,19 @@ impl LockClient {
     }
 
     fn reset_to_idle(&mut self, context: &mut Context<'_>) {
-        self.step = ClientPhase::Idle;
+        self.step = Idle;
         context.cancel_timer(Timer::EditFinished);
         context.cancel_timer(Timer::ClientLeaseExpiry);
     }
 
     /// Starts over, and sets the retry timer to the backoff.
     fn retry_after_backoff(&mut self, reason: &str, context: &mut Context<'_>) {
-        let pause = self.release_and_pick_backoff(reason, context);
+        let pause = self.back_off(reason, context);
         context.set_timer(Timer::Retry, pause);
     }
 
     /// Releases the lock in order to try again. Returns a random backoff.
-    fn release_and_pick_backoff(&mut self, reason: &str, context: &mut Context<'_>) -> Span {
+    fn back_off(&mut self, reason: &str, context: &mut Context<'_>) -> Span {
         context.report_fact(Fact::StartsOver { why: reason.to_owned() });
         self.release_lock(context);
         let max_backoff = context.settings().timeout.0;
@@ -163,14 +164,11 @@ impl Requests for LockClient {
             _ => return Err("get needs a day, as in “get c1 tue”".to_owned()),
         };
         let known = (0..).zip(SHOPPING_LIST_DAYS).find(|(_, known)| *known == day);
-        let wrong = || {
-            format!(
-                "“{}” is not a day on the shopping list. Use one of {}",
-                excerpt(day),
-                SHOPPING_LIST_DAYS.join(", ")
-            )
+        let Some((day, _)) = known else {
+            let (day, days) = (excerpt(day), SHOPPING_LIST_DAYS.join(", "));
+            return Err(format!("“{day}” is not a day on the shopping list. Use one of {days}"));
         };
-        Ok(ListOperation { day: known.ok_or_else(wrong)?.0, put })
+        Ok(ListOperation { day, put })
     }
 
     /// Picks a random operation. Every written value is unique, which makes histories easy to check.
@@ -188,70 +186,53 @@ impl Requests for LockClient {
         let input = operation.put.as_ref().map(ToValue::to_value);
         let text = operation.to_string();
         context.report_fact(Fact::Asked { text: text.as_str().into() });
-        (
-            context.invoke_operation(
-                function,
-                day_name(operation.day),
-                input,
-                modernize_wording(&text).into_owned(),
-            ),
-            ActorId::node(2),
-        )
+        let label = modernize_wording(&text).into_owned();
+        (context.invoke_operation(function, day_name(operation.day), input, label), ActorId::node(2))
     }
 
-    fn send(
-        &mut self,
-        open: &mut OpenRequest<ListOperation>,
-        is_retry: bool,
-        context: &mut Context<'_>,
-    ) -> Option<Span> {
+    fn send(&mut self, open: &mut OpenOperation, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
+        use LockCredential::Token;
         let is_redlock = context.settings().lock == LockAlgorithm::Redlock;
+        let is_too_late = || {
+            let settings = context.settings();
+            settings.safety_relies_on_timing()
+                && !self.lease_outlasts(settings.max_store_request_delay(), context)
+        };
         let ask = match self.step {
-            ClientPhase::AcquiringLock if is_redlock => {
-                return Some(self.release_and_pick_backoff("too few have answered", context));
+            AcquiringLock if is_redlock => {
+                return Some(self.back_off("too few have answered", context));
             }
-            ClientPhase::Idle | ClientPhase::AcquiringLock => {
+            Idle | AcquiringLock => {
                 open.node = ActorId::node(2);
                 return Some(self.request_lock(context));
             }
-            ClientPhase::EditingList => return None,
-            ClientPhase::ReadingList if is_retry && !self.lease_outlasts(Span::ZERO, context) => {
-                return Some(self.release_and_pick_backoff("the lock has run out", context));
+            EditingList => return None,
+            ReadingList if is_retry && !self.lease_outlasts(Span::ZERO, context) => {
+                return Some(self.back_off("the lock has run out", context));
             }
-            ClientPhase::ReadingList => StoreRequest::Read,
+            ReadingList => StoreRequest::Read,
             // Without fencing, a late retry could be applied after the next holder's write.
-            ClientPhase::WritingList
-                if is_retry
-                    && context.settings().safety_relies_on_timing()
-                    && !self.lease_outlasts(context.settings().max_store_request_delay(), context) =>
-            {
-                return None;
-            }
-            ClientPhase::WritingList => {
+            WritingList if is_retry && is_too_late() => return None,
+            WritingList => {
                 let day = open.request.day;
                 let list = open.request.put.as_ref().map(|value| self.list.with_entry(day, value));
                 StoreRequest::Write { day, list: list.unwrap_or_default() }
             }
         };
-        let credential = match (&self.lease.as_ref()?.pass, &ask) {
+        let pass = match (&self.lease.as_ref()?.pass, &ask) {
             // Attenuate the token, so that an eavesdropper could only read with it.
-            (LockCredential::Token(token), StoreRequest::Read)
-                if !token.caveats().contains(&Caveat::ReadOnly) =>
-            {
-                LockCredential::Token((**token).clone().with_caveat(Caveat::ReadOnly).into())
+            (Token(token), StoreRequest::Read) if !token.caveats().contains(&Caveat::ReadOnly) => {
+                Token((**token).clone().with_caveat(Caveat::ReadOnly).into())
             }
-            (credential, _) => credential.clone(),
+            (pass, _) => pass.clone(),
         };
         open.node = Settings::STORE_NODE;
-        context.send(
-            Settings::STORE_NODE,
-            Message::Request { number: self.store_request_number, pass: credential, ask },
-        );
+        context.send(open.node, Message::Request { number: self.store_request_number, pass, ask });
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<ListOperation>, context: &mut Context<'_>) {
-        if self.step == ClientPhase::WritingList {
+    fn gave_up(&mut self, open: &OpenOperation, context: &mut Context<'_>) {
+        if self.step == WritingList {
             self.abandoned_lease_start = self.lease.take().map(|lease| lease.requested_at);
             self.reset_to_idle(context);
         } else {
@@ -262,14 +243,11 @@ impl Requests for LockClient {
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
-            Message::Granted { asked: requested_at, pass: credential } => {
-                on_lock_granted(client, from, requested_at, credential, context)
-            }
-            Message::Taken { asked: requested_at } => {
+            Message::Granted { asked, pass } => on_lock_granted(client, from, asked, pass, context),
+            Message::Taken { asked } => {
                 let (memory, settings) = (&mut client.memory, context.settings());
                 let max_refusals = settings.lock_nodes().count() - settings.lock_quorum_size();
-                if memory.step == ClientPhase::AcquiringLock && requested_at == memory.last_lock_requested_at
-                {
+                if memory.step == AcquiringLock && asked == memory.last_lock_requested_at {
                     memory.refusing_lock_nodes.insert(from);
                     if memory.refusing_lock_nodes.len() > max_refusals {
                         memory.retry_after_backoff("others have it", context);
@@ -277,7 +255,7 @@ impl Requests for LockClient {
                 }
             }
             Message::Reply { number, answer } if number == client.memory.store_request_number => {
-                on_store_reply(client, from, answer, context);
+                on_reply(client, from, answer, context);
             }
             _ => context.note_decision(|| "ignores a late response to an earlier request".to_owned()),
         }
@@ -287,15 +265,15 @@ impl Requests for LockClient {
 fn on_lock_granted(
     client: &mut Client<LockClient>,
     from: ActorId,
-    requested_at: Time,
-    credential: LockCredential,
+    asked: Time,
+    pass: LockCredential,
     context: &mut Context<'_>,
 ) {
     let memory = &mut client.memory;
-    if memory.step != ClientPhase::AcquiringLock || requested_at < memory.lock_attempt_started_at {
+    if memory.step != AcquiringLock || asked < memory.lock_attempt_started_at {
         let known = memory.lease.as_ref().map(|lease| lease.requested_at);
-        if ![known, memory.abandoned_lease_start].contains(&Some(requested_at)) {
-            context.send(from, Message::Done { asked: requested_at });
+        if ![known, memory.abandoned_lease_start].contains(&Some(asked)) {
+            context.send(from, Message::Done { asked });
         }
         return;
     }
@@ -303,8 +281,8 @@ fn on_lock_granted(
     if memory.granting_lock_nodes.len() < context.settings().lock_quorum_size() {
         return;
     }
-    memory.last_lock_requested_at = requested_at;
-    let until = requested_at + context.settings().client_lease_duration();
+    memory.last_lock_requested_at = asked;
+    let until = asked + context.settings().client_lease_duration();
     let left = until.since(context.monotonic_time());
     if left == Span::ZERO {
         context.rule("hold", || {
@@ -313,25 +291,26 @@ fn on_lock_granted(
         return memory.retry_after_backoff("the lock came when it had run out", context);
     }
     context.rule("hold", || format!("holds the lock for another {} by its own clock", left.rounded()));
-    context.report_fact(Fact::Holds { lock: credential.fencing_token(), left });
+    context.report_fact(Fact::Holds { lock: pass.fencing_token(), left });
     context.set_timer(Timer::ClientLeaseExpiry, left);
-    memory.lease = Some(Lease { requested_at, until, pass: credential });
-    memory.step = ClientPhase::ReadingList;
+    memory.lease = Some(Lease { requested_at: asked, until, pass });
+    memory.step = ReadingList;
     memory.store_request_number += 1;
     client.send_open_request(false, context);
 }
 
-fn on_store_reply(
+fn on_reply(
     client: &mut Client<LockClient>,
     from: ActorId,
     answer: StoreResponse,
     context: &mut Context<'_>,
 ) {
+    use StoreResponse::{Refused, Shown, Stored};
     let Some(OpenRequest { request, .. }) = client.open_request() else { return };
     let (day, writes) = (request.day, request.put.is_some());
     let memory = &mut client.memory;
     match (memory.step, answer) {
-        (ClientPhase::ReadingList, StoreResponse::Shown(list)) if writes => {
+        (ReadingList, Shown(list)) if writes => {
             let need = context.settings().edit + context.settings().max_store_request_delay();
             if !memory.lease_outlasts(need, context) {
                 context.rule("check", || {
@@ -347,70 +326,49 @@ fn on_store_reply(
                 format!("starts editing, because its lease has {left} left and it needs {need}")
             });
             context.report_fact(Fact::Checked { left });
-            (memory.list, memory.step) = (list, ClientPhase::EditingList);
+            (memory.list, memory.step) = (list, EditingList);
             context.cancel_timer(Timer::Retry);
             context.set_timer(Timer::EditFinished, context.settings().edit);
         }
-        (ClientPhase::ReadingList, StoreResponse::Shown(list)) => {
+        (ReadingList, Shown(list)) => {
             let line = list.get(day).cloned();
-            let result_text = line.as_deref().unwrap_or("nothing").to_owned();
-            finish_operation(
-                client,
-                from,
-                OperationOutcome::Ok,
-                Some(line.to_value()),
-                &result_text,
-                context,
-            );
+            let result = line.as_deref().unwrap_or("nothing").to_owned();
+            finish(client, from, OperationOutcome::Ok, Some(line.to_value()), &result, context);
         }
-        (ClientPhase::WritingList, StoreResponse::Stored) => {
-            finish_operation(client, from, OperationOutcome::Ok, None, "ok", context)
-        }
-        (
-            ClientPhase::ReadingList | ClientPhase::WritingList,
-            StoreResponse::Refused(refusal @ RejectionReason::Newer(_)),
-        ) => {
+        (WritingList, Stored) => finish(client, from, OperationOutcome::Ok, None, "ok", context),
+        (ReadingList | WritingList, Refused(refusal @ RejectionReason::Newer(_))) => {
             memory.retry_after_backoff(&refusal.to_string(), context);
         }
-        (ClientPhase::ReadingList | ClientPhase::WritingList, StoreResponse::Refused(refusal)) => {
-            let result_text = refusal.to_string();
-            finish_operation(
-                client,
-                from,
-                OperationOutcome::Failed,
-                Some(result_text.to_value()),
-                &result_text,
-                context,
-            );
+        (ReadingList | WritingList, Refused(refusal)) => {
+            let result = refusal.to_string();
+            finish(client, from, OperationOutcome::Failed, Some(result.to_value()), &result, context);
         }
         _ => {}
     }
 }
 
-fn finish_operation(
+fn finish(
     client: &mut Client<LockClient>,
     from: ActorId,
     outcome: OperationOutcome,
     output: Option<Value>,
-    result_text: &str,
+    result: &str,
     context: &mut Context<'_>,
 ) {
     let Some(open) = client.take_open_request() else { return };
-    context.report_fact(Fact::Answered { text: open.request.to_string().into(), answer: result_text.into() });
+    context.report_fact(Fact::Answered { text: open.request.to_string().into(), answer: result.into() });
     client.memory.release_lock(context);
     client.complete_request(open.id, outcome, output, from, context);
 }
 
 /// Sends the write once editing has finished, without checking the lease again.
 pub(super) fn on_edit_finished(client: &mut Client<LockClient>, context: &mut Context<'_>) {
-    let Some(OpenRequest { request: ListOperation { day, put: Some(value) }, .. }) = client.open_request()
-    else {
-        return;
-    };
-    if client.memory.step == ClientPhase::EditingList {
+    let Some(open) = client.open_request() else { return };
+    let ListOperation { day, put: Some(value) } = &open.request else { return };
+    if client.memory.step == EditingList {
         context.rule("write", || "sends its write without checking its lease again".to_owned());
         context.report_fact(Fact::Sends { text: format!("{} {value}", day_name(*day)).into() });
-        client.memory.step = ClientPhase::WritingList;
+        client.memory.step = WritingList;
         client.memory.store_request_number += 1;
         client.send_open_request(false, context);
     }
@@ -420,7 +378,7 @@ pub(super) fn on_edit_finished(client: &mut Client<LockClient>, context: &mut Co
 /// or reject.
 pub(super) fn on_lease_expired(client: &mut Client<LockClient>, context: &mut Context<'_>) {
     context.report_fact(Fact::LeaseExpiryNoticed);
-    if client.memory.step == ClientPhase::EditingList {
+    if client.memory.step == EditingList {
         client.memory.retry_after_backoff("it cannot write any more", context);
     }
 }

@@ -54,32 +54,25 @@ fn interleaving_loses_write(order: &[usize; 4], settings: &Settings) -> bool {
     let mut read: [Option<ShoppingList>; 2] = [None, None];
     let mut accepted_days = Vec::new();
     let mut request_counts = [0; 2];
-    for client_index in order {
-        let (client, day) = (ActorId::client(*client_index as u16 + 1), *client_index as u8);
-        request_counts[*client_index] += 1;
-        let ask = match (request_counts[*client_index], &read[*client_index]) {
+    for &index in order {
+        let (client, day) = (ActorId::client(index as u16 + 1), index as u8);
+        request_counts[index] += 1;
+        let number = request_counts[index];
+        let ask = match (number, &read[index]) {
             (1, _) => StoreRequest::Read,
             (_, Some(list)) => StoreRequest::Write { day, list: list.with_entry(day, &line) },
             // Its read was rejected, so it has nothing to write.
             (_, None) => continue,
         };
-        let pass = LockCredential::Number(33 + *client_index as u64);
-        if store.book.fencing_decision(client, request_counts[*client_index], &pass, &ask, settings)
-            != FencingDecision::Serve
-        {
+        let pass = LockCredential::Number(33 + index as u64);
+        if store.book.fencing_decision(client, number, &pass, &ask, settings) != FencingDecision::Serve {
             continue;
         }
         match ask {
-            StoreRequest::Read => read[*client_index] = Some(store.book.list.clone()),
+            StoreRequest::Read => read[index] = Some(store.book.list.clone()),
             StoreRequest::Write { .. } => accepted_days.push(day),
         }
-        store.apply(&store.book.disk_record_for(
-            client,
-            request_counts[*client_index],
-            &pass,
-            &ask,
-            settings,
-        ));
+        store.apply(&store.book.disk_record_for(client, number, &pass, &ask, settings));
     }
     debug_assert!(accepted_days.len() <= SHOPPING_LIST_DAYS.len());
     accepted_days.iter().any(|day| store.book.list.get(*day).is_none())

@@ -2,7 +2,6 @@
 
 use super::{Invariant, LockAlgorithm, Settings, StoreTokenCheck};
 use sim::prelude::*;
-use sim::roster;
 
 /// The ID of this lab's Byzantine behaviour, in which a client forges a token that it was not granted.
 pub(super) const FORGED_TOKEN_ATTACK_ID: &str = "intruder";
@@ -63,11 +62,8 @@ const TIMING_SAFE_FAULT_COUNT: usize = 9;
 const NON_BYZANTINE_FAULT_COUNT: usize = TOLERATED_FAULTS.len() - 1;
 
 pub(super) fn fault_model(settings: &Settings) -> &'static [FaultClass] {
-    &TOLERATED_FAULTS[..if settings.safety_relies_on_timing() {
-        TIMING_SAFE_FAULT_COUNT
-    } else {
-        NON_BYZANTINE_FAULT_COUNT
-    }]
+    let is_timed = settings.safety_relies_on_timing();
+    &TOLERATED_FAULTS[..if is_timed { TIMING_SAFE_FAULT_COUNT } else { NON_BYZANTINE_FAULT_COUNT }]
 }
 
 /// The guarantees that the lab claims. Without fencing, only timing keeps two holders apart, so nothing is
@@ -75,10 +71,8 @@ pub(super) fn fault_model(settings: &Settings) -> &'static [FaultClass] {
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let tolerated =
         if settings.store == StoreTokenCheck::SignedToken { TOLERATED_FAULTS } else { fault_model(settings) };
-    let mut claims = vec![
-        GuaranteeClaim::always("linearizable", tolerated),
-        GuaranteeClaim::always("no-lost-write", tolerated),
-    ];
+    let mut claims =
+        ["linearizable", "no-lost-write"].map(|id| GuaranteeClaim::always(id, tolerated)).to_vec();
     let always = |invariant: Invariant, tolerated| GuaranteeClaim::always(invariant.name(), tolerated);
     if settings.store != StoreTokenCheck::Unchecked {
         claims.push(always(Invariant::StaleHolderAlwaysFenced, tolerated));
@@ -98,14 +92,12 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 }
 
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
-    let (lockers, clients): (Vec<_>, _) =
-        (settings.lock_nodes().collect(), roster::client_ids(settings.clients));
+    let (lockers, clients): (Vec<_>, _) = (settings.lock_nodes().collect(), client_ids(settings.clients));
     let name = if lockers.len() > 1 { "Redlock node" } else { "lock service" };
     let store = [Settings::STORE_NODE];
-    let cast = Roster::default().with_kind(name, ActorIcon::Lock, &lockers).with_kind(
-        "store",
-        ActorIcon::Database,
-        &store,
-    );
-    cast.with_connections(&clients, &lockers).with_connections(&clients, &store)
+    Roster::default()
+        .with_kind(name, ActorIcon::Lock, &lockers)
+        .with_kind("store", ActorIcon::Database, &store)
+        .with_connections(&clients, &lockers)
+        .with_connections(&clients, &store)
 }

@@ -115,11 +115,10 @@ impl Protocol for DistributedLock {
     }
 
     fn handle(actor: &mut Actor, event: Event, context: &mut Context<'_>) {
+        use Timer::{ClientLeaseExpiry, EditFinished};
         match (actor, event) {
-            (Actor::Client(client), Event::Timer(Timer::EditFinished)) => {
-                client::on_edit_finished(client, context)
-            }
-            (Actor::Client(client), Event::Timer(Timer::ClientLeaseExpiry)) => {
+            (Actor::Client(client), Event::Timer(EditFinished)) => client::on_edit_finished(client, context),
+            (Actor::Client(client), Event::Timer(ClientLeaseExpiry)) => {
                 client::on_lease_expired(client, context)
             }
             (actor, event) => actor.handle(event, context),

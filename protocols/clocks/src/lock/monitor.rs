@@ -1,5 +1,6 @@
 //! Checks the invariants incrementally as events occur.
 
+use super::Invariant::*;
 use super::{Actor, DistributedLock, Fact, Invariant, Settings, StoreTokenCheck};
 use sim::prelude::*;
 
@@ -9,12 +10,12 @@ pub struct Monitor {
     lease_ttl: Span,
     read_only_client: Option<ActorId>,
     /// When the lock service last received each client's lock request, on the service's clock.
-    last_request_time_by_client: SortedMap<ActorId, Time>,
+    last_request_times: SortedMap<ActorId, Time>,
     /// The client to which each lock node has granted its lock.
-    holder_by_lock_node: SortedMap<ActorId, ActorId>,
+    holders: SortedMap<ActorId, ActorId>,
     /// The clients that believe they hold the lock, each with the time it acquired the lock and the lease
     /// remaining then.
-    lease_by_client: SortedMap<ActorId, (Time, Span)>,
+    leases: SortedMap<ActorId, (Time, Span)>,
     /// The highest fencing token that the store has served.
     highest_served_token: u64,
     /// The highest fencing token issued. With signed tokens, no client can present a higher one.
@@ -25,59 +26,40 @@ pub struct Monitor {
 impl sim::Monitor<DistributedLock> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
         let uses_signed_tokens = settings.store == StoreTokenCheck::SignedToken;
-        Self {
-            lease_ttl: settings.ttl,
-            read_only_client: settings.read_only_client(),
-            uses_signed_tokens,
-            ..Self::default()
-        }
+        let read_only_client = settings.read_only_client();
+        Self { lease_ttl: settings.ttl, read_only_client, uses_signed_tokens, ..Self::default() }
     }
 
-    fn on_fact(
-        &mut self,
-        at: Time,
-        actor: ActorId,
-        fact: &Fact,
-        _: Option<&Actor>,
-        report: &mut MonitorReport,
-    ) {
+    fn on_fact(&mut self, at: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Heard { client } => {
-                self.last_request_time_by_client.insert(*client, report.actor_monotonic_time());
+                self.last_request_times.insert(*client, report.actor_monotonic_time());
             }
-            Fact::Gives { client, lock: fencing_token } => {
-                self.on_grant(actor, *client, *fencing_token, report)
-            }
+            Fact::Gives { client, lock } => self.on_grant(id, *client, *lock, report),
             Fact::Votes { client } | Fact::LockRecovered { client, .. } => {
-                self.holder_by_lock_node.insert(actor, *client);
+                self.holders.insert(id, *client);
             }
             Fact::Expired { .. } => {
-                self.holder_by_lock_node.remove(&actor);
+                self.holders.remove(&id);
             }
             Fact::Freed { by, .. } => {
-                if let Some(holder) = self.holder_by_lock_node.remove(&actor).filter(|holder| holder != by) {
+                if let Some(holder) = self.holders.remove(&id).filter(|holder| holder != by) {
                     let sentence =
-                        format!("{actor} released {holder}'s lock at the request of another client, {by}");
-                    report.violation(Invariant::OnlyHolderReleases, sentence);
+                        format!("{id} released {holder}'s lock at the request of another client, {by}");
+                    report.violation(OnlyHolderReleases, sentence);
                 }
             }
-            Fact::Holds { left: lease_remaining, .. } => {
-                self.on_acquired(at, actor, *lease_remaining, report)
-            }
+            Fact::Holds { left, .. } => self.on_acquired(at, id, *left, report),
             Fact::LockReleased | Fact::LeaseExpiryNoticed | Fact::GaveUp { .. } => {
-                self.lease_by_client.remove(&actor);
+                self.leases.remove(&id);
             }
-            Fact::Shown { client, lock: fencing_token } => {
-                self.check_served_token(*client, *fencing_token, report)
-            }
-            Fact::Took { client, lock: fencing_token, .. } => {
-                self.check_served_token(*client, *fencing_token, report);
-                report.violation_if(
-                    self.read_only_client == Some(*client),
-                    Invariant::TokenPermissionsEnforced,
-                    || format!("{actor} accepted a write from {client}, whose token is read-only"),
-                );
+            Fact::Shown { client, lock } => self.check_served_token(*client, *lock, report),
+            Fact::Took { client, lock, .. } => {
+                self.check_served_token(*client, *lock, report);
+                report.violation_if(self.read_only_client == Some(*client), TokenPermissionsEnforced, || {
+                    format!("{id} accepted a write from {client}, whose token is read-only")
+                });
             }
             _ => {}
         }
@@ -91,19 +73,19 @@ impl sim::Monitor<DistributedLock> for Monitor {
     }
 
     fn on_crash(&mut self, actor: ActorId) {
-        self.holder_by_lock_node.remove(&actor);
+        self.holders.remove(&actor);
     }
 }
 
 impl Monitor {
-    fn on_grant(&mut self, actor: ActorId, client: ActorId, fencing_token: u64, report: &mut MonitorReport) {
-        self.holder_by_lock_node.insert(actor, client);
-        self.highest_issued_token = self.highest_issued_token.max(fencing_token);
-        let last_request = self.last_request_time_by_client.get(&client).copied().unwrap_or(Time::ZERO);
+    fn on_grant(&mut self, actor: ActorId, client: ActorId, lock: u64, report: &mut MonitorReport) {
+        self.holders.insert(actor, client);
+        self.highest_issued_token = self.highest_issued_token.max(lock);
+        let last_request = self.last_request_times.get(&client).copied().unwrap_or(Time::ZERO);
         let waited = report.actor_monotonic_time().since(last_request);
-        report.violation_if(waited >= self.lease_ttl, Invariant::NoExpiredLeaseGranted, || {
+        report.violation_if(waited >= self.lease_ttl, NoExpiredLeaseGranted, || {
 format!(
-                "{actor} granted {client} the lock with fencing token {fencing_token}, but {client}'s last request was \
+                "{actor} granted {client} the lock with fencing token {lock}, but {client}'s last request was \
                  {} old, so the lease had already expired",
                 waited.rounded()
             )
@@ -112,42 +94,34 @@ format!(
 
     /// Checks mutual exclusion when a client acquires the lock. Clocks may drift by 1%, so only leases that
     /// are certainly still valid count.
-    fn on_acquired(&mut self, at: Time, actor: ActorId, lease_remaining: Span, report: &mut MonitorReport) {
-        self.lease_by_client.remove(&actor);
-        let is_certainly_valid = |since: Time, lease_remaining: Span| {
-            since + (lease_remaining - Span(lease_remaining.0 / 64)) > at
-        };
-        for (other, (since, lease_remaining)) in &self.lease_by_client {
-            if is_certainly_valid(*since, *lease_remaining) {
-                let lease_remaining = (*since + *lease_remaining).since(at).rounded();
-                let sentence = format!(
-                    "{actor} acquired the lock while {other}'s lease still had {lease_remaining} left"
-                );
-                report.violation(Invariant::MutualExclusion, sentence);
+    fn on_acquired(&mut self, at: Time, actor: ActorId, left: Span, report: &mut MonitorReport) {
+        self.leases.remove(&actor);
+        for (other, &(since, left)) in &self.leases {
+            let is_certainly_valid = since + (left - Span(left.0 / 64)) > at;
+            if is_certainly_valid {
+                let left = (since + left).since(at).rounded();
+                let sentence =
+                    format!("{actor} acquired the lock while {other}'s lease still had {left} left");
+                report.violation(MutualExclusion, sentence);
             } else {
-                report.goal_reached(Invariant::OverlappingHoldersObserved);
+                report.goal_reached(OverlappingHoldersObserved);
             }
         }
-        self.lease_by_client.insert(actor, (at, lease_remaining));
+        self.leases.insert(actor, (at, left));
     }
 
-    fn check_served_token(&mut self, client: ActorId, fencing_token: u64, report: &mut MonitorReport) {
-        report.violation_if(
-            self.uses_signed_tokens && fencing_token > self.highest_issued_token,
-            Invariant::TokenPermissionsEnforced,
-            || {
-                format!(
-                    "the store served {client} with fencing token {fencing_token}, which was never issued"
-                )
-            },
-        );
-        report.violation_if(fencing_token < self.highest_served_token, Invariant::StaleHolderAlwaysFenced, || {
+    fn check_served_token(&mut self, client: ActorId, lock: u64, report: &mut MonitorReport) {
+        let is_forged = self.uses_signed_tokens && lock > self.highest_issued_token;
+        report.violation_if(is_forged, TokenPermissionsEnforced, || {
+            format!("the store served {client} with fencing token {lock}, which was never issued")
+        });
+        let seen = self.highest_served_token;
+        report.violation_if(lock < seen, StaleHolderAlwaysFenced, || {
             format!(
-                "the store served {client} with fencing token {fencing_token} after it had already seen token {}",
-                self.highest_served_token
+                "the store served {client} with fencing token {lock} after it had already seen token {seen}"
             )
         });
-        self.highest_served_token = self.highest_served_token.max(fencing_token);
+        self.highest_served_token = self.highest_served_token.max(lock);
     }
 }
 

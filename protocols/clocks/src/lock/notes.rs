@@ -8,7 +8,7 @@ use sim::{Parameters, Span};
 /// Returns one sentence per conflict, which says what the run does instead.
 pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let (asked, settings) = (Settings::read(parameters), Settings::of(parameters));
-    let potholes = settings.potholes;
+    let Settings { potholes, edit, ttl, lock_delay, .. } = settings;
     let needing_the_service = [
         ("trust_the_network", potholes.trust_the_network),
         ("caveats_unread", potholes.caveats_unread),
@@ -40,20 +40,18 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
                 store(asked.store)
             ));
         }
-        if settings.lock_delay > Span::ZERO {
+        if lock_delay > Span::ZERO {
             notes.push(format!(
-                "lock_delay={} is ignored, because with lock=redlock an expired lock is free at once.",
-                settings.lock_delay
+                "lock_delay={lock_delay} is ignored, because with lock=redlock an expired lock is free at once."
             ));
         }
         if settings.durable_leases {
-            notes.push(
-                "durable_leases=on is ignored, because with lock=redlock the lock nodes have no disks."
-                    .to_owned(),
-            );
+            let note =
+                "durable_leases=on is ignored, because with lock=redlock the lock nodes have no disks.";
+            notes.push(note.to_owned());
         }
     }
-    let Settings { edit, ttl, .. } = settings;
+
     if edit >= ttl {
         notes.push(format!(
             "edit_time={edit} is not shorter than lock_ttl={ttl}, so no client ever has time to write."

@@ -70,10 +70,8 @@ impl RedlockNode {
             }
             Message::Done { asked: requested_at } => {
                 let any = context.settings().potholes.release_any;
-                let freed = self
-                    .held_lock
-                    .take_if(|key| any || (key.client, key.requested_at) == (from, requested_at));
-                if let Some(RedlockEntry { client, .. }) = freed {
+                let is_own = |key: &RedlockEntry| (key.client, key.requested_at) == (from, requested_at);
+                if let Some(RedlockEntry { client, .. }) = self.held_lock.take_if(|key| any || is_own(key)) {
                     context.rule("release", || format!("frees {client}'s lock at the request of {from}"));
                     context.report_fact(Fact::Freed { by: from, client });
                 }

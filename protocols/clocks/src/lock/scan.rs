@@ -11,10 +11,6 @@ pub(super) fn find_violations(cluster: &Cluster<'_, DistributedLock>) -> Vec<(In
         let until = client.memory.lease.as_ref()?.until;
         (until > cluster.monotonic_and_wall_time(id)?.0 + margin).then_some(id)
     });
-    match believers.collect::<Vec<_>>()[..] {
-        [one, other, ..] => {
-            vec![(Invariant::MutualExclusion, format!("{one} and {other} both hold the lock"))]
-        }
-        _ => Vec::new(),
-    }
+    let [one, other, ..] = believers.collect::<Vec<_>>()[..] else { return Vec::new() };
+    vec![(Invariant::MutualExclusion, format!("{one} and {other} both hold the lock"))]
 }

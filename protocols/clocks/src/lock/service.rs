@@ -56,12 +56,8 @@ impl LockService {
         if let Some((client, requested_at)) = durable.holder {
             // It cannot know how long it was down, so the lease gets its full length again.
             let ttl = context.settings().ttl;
-            service.current_grant = Some(LockGrant {
-                client,
-                requested_at,
-                lock: last_fencing_token,
-                until: read_lease_clock(context) + ttl,
-            });
+            let until = read_lease_clock(context) + ttl;
+            service.current_grant = Some(LockGrant { client, requested_at, lock: last_fencing_token, until });
             context.rule("recover", || {
                 let ttl = ttl.rounded();
                 format!("renews {client}'s lease for {ttl}, because its log names {client} as the holder")
@@ -98,11 +94,11 @@ impl LockService {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Message::Lock { asked: requested_at } } => {
-                self.on_lock_request(from, requested_at, context)
+            Event::Message { from, message: Message::Lock { asked } } => {
+                self.on_acquire(from, asked, context)
             }
-            Event::Message { from, message: Message::Done { asked: requested_at } } => {
-                self.on_release(from, requested_at, context)
+            Event::Message { from, message: Message::Done { asked } } => {
+                self.on_release(from, asked, context)
             }
             Event::Timer(Timer::ServiceLeaseExpiry) => self.expire_lease_and_regrant(context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
@@ -119,14 +115,12 @@ impl LockService {
     fn set_holder(&mut self, grant: Option<LockGrant>, context: &mut Context<'_>) {
         self.current_grant = grant;
         if context.settings().durable_leases {
-            self.unsynced_writes.write_and_sync(
-                DiskRecord::Holder(grant.map(|grant| (grant.client, grant.requested_at))),
-                context,
-            );
+            let holder = grant.map(|grant| (grant.client, grant.requested_at));
+            self.unsynced_writes.write_and_sync(DiskRecord::Holder(holder), context);
         }
     }
 
-    fn on_lock_request(&mut self, client: ActorId, requested_at: Time, context: &mut Context<'_>) {
+    fn on_acquire(&mut self, client: ActorId, requested_at: Time, context: &mut Context<'_>) {
         context.report_fact(Fact::Heard { client });
         let (now, received_at) = (read_lease_clock(context), context.monotonic_time());
         if let Some(grant) = self.current_grant.filter(|grant| grant.client == client && grant.until > now) {
@@ -148,10 +142,9 @@ impl LockService {
 
     fn on_release(&mut self, sender: ActorId, requested_at: Time, context: &mut Context<'_>) {
         self.wait_queue.retain(|waiting| waiting.client != sender || waiting.requested_at > requested_at);
-        let Some(LockGrant { client, .. }) = self.current_grant.filter(|grant| {
-            context.settings().potholes.release_any
-                || (grant.client == sender && grant.requested_at == requested_at)
-        }) else {
+        let any = context.settings().potholes.release_any;
+        let is_own = |grant: &LockGrant| grant.client == sender && grant.requested_at == requested_at;
+        let Some(LockGrant { client, .. }) = self.current_grant.filter(|grant| any || is_own(grant)) else {
             return context.rule("release", || {
                 format!("ignores a release from {sender}, which no longer holds the lock")
             });
@@ -198,15 +191,11 @@ impl LockService {
 
     fn grant_lock(&mut self, client: ActorId, requested_at: Time, context: &mut Context<'_>) {
         self.last_fencing_token += 1;
-        self.unsynced_writes.write_and_sync(DiskRecord::Given(self.last_fencing_token), context);
-        let grant = LockGrant {
-            client,
-            requested_at,
-            lock: self.last_fencing_token,
-            until: read_lease_clock(context) + context.settings().ttl,
-        };
-        context.report_fact(Fact::Gives { client, lock: self.last_fencing_token });
-        context.set_timer(Timer::ServiceLeaseExpiry, context.settings().ttl);
+        let (lock, ttl) = (self.last_fencing_token, context.settings().ttl);
+        self.unsynced_writes.write_and_sync(DiskRecord::Given(lock), context);
+        let grant = LockGrant { client, requested_at, lock, until: read_lease_clock(context) + ttl };
+        context.report_fact(Fact::Gives { client, lock });
+        context.set_timer(Timer::ServiceLeaseExpiry, ttl);
         self.set_holder(Some(grant), context);
         self.send_grant(grant, context);
     }

@@ -39,11 +39,11 @@ impl Durable {
     /// Applies one write.
     pub fn apply(&mut self, write: &DiskRecord) {
         match write {
-            DiskRecord::Given(request_number) => self.given = *request_number,
+            DiskRecord::Given(token) => self.given = *token,
             DiskRecord::Holder(holder) => self.holder = *holder,
-            DiskRecord::Served { client, number: request_number, newest, list } => {
+            DiskRecord::Served { client, number, newest, list } => {
                 self.book.newest = *newest;
-                self.book.last_served_by_client.insert(*client, (*request_number, list.is_some()));
+                self.book.last_served_by_client.insert(*client, (*number, list.is_some()));
                 if let Some(list) = list {
                     self.book.list = list.clone();
                 }
@@ -78,41 +78,40 @@ impl StoreState {
     pub fn fencing_decision(
         &self,
         client: ActorId,
-        request_number: u64,
-        credential: &LockCredential,
-        request: &StoreRequest,
+        number: u64,
+        pass: &LockCredential,
+        ask: &StoreRequest,
         settings: &Settings,
     ) -> FencingDecision {
+        use FencingDecision::{DuplicateWrite, Refuse, Serve, SupersededRequest};
         match self.last_served_by_client.get(&client) {
-            Some((last, _)) if request_number < *last => FencingDecision::SupersededRequest,
-            Some((last, true)) if request_number == *last => FencingDecision::DuplicateWrite,
-            _ => self
-                .rejection_reason(credential, request, settings)
-                .map_or(FencingDecision::Serve, FencingDecision::Refuse),
+            Some((last, _)) if number < *last => SupersededRequest,
+            Some((last, true)) if number == *last => DuplicateWrite,
+            _ => self.rejection_reason(pass, ask, settings).map_or(Serve, Refuse),
         }
     }
 
     fn rejection_reason(
         &self,
-        credential: &LockCredential,
-        request: &StoreRequest,
+        pass: &LockCredential,
+        ask: &StoreRequest,
         settings: &Settings,
     ) -> Option<RejectionReason> {
-        let is_write = matches!(request, StoreRequest::Write { .. });
+        let is_write = matches!(ask, StoreRequest::Write { .. });
         let newer = |lock: u64| (lock < self.newest).then_some(RejectionReason::Newer(self.newest));
         if !settings.store_checks_token(is_write) {
             return None;
         }
         if settings.store == StoreTokenCheck::FencingToken {
-            return newer(credential.fencing_token());
+            return newer(pass.fencing_token());
         }
-        let LockCredential::Token(token) = credential else { return Some(RejectionReason::ForgedToken) };
+        let LockCredential::Token(token) = pass else { return Some(RejectionReason::ForgedToken) };
         if !token.has_valid_signature() {
             return Some(RejectionReason::ForgedToken);
         }
         let mut caveats = token.caveats().iter().filter(|_| !settings.potholes.caveats_unread);
         caveats.find_map(|caveat| match caveat {
-            Caveat::Lock(request_number) => newer(*request_number),
+            Caveat::Lock(lock) => newer(*lock),
             Caveat::ReadOnly => is_write.then_some(RejectionReason::ReadOnlyToken),
         })
     }
@@ -121,17 +120,14 @@ impl StoreState {
     pub fn disk_record_for(
         &self,
         client: ActorId,
-        request_number: u64,
-        credential: &LockCredential,
-        request: &StoreRequest,
+        number: u64,
+        pass: &LockCredential,
+        ask: &StoreRequest,
         settings: &Settings,
     ) -> DiskRecord {
-        let list = match request {
-            StoreRequest::Read => None,
-            StoreRequest::Write { list, .. } => Some(list.clone()),
-        };
-        let seen = if settings.store_checks_token(list.is_some()) { credential.fencing_token() } else { 0 };
-        DiskRecord::Served { client, number: request_number, newest: self.newest.max(seen), list }
+        let list = if let StoreRequest::Write { list, .. } = ask { Some(list.clone()) } else { None };
+        let seen = if settings.store_checks_token(list.is_some()) { pass.fencing_token() } else { 0 };
+        DiskRecord::Served { client, number, newest: self.newest.max(seen), list }
     }
 }
 
@@ -166,11 +162,8 @@ impl Store {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message {
-                from,
-                message: Message::Request { number: request_number, pass: credential, ask: request },
-            } => {
-                self.on_request(from, request_number, &credential, &request, context);
+            Event::Message { from, message: Message::Request { number, pass, ask } } => {
+                self.on_request(from, number, &pass, &ask, context);
             }
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
             _ => {}
@@ -182,28 +175,20 @@ impl Store {
     fn on_request(
         &mut self,
         client: ActorId,
-        request_number: u64,
-        credential: &LockCredential,
-        request: &StoreRequest,
+        number: u64,
+        pass: &LockCredential,
+        ask: &StoreRequest,
         context: &mut Context<'_>,
     ) {
-        let answer = match self.state().fencing_decision(
-            client,
-            request_number,
-            credential,
-            request,
-            context.settings(),
-        ) {
+        let answer = match self.state().fencing_decision(client, number, pass, ask, context.settings()) {
             FencingDecision::SupersededRequest => {
                 return context.rule("fence", || {
-                    format!("ignores stale request {request_number} because {client} has sent a newer one")
+                    format!("ignores stale request {number} because {client} has sent a newer one")
                 });
             }
             FencingDecision::DuplicateWrite => {
                 context.rule("fence", || {
-                    format!(
-                        "acknowledges {client}'s request {request_number} again without repeating the write"
-                    )
+                    format!("acknowledges {client}'s request {number} again without repeating the write")
                 });
                 context.report_fact(Fact::Known { client });
                 StoreResponse::Stored
@@ -213,44 +198,38 @@ impl Store {
                     let reason = super::names::modernize_wording(&refusal.to_string()).into_owned();
                     format!(
                         "rejects {client}'s request with token {}, because {reason}",
-                        credential.fencing_token()
+                        pass.fencing_token()
                     )
                 });
                 context.report_fact(Fact::Refused { client, why: refusal });
                 StoreResponse::Refused(refusal)
             }
-            FencingDecision::Serve => {
-                self.serve_request(client, request_number, credential, request, context)
-            }
+            FencingDecision::Serve => self.serve_request(client, number, pass, ask, context),
         };
-        self.unsynced_writes.send_after_sync(
-            client,
-            Message::Reply { number: request_number, answer },
-            context,
-        );
+        self.unsynced_writes.send_after_sync(client, Message::Reply { number, answer }, context);
     }
 
     fn serve_request(
         &mut self,
         client: ActorId,
-        request_number: u64,
-        credential: &LockCredential,
-        request: &StoreRequest,
+        number: u64,
+        pass: &LockCredential,
+        ask: &StoreRequest,
         context: &mut Context<'_>,
     ) -> StoreResponse {
-        let (lock, newest) = (credential.fencing_token(), self.state().newest);
-        let is_checked = context.settings().store_checks_token(matches!(request, StoreRequest::Write { .. }));
+        let (lock, newest) = (pass.fencing_token(), self.state().newest);
+        let is_checked = context.settings().store_checks_token(matches!(ask, StoreRequest::Write { .. }));
         context.rule("fence", || match is_checked {
             true => format!("serves {client}, whose token is {lock}; the highest token seen is {newest}"),
             false => format!("serves {client} without checking a fencing token"),
         });
-        let answer = match request {
+        let answer = match ask {
             StoreRequest::Read => {
                 context.report_fact(Fact::Shown { client, lock });
                 StoreResponse::Shown(self.state().list.clone())
             }
             StoreRequest::Write { day, list } => {
-                context.report_fact(Fact::Took { client, text: request.label().into(), lock });
+                context.report_fact(Fact::Took { client, text: ask.label().into(), lock });
                 let text = list.describe_erased_entries(&self.state().list, *day);
                 if !text.is_empty() {
                     context.report_fact(Fact::Undone { client, text });
@@ -258,8 +237,7 @@ impl Store {
                 StoreResponse::Stored
             }
         };
-        let write =
-            self.state().disk_record_for(client, request_number, credential, request, context.settings());
+        let write = self.state().disk_record_for(client, number, pass, ask, context.settings());
         self.state_including_unsynced.apply(&write);
         self.unsynced_writes.write_and_sync(write, context);
         answer

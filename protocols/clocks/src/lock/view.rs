@@ -2,20 +2,21 @@
 //! the stored list beside the copies that clients are about to write.
 
 use super::client::ClientPhase;
+use super::client::ClientPhase::{AcquiringLock, EditingList, Idle, ReadingList, WritingList};
 use super::store::StoreState;
 use super::{
     Actor, DistributedLock, Durable, LockClient, LockCredential, LockService, SHOPPING_LIST_DAYS, Settings,
     ShoppingList, fact,
 };
 use sim::kit::inspector::*;
+use sim::view::Emphasis::{Divergent, Faint};
 
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &Durable, view: &mut ActorView) {
     match state {
         Some(Actor::Store(store)) => describe_store(store.state(), view),
         Some(Actor::Service(service)) => describe_lock_service(service, view),
         Some(Actor::Voter(voter)) => {
-            view.role = Some(Role::new(RoleCategory::Follower, "lock node", 0));
-            view.headline = "One of five Redlock nodes".to_owned();
+            view.introduce(Role::new(RoleCategory::Follower, "lock node", 0), "One of five Redlock nodes");
             let holder = voter.held_lock().map_or_else(|| "free".to_owned(), |key| key.client.to_string());
             view.badge.clone_from(&holder);
             view.add_field("holder", "lock holder", holder, "votes");
@@ -26,8 +27,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &Durable, vie
 }
 
 fn describe_store(book: &StoreState, view: &mut ActorView) {
-    view.role = Some(Role::new(RoleCategory::Follower, "store", 0));
-    view.headline = "Stores the shopping list".to_owned();
+    view.introduce(Role::new(RoleCategory::Follower, "store", 0), "Stores the shopping list");
     view.subline = book.list.format_entries();
     view.add_field("list", "shopping list", book.list.format_entries(), "took");
     // A store that checks no tokens has none to show.
@@ -68,8 +68,7 @@ fn describe_client(client: &Client<LockClient>, view: &mut ActorView) {
     client.fill_view(view, |wish| super::names::modernize_wording(&wish.to_string()).into_owned());
     let Some(lease) = &client.memory.lease else { return };
     let lock = lease.pass.fencing_token();
-    view.role = Some(fact::lock_holder_role(lock));
-    view.headline = "Believes that it holds the lock".to_owned();
+    view.introduce(fact::lock_holder_role(lock), "Believes that it holds the lock");
     view.badge = if lock > 0 { format!("token {lock}") } else { "holder".to_owned() };
     let claim = if lock > 0 { format!("token {lock}") } else { "the lock".to_owned() };
     view.add_field("lock", "client claims to hold", claim, "holds");
@@ -81,11 +80,11 @@ fn describe_client(client: &Client<LockClient>, view: &mut ActorView) {
 
 fn phase_label(step: ClientPhase) -> &'static str {
     match step {
-        ClientPhase::Idle => "",
-        ClientPhase::AcquiringLock => "acquiring the lock",
-        ClientPhase::ReadingList => "reading the list",
-        ClientPhase::EditingList => "editing the list",
-        ClientPhase::WritingList => "writing the list",
+        Idle => "",
+        AcquiringLock => "acquiring the lock",
+        ReadingList => "reading the list",
+        EditingList => "editing the list",
+        WritingList => "writing the list",
     }
 }
 
@@ -115,19 +114,14 @@ fn lock_holders_strip(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
             let entry = if lock > 0 { entry.with_version(lock) } else { entry };
             match format_time_left(until, now) {
                 Some(left) => [entry, TableEntry::new(left)],
-                None => [
-                    entry.emphasised(Emphasis::Divergent),
-                    TableEntry::new("expired").emphasised(Emphasis::Divergent),
-                ],
+                None => [entry.emphasised(Divergent), TableEntry::new("expired").emphasised(Divergent)],
             }
         };
-        let [lock, time_left_cell, status] = match actor.as_ref()? {
+        let [lock, left, status] = match actor.as_ref()? {
             Actor::Store(_) => return None,
             Actor::Service(service) => {
-                let [lock, time_left_cell] = match (
-                    service.current_grant(),
-                    format_time_left(service.grants_blocked_until(), clock),
-                ) {
+                let blocked_for = format_time_left(service.grants_blocked_until(), clock);
+                let [lock, left] = match (service.current_grant(), blocked_for) {
                     (Some(given), _) => of(given.lock, given.client, given.until, clock),
                     (None, Some(left)) => [
                         TableEntry::new("blocked").with_tooltip("no client can acquire the lock yet"),
@@ -135,69 +129,53 @@ fn lock_holders_strip(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
                     ],
                     (None, None) => unheld_lock_cells(),
                 };
-                [lock, time_left_cell, TableEntry::new(describe_wait_queue(service))]
+                [lock, left, TableEntry::new(describe_wait_queue(service))]
             }
             Actor::Voter(voter) => {
-                let [lock, time_left_cell] = voter
-                    .held_lock()
-                    .map_or_else(unheld_lock_cells, |key| of(0, key.client, key.until, clock));
-                [lock, time_left_cell, TableEntry::default()]
+                let held = voter.held_lock().map(|key| of(0, key.client, key.until, clock));
+                let [lock, left] = held.unwrap_or_else(unheld_lock_cells);
+                [lock, left, TableEntry::default()]
             }
             Actor::Client(client) => {
-                let status = TableEntry::new(if client.open_request().is_some() {
-                    phase_label(client.memory.step)
-                } else {
-                    ""
-                });
+                let status =
+                    TableEntry::new(client.open_request().map_or("", |_| phase_label(client.memory.step)));
                 let Some(lease) = &client.memory.lease else {
-                    let entries =
-                        [TableEntry::default(), TableEntry::default(), status.emphasised(Emphasis::Faint)];
+                    let entries = [TableEntry::default(), TableEntry::default(), status.emphasised(Faint)];
                     return Some(TableRow::for_actor(*id, entries));
                 };
                 let number = lease.pass.fencing_token();
-                let [lock, time_left_cell] = of(number, *id, lease.until, monotonic);
+                let [lock, left] = of(number, *id, lease.until, monotonic);
                 let is_over = newest.is_some_and(|given| given.lock > number);
-                [if is_over { lock.emphasised(Emphasis::Divergent) } else { lock }, time_left_cell, status]
+                [if is_over { lock.emphasised(Divergent) } else { lock }, left, status]
             }
         };
-        Some(TableRow::for_actor(*id, [lock, time_left_cell, status]))
+        Some(TableRow::for_actor(*id, [lock, left, status]))
     });
     let legend = "The lock holder according to each lock node and client. Expired leases are outlined.";
     StatePanel::table("Who has the lock", legend, ["holder", "time left", "status"], rows)
 }
 
 fn unheld_lock_cells() -> [TableEntry; 2] {
-    [TableEntry::new("free").emphasised(Emphasis::Faint), TableEntry::default()]
+    [TableEntry::new("free").emphasised(Faint), TableEntry::default()]
 }
 
 /// A table of the stored list and the copies that are about to replace it.
 fn list_copies_strip(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
     let stored = cluster.running(Actor::store).next().map(|(_, store)| &store.state().list);
-    let entries = |list: &ShoppingList| {
-        let lines = (0..).zip(SHOPPING_LIST_DAYS).map(|(day, _)| {
-            let line = list.get(day);
-            let entry = line
-                .cloned()
-                .map_or_else(|| TableEntry::new("–").emphasised(Emphasis::Faint), TableEntry::new);
-            if stored.is_some_and(|stored| stored.get(day) != line) {
-                entry.emphasised(Emphasis::Divergent)
-            } else {
-                entry
-            }
-        });
-        lines.collect::<Vec<_>>()
+    let cell = |list: &ShoppingList, day| {
+        let line = list.get(day);
+        let entry = line.cloned().map_or_else(|| TableEntry::new("–").emphasised(Faint), TableEntry::new);
+        if stored.is_some_and(|stored| stored.get(day) != line) { entry.emphasised(Divergent) } else { entry }
     };
+    let days = 0..SHOPPING_LIST_DAYS.len() as u8;
+    let row = |id, list: &ShoppingList| TableRow::for_actor(id, days.clone().map(|day| cell(list, day)));
     let rows = cluster.actors.iter().filter_map(|(id, actor, _)| match actor.as_ref()? {
-        Actor::Store(store) => Some(TableRow::for_actor(*id, entries(&store.state().list))),
-        Actor::Client(client) => {
-            let memory = &client.memory;
-            let open = client
-                .open_request()
-                .filter(|_| matches!(memory.step, ClientPhase::EditingList | ClientPhase::WritingList))?;
-            let value = open.request.put.as_ref()?;
-            Some(TableRow::for_actor(*id, entries(&memory.list.with_entry(open.request.day, value))))
+        Actor::Store(store) => Some(row(*id, &store.state().list)),
+        Actor::Client(client) if matches!(client.memory.step, EditingList | WritingList) => {
+            let request = &client.open_request()?.request;
+            Some(row(*id, &client.memory.list.with_entry(request.day, request.put.as_ref()?)))
         }
-        Actor::Service(_) | Actor::Voter(_) => None,
+        _ => None,
     });
     let legend = "The shopping list in the store, n1, and the copies that clients are about to write. Differences \
         are outlined.";

@@ -1,11 +1,13 @@
 //! The whiteboard: leases, pauses and fencing tokens over time (after Kleppmann 2016), beside the store's
 //! contents.
 
+use super::Invariant::*;
 use super::{
     Actor, DistributedLock, Fact, Invariant, LockAlgorithm, RejectionReason, SHOPPING_LIST_DAYS, Settings,
     StoreTokenCheck,
 };
 use sim::prelude::drawing::*;
+use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Pending, Plain, Violation};
 
 /// The most leases that a healthy run shows.
 const MAX_SHOWN_LEASES: usize = 8;
@@ -19,13 +21,13 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedLock>, past: &TraceSoFar<'_>
     if let Some((at, ..)) = acquired.nth(MAX_SHOWN_LEASES).filter(|_| past.violation().is_none()) {
         period = past.time_window(past.now().since(at).max(Span::millis(100)));
     }
-    let mut sketch = LeaseTimelineBuilder::new(settings, past, period);
+    let mut sketch = LeaseTimeline::new(settings, past, period);
     // A lease that is in view may have been granted before the period.
     let earlier = Time(period.0.0.saturating_sub(settings.ttl.0 * 2));
     for (at, actor, fact) in past.facts::<Fact>((earlier, period.1)) {
         sketch.add_fact(at, actor, fact);
     }
-    let store = store_panel(cluster, sketch.erased_list_entries_text);
+    let store = store_panel(cluster, sketch.erased_entries);
     Whiteboard { panels: vec![sketch.into_panel(), store] }
 }
 
@@ -33,44 +35,32 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedLock>, past: &TraceSoFar<'_>
 #[derive(Clone, Copy)]
 struct LeaseInterval {
     client: ActorId,
-    fencing_token: u64,
+    token: u64,
     started_at: Time,
     expires_at: Time,
 }
 
-struct LeaseTimelineBuilder<'a> {
+struct LeaseTimeline<'a> {
     settings: &'a Settings,
     past: &'a TraceSoFar<'a>,
     diagram: Swimlanes,
     /// The actor of each lane, its current lease, and when it last sent a write.
     lane_states: Vec<(ActorId, Option<LeaseInterval>, Time)>,
-    highest_fencing_token: u64,
+    max_token: u64,
     /// The entries that a stale write erased, as in `tue tea`.
-    erased_list_entries_text: &'a str,
-    violation_note: Option<DiagramItem>,
+    erased_entries: &'a str,
+    note: Option<DiagramItem>,
 }
 
-impl<'a> LeaseTimelineBuilder<'a> {
+impl<'a> LeaseTimeline<'a> {
     fn new(settings: &'a Settings, past: &'a TraceSoFar<'a>, period: (Time, Time)) -> Self {
         let cast = super::lab::actor_roles(settings);
-        let clients = sim::roster::client_ids(settings.clients);
-        let lane_states: Vec<ActorId> =
-            settings.lock_nodes().chain(clients).chain([Settings::STORE_NODE]).collect();
-        let mut diagram = Swimlanes::new(period);
-        diagram.lanes = lane_states
-            .iter()
-            .map(|actor| past.lane_with_downtime(&cast.kind_name_and_id(*actor), *actor, period))
-            .collect();
-        let lane_states = lane_states.into_iter().map(|actor| (actor, None, Time::ZERO)).collect();
-        Self {
-            settings,
-            past,
-            diagram,
-            lane_states,
-            highest_fencing_token: 0,
-            erased_list_entries_text: "",
-            violation_note: None,
+        let (mut diagram, mut lane_states) = (Swimlanes::new(period), Vec::new());
+        for actor in settings.lock_nodes().chain(client_ids(settings.clients)).chain([Settings::STORE_NODE]) {
+            diagram.lanes.push(past.lane_with_downtime(&cast.kind_name_and_id(actor), actor, period));
+            lane_states.push((actor, None, Time::ZERO));
         }
+        Self { settings, past, diagram, lane_states, max_token: 0, erased_entries: "", note: None }
     }
 
     fn lane_index(&self, actor: ActorId) -> usize {
@@ -79,38 +69,37 @@ impl<'a> LeaseTimelineBuilder<'a> {
 
     fn add_fact(&mut self, at: Time, actor: ActorId, fact: &'a Fact) {
         let (lane, ttl) = (self.lane_index(actor), self.settings.ttl);
-        let lease = |client: &ActorId, fencing_token: u64, length: Span| {
-            Some(LeaseInterval { client: *client, fencing_token, started_at: at, expires_at: at + length })
+        let lease = |client: &ActorId, token: u64, length: Span| {
+            Some(LeaseInterval { client: *client, token, started_at: at, expires_at: at + length })
         };
         match fact {
             Fact::Gives { client, lock } | Fact::LockRecovered { client, lock } => {
-                self.draw_and_replace_lease(lane, at, lease(client, *lock, ttl));
+                self.replace_lease(lane, at, lease(client, *lock, ttl));
                 let note = format!(
                     "The lock service granted the lock to {client}, whose request had already outlived a whole lease."
                 );
-                self.mark_violation(Invariant::NoExpiredLeaseGranted, lane, at, "expired grant", &note);
+                self.mark_violation(NoExpiredLeaseGranted, lane, at, "expired grant", &note);
             }
-            Fact::Votes { client } => self.draw_and_replace_lease(lane, at, lease(client, 0, ttl)),
+            Fact::Votes { client } => self.replace_lease(lane, at, lease(client, 0, ttl)),
             Fact::Holds { lock, left } => {
-                self.draw_and_replace_lease(lane, at, lease(&actor, *lock, *left));
+                self.replace_lease(lane, at, lease(&actor, *lock, *left));
                 let note = format!(
                     "{actor} acquired the lock while another client's lease was still valid, so two clients hold it."
                 );
-                self.mark_violation(Invariant::MutualExclusion, lane, at, "second holder", &note);
+                self.mark_violation(MutualExclusion, lane, at, "second holder", &note);
             }
             Fact::Expired { client } => {
-                self.draw_and_replace_lease(lane, at, None);
-                let item = DiagramItem::new("", ItemStyle::InTransition)
-                    .tooltip(&format!("{client}'s lease expires"));
+                self.replace_lease(lane, at, None);
+                let item = DiagramItem::new("", InTransition).tooltip(&format!("{client}'s lease expires"));
                 self.diagram.lanes[lane].points.push((at, item));
             }
             Fact::Freed { by, client } => {
-                self.draw_and_replace_lease(lane, at, None);
+                self.replace_lease(lane, at, None);
                 let note = format!("{by} released a lock that {client} held.");
-                self.mark_violation(Invariant::OnlyHolderReleases, lane, at, "wrong unlock", &note);
+                self.mark_violation(OnlyHolderReleases, lane, at, "wrong unlock", &note);
             }
             Fact::LockReleased | Fact::GaveUp { .. } | Fact::LeaseExpiryNoticed => {
-                self.draw_and_replace_lease(lane, at, None)
+                self.replace_lease(lane, at, None)
             }
             Fact::Sends { .. } => self.lane_states[lane].2 = at,
             _ => self.add_store_fact(at, lane, fact),
@@ -118,98 +107,75 @@ impl<'a> LeaseTimelineBuilder<'a> {
     }
 
     /// Adds what the store did with a request.
-    fn add_store_fact(&mut self, at: Time, store_lane: usize, fact: &'a Fact) {
+    fn add_store_fact(&mut self, at: Time, lane: usize, fact: &'a Fact) {
         let (client, item) = match fact {
             Fact::Took { client, text, lock } => (*client, self.record_accepted_write(*client, text, *lock)),
             Fact::Refused { client, why: RejectionReason::Newer(token) } => {
                 let note = format!(
                     "The store rejected {client}'s request, because it had already seen fencing token {token}."
                 );
-                self.violation_note.get_or_insert(DiagramItem::new(&note, ItemStyle::InTransition));
-                (
-                    *client,
-                    DiagramItem::new(&format!("rejects {client}: token < {token}"), ItemStyle::InTransition),
-                )
+                self.note.get_or_insert(DiagramItem::new(&note, InTransition));
+                (*client, DiagramItem::new(&format!("rejects {client}: token < {token}"), InTransition))
             }
             Fact::Undone { client, text } => {
-                self.erased_list_entries_text = text;
+                self.erased_entries = text;
                 let lost = text.replace(", ", ",").replace(' ', "=");
                 let note = format!(
                     "{client} wrote after its lease had ended, and the store accepted the stale write, erasing {lost}."
                 );
-                self.violation_note = Some(DiagramItem::new(&note, ItemStyle::Violation));
-                if let Some((_, item)) = self.diagram.lanes[store_lane].points.last_mut() {
-                    *item = DiagramItem::new(
-                        &format!("{client}'s stale write erases {lost}"),
-                        ItemStyle::Violation,
-                    );
+                self.note = Some(DiagramItem::new(&note, Violation));
+                if let Some((_, item)) = self.diagram.lanes[lane].points.last_mut() {
+                    *item = DiagramItem::new(&format!("{client}'s stale write erases {lost}"), Violation);
                 }
-                self.diagram
-                    .arrows
-                    .last_mut()
-                    .into_iter()
-                    .for_each(|arrow| arrow.item.style = ItemStyle::Violation);
+                if let Some(arrow) = self.diagram.arrows.last_mut() {
+                    arrow.item.style = Violation;
+                }
                 return;
             }
             Fact::Shown { client, lock } => {
-                self.highest_fencing_token = self.highest_fencing_token.max(*lock);
+                self.max_token = self.max_token.max(*lock);
                 let note = format!("The store served {client} with a token that was never issued.");
-                self.mark_violation(
-                    Invariant::TokenPermissionsEnforced,
-                    store_lane,
-                    at,
-                    "forged token",
-                    &note,
-                );
+                self.mark_violation(TokenPermissionsEnforced, lane, at, "forged token", &note);
                 let note =
                     format!("The store let {client} read with token {lock} after it had seen a higher one.");
-                return self.mark_violation(
-                    Invariant::StaleHolderAlwaysFenced,
-                    store_lane,
-                    at,
-                    "stale read",
-                    &note,
-                );
+                return self.mark_violation(StaleHolderAlwaysFenced, lane, at, "stale read", &note);
             }
             _ => return,
         };
         let from = self.lane_index(client);
-        if self.lane_states[from].2 + self.settings.ttl > at {
-            let arrow = LaneArrow {
-                from: (from, self.lane_states[from].2),
-                to: (store_lane, at),
-                item: DiagramItem::new("", item.style),
-            };
-            self.diagram.arrows.push(arrow);
+        let sent_at = self.lane_states[from].2;
+        if sent_at + self.settings.ttl > at {
+            let item = DiagramItem::new("", item.style);
+            self.diagram.arrows.push(LaneArrow { from: (from, sent_at), to: (lane, at), item });
         }
-        self.diagram.lanes[store_lane].points.push((at, item));
+        self.diagram.lanes[lane].points.push((at, item));
         let note = format!("The store accepted a write that {client}'s token does not allow.");
-        self.mark_violation(Invariant::TokenPermissionsEnforced, store_lane, at, "not authorised", &note);
+        self.mark_violation(TokenPermissionsEnforced, lane, at, "not authorised", &note);
     }
 
     fn record_accepted_write(&mut self, client: ActorId, entry: &str, token: u64) -> DiagramItem {
-        let (entry, highest) = (entry.replace(' ', "="), self.highest_fencing_token);
-        self.highest_fencing_token = highest.max(token);
+        let (entry, highest) = (entry.replace(' ', "="), self.max_token);
+        self.max_token = highest.max(token);
         if token >= highest {
-            return DiagramItem::new(&entry, ItemStyle::Plain).tooltip(&format!("{client} writes {entry}"));
+            return DiagramItem::new(&entry, Plain).tooltip(&format!("{client} writes {entry}"));
         }
         let note = format!(
             "The store accepted {client}'s write with fencing token {token} after it had seen token {highest}."
         );
-        self.violation_note = Some(DiagramItem::new(&note, ItemStyle::Violation));
-        DiagramItem::new(&format!("stale token {token} accepted"), ItemStyle::Violation)
+        self.note = Some(DiagramItem::new(&note, Violation));
+        DiagramItem::new(&format!("stale token {token} accepted"), Violation)
     }
 
     /// Marks a lane at an instant, if that is when the invariant was violated.
     fn mark_violation(&mut self, invariant: Invariant, lane: usize, at: Time, label: &str, note: &str) {
         if self.past.violation().is_some_and(|it| it.at == at && it.id == invariant.name()) {
-            self.diagram.lanes[lane].points.push((at, DiagramItem::new(label, ItemStyle::Violation)));
-            self.violation_note = Some(DiagramItem::new(note, ItemStyle::Violation));
+            self.diagram.lanes[lane].points.push((at, DiagramItem::new(label, Violation)));
+            self.note = Some(DiagramItem::new(note, Violation));
         }
     }
 
     /// Draws a lane's current lease, which ends at `at`, and starts the next.
-    fn draw_and_replace_lease(&mut self, lane: usize, at: Time, next: Option<LeaseInterval>) {
+    fn replace_lease(&mut self, lane: usize, at: Time, next: Option<LeaseInterval>) {
         let (actor, lease, _) = &mut self.lane_states[lane];
         if let Some(lease) = std::mem::replace(lease, next) {
             draw_lease(&mut self.diagram.lanes[lane], *actor, lease, at);
@@ -222,56 +188,50 @@ impl<'a> LeaseTimelineBuilder<'a> {
             let Some(lease) = *lease else { continue };
             draw_lease(lane, *actor, lease, now);
             if lease.expires_at > now {
-                lane.add_bar(now, lease.expires_at, DiagramItem::new("until expiry", ItemStyle::Pending));
+                lane.add_bar(now, lease.expires_at, DiagramItem::new("until expiry", Pending));
             }
         }
         let mut panel = Panel::new("Who holds the lock", Diagram::Lanes(self.diagram));
-        panel.notes.extend(self.violation_note);
+        panel.notes.extend(self.note);
         panel
     }
 }
 
-fn draw_lease(
-    lane: &mut Lane,
-    actor: ActorId,
-    LeaseInterval { client, fencing_token, started_at, expires_at }: LeaseInterval,
-    end: Time,
-) {
+fn draw_lease(lane: &mut Lane, actor: ActorId, lease: LeaseInterval, end: Time) {
+    let LeaseInterval { client, token, started_at, expires_at } = lease;
     let holder = if actor == client { "lease".to_owned() } else { format!("{client}'s lease") };
-    let fencing_token = if fencing_token > 0 { format!(", token {fencing_token}") } else { String::new() };
+    let token = if token > 0 { format!(", token {token}") } else { String::new() };
     let expired = if actor != client && end >= expires_at { ", expired" } else { "" };
     let (label, style) =
-        (format!("{holder}{fencing_token}{expired}"), ItemStyle::series_colour_for(client.number().into()));
+        (format!("{holder}{token}{expired}"), ItemStyle::series_colour_for(client.number().into()));
     // In a busy run there is no room for labels, and the colour tells the holders apart.
     let is_brief = end.since(started_at).0 * 4 < expires_at.since(started_at).0 && actor != client;
     let item = DiagramItem::new(if is_brief { "" } else { &label }, style).tooltip(&label);
-    lane.bars.insert(0, sim::whiteboard::IntervalBar { from: started_at, to: end.min(expires_at), item });
+    lane.bars.insert(0, IntervalBar { from: started_at, to: end.min(expires_at), item });
     if actor == client && end > expires_at + Span::millis(50) {
-        lane.add_bar(expires_at, end, DiagramItem::new("lease expired", ItemStyle::InTransition));
+        lane.add_bar(expires_at, end, DiagramItem::new("lease expired", InTransition));
     }
 }
 
 fn store_panel(cluster: &Cluster<'_, DistributedLock>, erased: &str) -> Panel {
-    let mut card =
-        GraphCard::new(DiagramItem::new("store n1", ItemStyle::Plain).selecting(Settings::STORE_NODE));
+    let mut card = GraphCard::new(DiagramItem::new("store n1", Plain).selecting(Settings::STORE_NODE));
     let settings = cluster.settings;
     if let Some(Actor::Store(store)) = cluster.actor_state(Settings::STORE_NODE) {
         for (day, name) in (0..).zip(SHOPPING_LIST_DAYS) {
             let lost = erased.split(", ").find_map(|entry| entry.strip_prefix(name));
             card.lines.push(match (store.state().list.get(day), lost) {
-                (_, Some(lost)) => DiagramItem::new(&format!("{name}:{lost} was lost"), ItemStyle::Violation),
-                (Some(value), _) => DiagramItem::new(&format!("{name}: {value}"), ItemStyle::Plain),
-                (None, _) => DiagramItem::new(&format!("{name}: empty"), ItemStyle::Faint),
+                (_, Some(lost)) => DiagramItem::new(&format!("{name}:{lost} was lost"), Violation),
+                (Some(value), _) => DiagramItem::new(&format!("{name}: {value}"), Plain),
+                (None, _) => DiagramItem::new(&format!("{name}: empty"), Faint),
             });
         }
         let is_fenced = settings.store != StoreTokenCheck::Unchecked
             && settings.lock == LockAlgorithm::LockService
             && !settings.potholes.no_numbers;
         let check = format!("needs token ≥ {}", store.state().newest);
-        card.lines
-            .push(DiagramItem::new(if is_fenced { &check } else { "no fencing check" }, ItemStyle::Pending));
+        card.lines.push(DiagramItem::new(if is_fenced { &check } else { "no fencing check" }, Pending));
     } else {
-        card.heading = DiagramItem::new("store n1 is down", ItemStyle::Down).selecting(Settings::STORE_NODE);
+        card.heading = DiagramItem::new("store n1 is down", Down).selecting(Settings::STORE_NODE);
     }
     Panel::new("Protected data", Diagram::Graph(Graph { cards: vec![card], ..Graph::default() }))
 }

@@ -7,10 +7,10 @@
 //! ([`BankBranch::on_marker`]).
 
 use super::channel::{ChannelReceiver, ChannelSender};
+use super::message::ChannelPayload::{Look, Marker, Money, Part};
 use super::message::{ChannelPayload, ClientRequest, Response};
 use super::{Context, Event, Fact, Message, SnapshotId, Timer};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The local state and channel states that a node is recording for one snapshot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -76,13 +76,13 @@ impl BankBranch {
     /// The money sent to other nodes that has not been acknowledged.
     pub fn unacknowledged_money(&self) -> u64 {
         let payload = self.outgoing_channels.values().flat_map(ChannelSender::unacknowledged_payloads);
-        payload.map(|payload| if let ChannelPayload::Money { coins } = payload { *coins } else { 0 }).sum()
+        payload.map(|payload| if let Money { coins } = payload { *coins } else { 0 }).sum()
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Message::Packet { number, cargo: payload } } => {
-                self.on_packet(from, number, payload, context);
+            Event::Message { from, message: Message::Packet { number, cargo } } => {
+                self.on_packet(from, number, cargo, context)
             }
             Event::Message { from, message: Message::Arrived { number } } => {
                 if let Some(out) = self.outgoing_channels.get_mut(&from) {
@@ -95,53 +95,38 @@ impl BankBranch {
             Event::Timer(Timer::Retransmit) => self.resend_unacknowledged(context),
             Event::Timer(Timer::SendPostponedMarkers) => {
                 for snapshot in std::mem::take(&mut self.postponed_markers) {
-                    self.send_on_all_channels(&ChannelPayload::Marker(snapshot), context);
+                    self.send_on_all_channels(&Marker(snapshot), context);
                 }
             }
             _ => {}
         }
     }
 
-    fn on_request(
-        &mut self,
-        client: ActorId,
-        request_number: u64,
-        ask: &ClientRequest,
-        context: &mut Context<'_>,
-    ) {
-        if let Some((newest, answer)) =
-            self.last_request_by_client.get(&client).filter(|(newest, _)| request_number <= *newest)
-        {
-            let answer = answer.filter(|_| request_number == *newest);
-            context.report_fact(Fact::Recognised { client, number: request_number });
-            if let Some(answer) = answer {
-                context.send(client, Message::Reply { number: request_number, answer });
+    fn on_request(&mut self, client: ActorId, number: u64, ask: &ClientRequest, context: &mut Context<'_>) {
+        let last = self.last_request_by_client.get(&client);
+        if let Some((newest, answer)) = last.filter(|(newest, _)| number <= *newest) {
+            context.report_fact(Fact::Recognised { client, number });
+            if let Some(answer) = answer.filter(|_| number == *newest) {
+                context.send(client, Message::Reply { number, answer });
             }
             return;
         }
-        self.last_request_by_client.insert(client, (request_number, None));
+        self.last_request_by_client.insert(client, (number, None));
         match ask {
             ClientRequest::Send { coins, to } => {
                 let answer = self.transfer_money(*coins, *to, context);
-                self.reply_to_client(client, request_number, answer, context);
+                self.reply(client, number, answer, context);
             }
-            ClientRequest::Snapshot => self.initiate_snapshot(client, request_number, context),
+            ClientRequest::Snapshot => self.initiate_snapshot(client, number, context),
         }
     }
 
-    fn reply_to_client(
-        &mut self,
-        client: ActorId,
-        request_number: u64,
-        answer: Response,
-        context: &mut Context<'_>,
-    ) {
-        if let Some(request) =
-            self.last_request_by_client.get_mut(&client).filter(|(newest, _)| *newest == request_number)
-        {
-            request.1 = Some(answer);
+    fn reply(&mut self, client: ActorId, number: u64, answer: Response, context: &mut Context<'_>) {
+        let last = self.last_request_by_client.get_mut(&client);
+        if let Some((_, saved)) = last.filter(|(newest, _)| *newest == number) {
+            *saved = Some(answer);
         }
-        context.send(client, Message::Reply { number: request_number, answer });
+        context.send(client, Message::Reply { number, answer });
     }
 
     fn transfer_money(&mut self, coins: u64, to: ActorId, context: &mut Context<'_>) -> Response {
@@ -160,7 +145,7 @@ impl BankBranch {
         }
         self.account -= coins;
         context.report_fact(Fact::Paid { coins, to });
-        self.send_on_channel(to, ChannelPayload::Money { coins }, context);
+        self.send_on_channel(to, Money { coins }, context);
         Response::MoneySent
     }
 
@@ -189,53 +174,36 @@ impl BankBranch {
         }
     }
 
-    fn on_packet(
-        &mut self,
-        from: ActorId,
-        sequence_number: u64,
-        payload: ChannelPayload,
-        context: &mut Context<'_>,
-    ) {
+    fn on_packet(&mut self, from: ActorId, number: u64, payload: ChannelPayload, context: &mut Context<'_>) {
         let unordered = context.settings().potholes.unordered;
         let Some(inward) = self.incoming_channels.get_mut(&from) else { return };
-        let (taken, upto) =
-            (inward.accept_for_delivery(sequence_number, unordered), inward.delivered_up_to());
+        let (taken, upto) = (inward.accept_for_delivery(number, unordered), inward.delivered_up_to());
         context.send(from, Message::Arrived { number: upto });
-        if !taken && sequence_number > upto {
+        if !taken && number > upto {
             context.rule("deliver", || {
-                format!(
-                    "discards message {sequence_number} from {from}, because message {} is missing",
-                    upto + 1
-                )
+                format!("discards message {number} from {from}, because message {} is missing", upto + 1)
             });
-            return context.report_fact(Fact::Waited { from, number: sequence_number });
+            return context.report_fact(Fact::Waited { from, number });
         }
         if !taken {
-            return context.rule("deliver", || format!("ignores duplicate message {sequence_number} from {from}, having already delivered messages up to {upto}"));
+            return context.rule("deliver", || format!("ignores duplicate message {number} from {from}, having already delivered messages up to {upto}"));
         }
-        if sequence_number > upto {
+        if number > upto {
             context.rule("deliver", || {
-                format!(
-                    "delivers message {sequence_number} from {from}, although message {} is missing",
-                    upto + 1
-                )
+                format!("delivers message {number} from {from}, although message {} is missing", upto + 1)
             });
         }
         match payload {
-            ChannelPayload::Money { coins } => self.on_money_received(from, coins, context),
-            ChannelPayload::Marker(snapshot) => self.on_marker(from, snapshot, context),
-            ChannelPayload::Look(snapshot) => {
-                context.report_fact(Fact::Records {
-                    snapshot,
-                    coins: self.account,
-                    waits: self.is_awaiting_markers(),
-                });
-                let part = ChannelPayload::Part { snapshot, account: self.account, channels: [].into() };
+            Money { coins } => self.on_money_received(from, coins, context),
+            Marker(snapshot) => self.on_marker(from, snapshot, context),
+            Look(snapshot) => {
+                self.report_balance(snapshot, context);
+                let part = Part { snapshot, account: self.account, channels: [].into() };
                 self.send_on_channel(from, part, context);
             }
-            ChannelPayload::Part { snapshot, account, channels } => {
+            Part { snapshot, account, channels } => {
                 let in_flight = channels.iter().map(|(_, coins)| *coins).sum();
-                self.on_recording_report(from, snapshot, account, in_flight, context);
+                self.on_part(from, snapshot, (account, in_flight), context);
             }
         }
     }
@@ -266,7 +234,13 @@ impl BankBranch {
 
     // --- snapshots ---
 
-    fn initiate_snapshot(&mut self, client: ActorId, request_number: u64, context: &mut Context<'_>) {
+    /// Reports the fact that this branch has recorded its balance.
+    fn report_balance(&self, snapshot: SnapshotId, context: &mut Context<'_>) {
+        let waits = self.is_awaiting_markers();
+        context.report_fact(Fact::Records { snapshot, coins: self.account, waits });
+    }
+
+    fn initiate_snapshot(&mut self, client: ActorId, number: u64, context: &mut Context<'_>) {
         if let Some(running) = &mut self.running {
             let id = running.id;
             context.rule("initiate", || {
@@ -274,16 +248,13 @@ impl BankBranch {
                     "adds {client} to the clients waiting for snapshot {id}, which is already in progress"
                 )
             });
-            return running.waiting_requests.push((client, request_number));
+            return running.waiting_requests.push((client, number));
         }
         self.initiated_snapshot_count += 1;
         let snapshot = SnapshotId { by: context.me(), number: self.initiated_snapshot_count };
         context.report_fact(Fact::Begins { snapshot });
-        self.running = Some(GlobalSnapshot {
-            id: snapshot,
-            parts: SortedMap::new(),
-            waiting_requests: vec![(client, request_number)],
-        });
+        let waiting_requests = vec![(client, number)];
+        self.running = Some(GlobalSnapshot { id: snapshot, parts: SortedMap::new(), waiting_requests });
         let just_asks = context.settings().potholes.just_ask;
         context.rule("initiate", || {
             let method =
@@ -291,35 +262,27 @@ impl BankBranch {
             format!("starts snapshot {snapshot} by {method}")
         });
         if just_asks {
-            self.send_on_all_channels(&ChannelPayload::Look(snapshot), context);
-            context.report_fact(Fact::Records {
-                snapshot,
-                coins: self.account,
-                waits: self.is_awaiting_markers(),
-            });
-            return self.on_recording_report(context.me(), snapshot, self.account, 0, context);
+            self.send_on_all_channels(&Look(snapshot), context);
+            self.report_balance(snapshot, context);
+            return self.on_part(context.me(), snapshot, (self.account, 0), context);
         }
         self.record_local_state(snapshot, None, context);
     }
 
-    /// Records the local state and sends the markers. `marker_sender` is the channel whose marker triggered this, if
+    /// Records the local state and sends the markers. `marker_from` is the channel whose marker triggered this, if
     /// any.
     fn record_local_state(
         &mut self,
         snapshot: SnapshotId,
-        marker_sender: Option<ActorId>,
+        marker_from: Option<ActorId>,
         context: &mut Context<'_>,
     ) {
-        let open =
-            self.incoming_channels.keys().copied().filter(|from| Some(*from) != marker_sender).collect();
-        self.recordings.insert(
-            snapshot,
-            LocalSnapshotRecording { account: self.account, channels: SortedMap::new(), open },
-        );
-        let waits = self.is_awaiting_markers();
-        context.report_fact(Fact::Records { snapshot, coins: self.account, waits });
-        if let Some(from) = marker_sender {
-            context.report_fact(Fact::Closes { snapshot, from, coins: 0, waits });
+        let open = self.incoming_channels.keys().copied().filter(|from| Some(*from) != marker_from).collect();
+        let recording = LocalSnapshotRecording { account: self.account, channels: SortedMap::new(), open };
+        self.recordings.insert(snapshot, recording);
+        self.report_balance(snapshot, context);
+        if let Some(from) = marker_from {
+            context.report_fact(Fact::Closes { snapshot, from, coins: 0, waits: self.is_awaiting_markers() });
         }
         let is_late = context.settings().potholes.late_markers;
         context.rule("record", || {
@@ -331,7 +294,7 @@ impl BankBranch {
             self.postponed_markers.push(snapshot);
             context.set_timer(Timer::SendPostponedMarkers, context.settings().late_marker_delay());
         } else {
-            self.send_on_all_channels(&ChannelPayload::Marker(snapshot), context);
+            self.send_on_all_channels(&Marker(snapshot), context);
         }
         self.report_if_recorded(snapshot, context);
     }
@@ -371,26 +334,15 @@ impl BankBranch {
         let Some(recording) = self.recordings.remove(&snapshot) else { return };
         if snapshot.by == context.me() {
             let in_flight = recording.channels.values().sum();
-            return self.on_recording_report(snapshot.by, snapshot, recording.account, in_flight, context);
+            return self.on_part(snapshot.by, snapshot, (recording.account, in_flight), context);
         }
-        let channels: Arc<[(ActorId, u64)]> = recording.channels.into_iter().collect();
-        self.send_on_channel(
-            snapshot.by,
-            ChannelPayload::Part { snapshot, account: recording.account, channels },
-            context,
-        );
+        let (account, channels) = (recording.account, recording.channels.into_iter().collect());
+        self.send_on_channel(snapshot.by, Part { snapshot, account, channels }, context);
     }
 
-    fn on_recording_report(
-        &mut self,
-        from: ActorId,
-        snapshot: SnapshotId,
-        account: u64,
-        in_flight: u64,
-        context: &mut Context<'_>,
-    ) {
+    fn on_part(&mut self, from: ActorId, snapshot: SnapshotId, part: (u64, u64), context: &mut Context<'_>) {
         let Some(running) = self.running.as_mut().filter(|running| running.id == snapshot) else { return };
-        running.parts.insert(from, (account, in_flight));
+        running.parts.insert(from, part);
         if running.parts.len() <= self.outgoing_channels.len() {
             return;
         }
@@ -399,7 +351,7 @@ impl BankBranch {
         context.rule("complete", || format!("adds up {accounts} in balances and {channels} in flight"));
         context.report_fact(Fact::Taken { snapshot, accounts, channels });
         for (client, number) in std::mem::take(&mut taken.waiting_requests) {
-            self.reply_to_client(client, number, Response::Total(accounts + channels), context);
+            self.reply(client, number, Response::Total(accounts + channels), context);
         }
         self.taken = Some(taken);
     }

@@ -20,6 +20,8 @@ pub struct TargetedRequest {
 #[derive(Clone, Debug, Serialize)]
 pub struct BankClient;
 
+type OpenBankRequest = OpenRequest<TargetedRequest>;
+
 impl Requests for BankClient {
     type Protocol = ChandyLamport;
     type Request = TargetedRequest;
@@ -35,17 +37,10 @@ impl Requests for BankClient {
         let mut draw = context.new_rng();
         let (kind, coins) = (draw.random_range(0..100), draw.random_range(1..=MAX_TRANSFER_COINS));
         let node = random_node(context, None);
-        if kind >= snapshots {
-            let to = random_node(context, Some(node));
-            // A single node has no other node to send money to.
-            if to != node {
-                return Some(TargetedRequest {
-                    request: ClientRequest::Send { coins, to },
-                    target_branch: Some(node),
-                });
-            }
-        }
-        Some(TargetedRequest { request: ClientRequest::Snapshot, target_branch: Some(node) })
+        let to = if kind >= snapshots { random_node(context, Some(node)) } else { node };
+        // A single node has no other node to send money to.
+        let request = if to == node { ClientRequest::Snapshot } else { ClientRequest::Send { coins, to } };
+        Some(TargetedRequest { request, target_branch: Some(node) })
     }
 
     fn begin(&mut self, request: &TargetedRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
@@ -61,31 +56,32 @@ impl Requests for BankClient {
 
     fn send(
         &mut self,
-        open: &mut OpenRequest<TargetedRequest>,
+        open: &mut OpenBankRequest,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
-        let (text, node, ask) =
-            (open.request.request.label().into(), open.node, open.request.request.clone());
+        let ask = open.request.request.clone();
+        let (text, node) = (ask.label().into(), open.node);
         context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
         context.send(node, Message::Request { number: open.number, ask });
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<TargetedRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OpenBankRequest, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: open.request.request.label().into() });
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
+        use Response::{InsufficientBalance, MoneySent, Total, UnknownRecipient};
         let Message::Reply { number, answer } = message else { return };
         let Some(open) = client.take_request_if_current(number, context) else { return };
         let response = answer.label();
         let (outcome, output) = match answer {
-            Response::MoneySent => (OperationOutcome::Ok, None),
-            Response::InsufficientBalance | Response::UnknownRecipient => {
+            MoneySent => (OperationOutcome::Ok, None),
+            InsufficientBalance | UnknownRecipient => {
                 (OperationOutcome::Failed, Some(Value::from(&*response)))
             }
-            Response::Total(coins) => (OperationOutcome::Ok, Some(Value::from(coins))),
+            Total(coins) => (OperationOutcome::Ok, Some(Value::from(coins))),
         };
         let text = open.request.request.label().into();
         context.report_fact(Fact::Answered { text, answer: response.into(), node: from });
@@ -104,13 +100,11 @@ fn parse_user_command(verb: &str, args: &[Arc<str>]) -> Result<TargetedRequest, 
     let args: Vec<&str> =
         args.iter().map(|word| &**word).filter(|word| !matches!(*word, "→" | "at")).collect();
     if verb == "snapshot" {
-        return match args[..] {
-            [] => Ok(TargetedRequest { request: ClientRequest::Snapshot, target_branch: None }),
-            [at] => {
-                Ok(TargetedRequest { request: ClientRequest::Snapshot, target_branch: Some(parse_node(at)?) })
-            }
-            _ => Err("snapshot takes a client and an optional node, as in “snapshot c1 at n1”".to_owned()),
-        };
+        if args.len() > 1 {
+            return Err("snapshot takes a client and an optional node, as in “snapshot c1 at n1”".to_owned());
+        }
+        let target_branch = args.first().map(|at| parse_node(at)).transpose()?;
+        return Ok(TargetedRequest { request: ClientRequest::Snapshot, target_branch });
     }
     let (coins, from, to) = match args[..] {
         [coins, "from", from, "to", to] | [coins, from, to] => (coins, parse_node(from)?, parse_node(to)?),

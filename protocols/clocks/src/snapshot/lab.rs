@@ -2,7 +2,6 @@
 
 use super::{Invariant, Settings};
 use sim::prelude::*;
-use sim::roster;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "snapshot",
@@ -46,5 +45,5 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 }
 
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
-    Roster::default().with_kind("bank branch", ActorIcon::Bank, &roster::node_ids(1, settings.nodes))
+    Roster::default().with_kind("bank branch", ActorIcon::Bank, &node_ids(1, settings.nodes))
 }

@@ -27,9 +27,7 @@ fn snapshot_durations_ms(trace: &Trace) -> Samples {
     let (mut begun, mut times) = (SortedMap::new(), Samples::default());
     for (at, node, fact) in trace.facts_of_type() {
         match fact {
-            Fact::Begins { .. } => {
-                begun.insert(node, at);
-            }
+            Fact::Begins { .. } => _ = begun.insert(node, at),
             Fact::Taken { .. } => {
                 times.push(begun.get(&node).map_or(0.0, |since| at.since(*since).milliseconds()))
             }

@@ -3,6 +3,7 @@
 //! [`Monitor`] totals the money sent and received on every channel. The totals at the moments when the sender
 //! and receiver recorded their states determine the only correct state of that channel.
 
+use super::Invariant::*;
 use super::{Actor, ChandyLamport, Fact, Invariant, Settings, SnapshotId};
 use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
@@ -18,13 +19,13 @@ struct TrackedSnapshot {
     /// Each node's recorded balance.
     recorded_balances: SortedMap<ActorId, u64>,
     /// The total sent on each channel when its sender recorded its state.
-    money_sent_before_cut: MoneyPerChannel,
+    sent_before_cut: MoneyPerChannel,
     /// The total received on each channel when its receiver recorded its state.
-    money_received_before_cut: MoneyPerChannel,
+    received_before_cut: MoneyPerChannel,
     /// The channel states that the snapshot recorded.
-    money_recorded_in_flight: MoneyPerChannel,
+    in_flight: MoneyPerChannel,
     /// The number of balance changes before the first node recorded its state.
-    balance_version_at_start: u64,
+    start_version: u64,
 }
 
 /// Checks that every snapshot is a consistent cut and has the correct total.
@@ -52,40 +53,29 @@ impl sim::Monitor<ChandyLamport> for Monitor {
         let balances: SortedMap<ActorId, u64> =
             settings.node_ids().map(|node| (node, settings.opening)).collect();
         let past_balances = VecDeque::from([Arc::new(balances.clone())]);
-        Self {
-            nodes: settings.node_ids().collect(),
-            total_money: settings.total_money(),
-            past_balances,
-            balances,
-            ..Self::default()
-        }
+        let (nodes, total_money) = (settings.node_ids().collect(), settings.total_money());
+        Self { nodes, total_money, past_balances, balances, ..Self::default() }
     }
 
-    fn on_fact(
-        &mut self,
-        _: Time,
-        actor: ActorId,
-        fact: &Fact,
-        _: Option<&Actor>,
-        report: &mut MonitorReport,
-    ) {
+    fn on_fact(&mut self, _: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         match fact {
-            Fact::Opens { coins } => self.set_balance(actor, *coins),
+            Fact::Opens { coins } => self.set_balance(id, *coins),
             Fact::Paid { coins, to } => {
-                *self.money_sent.entry((actor, *to)).or_default() += coins;
-                self.set_balance(actor, self.balance_of(actor).saturating_sub(*coins));
+                *self.money_sent.entry((id, *to)).or_default() += coins;
+                self.set_balance(id, self.balance_of(id).saturating_sub(*coins));
             }
             Fact::Got { coins, from } => {
-                *self.money_received.entry((*from, actor)).or_default() += coins;
-                self.set_balance(actor, self.balance_of(actor) + coins);
+                *self.money_received.entry((*from, id)).or_default() += coins;
+                self.set_balance(id, self.balance_of(id) + coins);
             }
-            Fact::Begins { .. } => report
-                .goal_reached_if(!self.open_snapshots.is_empty(), Invariant::ConcurrentSnapshotsObserved),
-            Fact::Records { snapshot, coins, .. } => self.on_state_recorded(actor, *snapshot, *coins),
+            Fact::Begins { .. } => {
+                report.goal_reached_if(!self.open_snapshots.is_empty(), ConcurrentSnapshotsObserved)
+            }
+            Fact::Records { snapshot, coins, .. } => self.on_state_recorded(id, *snapshot, *coins),
             Fact::Closes { snapshot, from, coins, .. } => {
                 if let Some(tracked) = Arc::make_mut(&mut self.open_snapshots).get_mut(snapshot) {
-                    tracked.money_recorded_in_flight.insert((*from, actor), *coins);
+                    tracked.in_flight.insert((*from, id), *coins);
                 }
             }
             Fact::Taken { snapshot, accounts, channels } => {
@@ -96,7 +86,7 @@ impl sim::Monitor<ChandyLamport> for Monitor {
     }
 }
 
-fn money_on_channel(flow: &MoneyPerChannel, from: ActorId, to: ActorId) -> u64 {
+fn money_on(flow: &MoneyPerChannel, from: ActorId, to: ActorId) -> u64 {
     flow.get(&(from, to)).copied().unwrap_or(0)
 }
 
@@ -116,54 +106,42 @@ impl Monitor {
         if snapshots.len() >= MAX_OPEN_SNAPSHOTS && !snapshots.contains_key(&snapshot) {
             snapshots.pop_first();
         }
-        let new = || TrackedSnapshot {
-            balance_version_at_start: self.balance_version,
-            ..TrackedSnapshot::default()
-        };
+        let new = || TrackedSnapshot { start_version: self.balance_version, ..TrackedSnapshot::default() };
         let tracked = snapshots.entry(snapshot).or_insert_with(new);
         tracked.recorded_balances.insert(node, coins);
         for other in &self.nodes {
-            tracked
-                .money_sent_before_cut
-                .insert((node, *other), money_on_channel(&self.money_sent, node, *other));
-            tracked
-                .money_received_before_cut
-                .insert((*other, node), money_on_channel(&self.money_received, *other, node));
+            tracked.sent_before_cut.insert((node, *other), money_on(&self.money_sent, node, *other));
+            tracked.received_before_cut.insert((*other, node), money_on(&self.money_received, *other, node));
         }
     }
 
     fn check_completed_snapshot(&mut self, snapshot: SnapshotId, total: u64, report: &mut MonitorReport) {
         let Some(tracked) = Arc::make_mut(&mut self.open_snapshots).remove(&snapshot) else { return };
-        report.goal_reached(Invariant::SnapshotCompletionObserved);
-        report.goal_reached_if(
-            tracked.money_recorded_in_flight.values().any(|coins| *coins > 0),
-            Invariant::InFlightMoneyObserved,
-        );
+        report.goal_reached(SnapshotCompletionObserved);
+        report.goal_reached_if(tracked.in_flight.values().any(|coins| *coins > 0), InFlightMoneyObserved);
         for from in &self.nodes {
             for to in self.nodes.iter().filter(|to| *to != from) {
-                let (sent, got) = (
-                    money_on_channel(&tracked.money_sent_before_cut, *from, *to),
-                    money_on_channel(&tracked.money_received_before_cut, *from, *to),
-                );
-                let recorded = money_on_channel(&tracked.money_recorded_in_flight, *from, *to);
+                let sent = money_on(&tracked.sent_before_cut, *from, *to);
+                let got = money_on(&tracked.received_before_cut, *from, *to);
+                let recorded = money_on(&tracked.in_flight, *from, *to);
                 if sent < got {
                     let sentence = format!(
                         "snapshot {snapshot} shows that {to} received {} from {from}, but that {from} sent {}",
                         pluralize(got, "coin"),
                         if sent == 0 { "none".to_owned() } else { format!("only {sent}") }
                     );
-                    report.violation(Invariant::ConsistentCut, sentence);
+                    report.violation(ConsistentCut, sentence);
                 } else if sent - got != recorded {
                     let sentence = format!(
                         "snapshot {snapshot} records {} in flight from {from} to {to}, but the true amount was {}",
                         pluralize(recorded, "coin"),
                         sent - got
                     );
-                    report.violation(Invariant::ConsistentCut, sentence);
+                    report.violation(ConsistentCut, sentence);
                 }
             }
         }
-        report.violation_if(total != self.total_money, Invariant::MoneyConserved, || {
+        report.violation_if(total != self.total_money, MoneyConserved, || {
             let (shown, actual) = (pluralize(total, "coin"), self.total_money);
             format!("snapshot {snapshot} shows a total of {shown}, but the system holds {actual}")
         });
@@ -174,17 +152,11 @@ impl Monitor {
     /// snapshot.
     fn report_if_never_existed(&self, tracked: &TrackedSnapshot, report: &mut MonitorReport) {
         // One state per change since the snapshot began, plus the state before them.
-        let wanted = self.balance_version - tracked.balance_version_at_start + 1;
+        let wanted = self.balance_version - tracked.start_version + 1;
         if wanted <= self.past_balances.len() as u64 {
-            let mut states = self
-                .past_balances
-                .iter()
-                .rev()
-                .take(usize::try_from(wanted).unwrap_or(MAX_PAST_BALANCE_STATES));
-            report.goal_reached_if(
-                !states.any(|accounts| **accounts == tracked.recorded_balances),
-                Invariant::HypotheticalStateObserved,
-            );
+            let mut states = self.past_balances.iter().rev().take(wanted as usize);
+            let existed = states.any(|balances| **balances == tracked.recorded_balances);
+            report.goal_reached_if(!existed, HypotheticalStateObserved);
         }
     }
 }

@@ -62,15 +62,10 @@ fn balances_strip(cluster: &Cluster<'_, ChandyLamport>) -> StatePanel {
             let recording = branch.recordings.get(&running.id);
             let recorded = recording.map(|recording| (recording.account, recording.channels.values().sum()));
             let part = running.parts.get(&id).copied().or(recorded);
-            part.map_or_else(TableEntry::default, |(account, in_flight)| {
-                recorded_state_cell(account, in_flight).emphasised(Emphasis::InTransition)
-            })
+            part.map(|part| recorded_state_cell(part).emphasised(Emphasis::InTransition)).unwrap_or_default()
         }));
-        entries.extend(taken.iter().map(|taken| {
-            taken.parts.get(&id).map_or_else(TableEntry::default, |(account, in_flight)| {
-                recorded_state_cell(*account, *in_flight)
-            })
-        }));
+        let parts = taken.iter().map(|taken| taken.parts.get(&id).copied());
+        entries.extend(parts.map(|part| part.map(recorded_state_cell).unwrap_or_default()));
         TableRow::for_actor(id, entries)
     });
     let legend = "Each node's balance now and in each snapshot. The number after a plus sign is money in flight to \
@@ -78,31 +73,24 @@ fn balances_strip(cluster: &Cluster<'_, ChandyLamport>) -> StatePanel {
     StatePanel::table("Accounts, and snapshots of them", legend, columns, rows)
 }
 
-fn recorded_state_cell(account: u64, in_flight: u64) -> TableEntry {
-    if in_flight == 0 {
-        TableEntry::new(account.to_string())
-    } else {
-        TableEntry::new(format!("{account} + {in_flight}"))
-    }
+fn recorded_state_cell((account, in_flight): (u64, u64)) -> TableEntry {
+    TableEntry::new(if in_flight == 0 { account.to_string() } else { format!("{account} + {in_flight}") })
 }
 
 /// Gauges for the money currently in accounts and in flight, and for the total of each node's latest
 /// snapshot.
 fn total_money_strip(cluster: &Cluster<'_, ChandyLamport>) -> StatePanel {
     let total = cluster.settings.total_money();
-    let gauge = |name: String, coins: u64, (accounts, in_flight): (u64, u64)| Gauge {
-        name: name.into(),
-        value: coins as f64,
-        expected: Some(total as f64),
-        unit: "coins",
-        detail: format!("{accounts} in accounts, {in_flight} in flight").into(),
+    let gauge = |name: &str, coins: u64, (accounts, in_flight): (u64, u64)| {
+        let detail = format!("{accounts} in accounts, {in_flight} in flight");
+        Gauge::new(name, coins as f64, "coins", &detail).with_expected(total as f64)
     };
     let here: u64 = cluster.running(Actor::branch).map(|(_, branch)| branch.account).sum();
-    let mut gauges = vec![gauge("current balances".to_owned(), here, (here, total.saturating_sub(here)))];
+    let mut gauges = vec![gauge("current balances", here, (here, total.saturating_sub(here)))];
     for taken in cluster.running(Actor::branch).filter_map(|(_, branch)| branch.taken.as_ref()) {
         let (accounts, channels) = taken.balance_and_in_flight_totals();
-        gauges.push(gauge(format!("snapshot {}", taken.id), accounts + channels, (accounts, channels)));
+        gauges.push(gauge(&format!("snapshot {}", taken.id), accounts + channels, (accounts, channels)));
     }
     let legend = "The money in all accounts right now, compared with the totals in the latest snapshots.";
-    StatePanel { title: "All money", legend, body: StatePanelBody::Gauges(gauges) }
+    StatePanel::gauges("All money", legend, gauges)
 }
