@@ -29,12 +29,11 @@ impl Requests for StatelessClient {
 
     /// Sends the request to a randomly chosen storage server.
     fn send(&mut self, pending: &mut OpenRequest<()>, _: bool, context: &mut Context<'_>) -> Option<Span> {
-        pending.node = random_server(context.settings().storage_server_ids(), context);
-        context.report_fact(Fact::Asked { node: pending.node });
-        context.rule("request", || {
-            format!("sends its request to {}, a randomly chosen storage server", pending.node)
-        });
-        context.send(pending.node, Message::Get { number: pending.number });
+        let node = random_server(context.settings().storage_server_ids(), context);
+        pending.node = node;
+        context.report_fact(Fact::Asked { node });
+        context.rule("request", || format!("sends its request to {node}, a randomly chosen storage server"));
+        context.send(node, Message::Get { number: pending.number });
         Some(context.settings().client_retry_timeout())
     }
 

@@ -29,11 +29,8 @@ impl OperatorConsole {
     pub fn start(durable: &DurableRestartState, context: &mut Context<'_>) -> Self {
         context.report_fact(Fact::Watches { unsure: durable.last_command.is_some() });
         context.set_timer(Timer::StatusTick, STATUS_REPORT_INTERVAL);
-        Self {
-            last_command: durable.last_command,
-            is_last_restart_done: durable.last_command.is_none(),
-            ..Self::default()
-        }
+        let last_command = durable.last_command;
+        Self { last_command, is_last_restart_done: last_command.is_none(), ..Self::default() }
     }
 
     pub fn restart_queue(&self) -> &VecDeque<ActorId> {
@@ -53,9 +50,8 @@ impl OperatorConsole {
             Event::Timer(_) => self.on_status_timer(context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
             Event::Verb { words, .. } => {
-                if let Some(Ok(node)) = words.first().map(|word| word.parse()) {
-                    self.on_planned_restart(node, context);
-                }
+                let Some(Ok(node)) = words.first().map(|word| word.parse()) else { return };
+                self.on_planned_restart(node, context);
             }
             _ => {}
         }
@@ -68,11 +64,8 @@ impl OperatorConsole {
                 format!("ignores the planned restart because {node} is not an index server")
             });
         }
-        let wanted = context
-            .settings()
-            .index_server_ids()
-            .filter(|index| node == Settings::CONSOLE_NODE || *index == node);
-        for index in wanted {
+        let is_wanted = |index: &ActorId| node == Settings::CONSOLE_NODE || *index == node;
+        for index in context.settings().index_server_ids().filter(is_wanted) {
             if context.settings().potholes.all_at_once {
                 context.rule("plan", || {
                     format!("restarts {index} without checking that the other index servers are serving")
@@ -89,16 +82,15 @@ impl OperatorConsole {
     }
 
     /// Handles an index server's status report.
-    fn on_status(&mut self, from: ActorId, is_serving: bool, command_number: u64, context: &mut Context<'_>) {
-        match self.last_command {
+    fn on_status(&mut self, from: ActorId, serving: bool, order: u64, context: &mut Context<'_>) {
+        if let Some(command) = self.last_command.filter(|command| command.target_server == from) {
             // The report predates the restart command.
-            Some(command) if command.target_server == from && command_number < command.command_number => {
+            if order < command.command_number {
                 return;
             }
-            Some(command) if command.target_server == from && is_serving => self.is_last_restart_done = true,
-            _ => {}
+            self.is_last_restart_done |= serving;
         }
-        if is_serving {
+        if serving {
             self.last_serving_report_at.insert(from, context.monotonic_time());
         } else {
             self.last_serving_report_at.remove(&from);
@@ -117,15 +109,11 @@ impl OperatorConsole {
 
     /// Starts the next queued restart if the previous one has completed and all other index servers are serving.
     fn try_next_restart(&mut self, context: &mut Context<'_>) {
-        let Some(next) = self.restart_queue.front().copied().filter(|_| self.is_last_restart_done) else {
-            return;
-        };
+        let Some(&next) = self.restart_queue.front().filter(|_| self.is_last_restart_done) else { return };
         // A server that has not reported recently may be down.
-        let (now, max_report_age) =
-            (context.monotonic_time(), STATUS_REPORT_INTERVAL * 4 + context.settings().latency_max);
-        let serves = |index: &ActorId| {
-            self.last_serving_report_at.get(index).is_some_and(|last| now.since(*last) <= max_report_age)
-        };
+        let max_age = STATUS_REPORT_INTERVAL * 4 + context.settings().latency_max;
+        let is_recent = |at: &Time| context.monotonic_time().since(*at) <= max_age;
+        let serves = |index: &ActorId| self.last_serving_report_at.get(index).is_some_and(is_recent);
         let missing = context.settings().index_server_ids().find(|index| *index != next && !serves(index));
         if let Some(missing) = missing {
             return context.rule("plan", || {
@@ -143,10 +131,8 @@ impl OperatorConsole {
     }
 
     fn issue_restart(&mut self, target_server: ActorId, context: &mut Context<'_>) {
-        let command = RestartCommand {
-            command_number: self.last_command.map_or(0, |command| command.command_number) + 1,
-            target_server,
-        };
+        let command_number = self.last_command.map_or(0, |command| command.command_number) + 1;
+        let command = RestartCommand { command_number, target_server };
         self.last_command = Some(command);
         self.is_last_restart_done = false;
         // Only reports received after this command count.
@@ -157,11 +143,8 @@ impl OperatorConsole {
     }
 
     fn send_restart_command(&self, command: RestartCommand, context: &mut Context<'_>) {
-        self.unsynced_writes.send_after_sync(
-            command.target_server,
-            Message::Restart { order: command.command_number },
-            context,
-        );
+        let restart = Message::Restart { order: command.command_number };
+        self.unsynced_writes.send_after_sync(command.target_server, restart, context);
     }
 }
 

@@ -46,15 +46,11 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 
 /// The fault classes that the lab tolerates and that chaos mode injects.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
+    use FaultClass::{ClockStep, FailingDisk, FullDisk, SlowNode, Verb};
     ToleratedFaults::standard()
-        .without(&[
-            FaultClass::SlowNode,
-            FaultClass::ClockStep,
-            FaultClass::FailingDisk,
-            FaultClass::FullDisk,
-        ])
+        .without(&[SlowNode, ClockStep, FailingDisk, FullDisk])
         .with_max_drift_ppb(50_000_000)
-        .with(&[FaultClass::Verb("refresh {node}")])
+        .with(&[Verb("refresh {node}")])
 }
 
 /// The guarantees that the lab claims under these settings.

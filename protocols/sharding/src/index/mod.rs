@@ -155,8 +155,8 @@ impl Protocol for MetadataOutageLab {
     /// One column per tier, in request order: clients, storage servers, index servers, console.
     fn arrangement(settings: &Settings) -> ClusterLayout {
         let clients = (1..=settings.clients).map(ActorId::client).collect();
-        let (storage, index) =
-            (settings.storage_server_ids().collect(), settings.index_server_ids().collect());
+        let storage = settings.storage_server_ids().collect();
+        let index = settings.index_server_ids().collect();
         ClusterLayout::Columns(vec![clients, storage, index, vec![Settings::CONSOLE_NODE]])
     }
 }

@@ -1,5 +1,6 @@
 //! Checks the invariants incrementally during a run. [`find_violations`] checks a single state, and is used to test the monitor.
 
+use super::Invariant::*;
 use super::{Actor, Fact, Invariant, MetadataOutageLab, Settings};
 use sim::prelude::*;
 use smallvec::SmallVec;
@@ -7,9 +8,9 @@ use smallvec::SmallVec;
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
     /// The index servers that are in a planned restart.
-    restarting_index_servers: SmallVec<[ActorId; 4]>,
+    restarting: SmallVec<[ActorId; 4]>,
     /// The storage servers that are in service.
-    storage_servers_in_service: SmallVec<[ActorId; 16]>,
+    in_service: SmallVec<[ActorId; 16]>,
     /// The lease duration, or `None` if storage servers hold no leases.
     lease_duration: Option<Span>,
     /// Each storage server's latest lookup, its send time and the lease's expiry, on that server's own clock.
@@ -19,7 +20,7 @@ pub struct Monitor {
 #[derive(Clone, Copy, Debug, Default)]
 struct TrackedLease {
     lookup_id: u64,
-    lookup_sent_at: Time,
+    asked_at: Time,
     expires_at: Time,
 }
 
@@ -28,52 +29,42 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
         Self { lease_duration: (!settings.on_path).then_some(settings.lease), ..Self::default() }
     }
 
-    fn on_fact(
-        &mut self,
-        _: Time,
-        actor: ActorId,
-        fact: &Fact,
-        _: Option<&Actor>,
-        report: &mut MonitorReport,
-    ) {
+    fn on_fact(&mut self, _: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
-        self.check_lease(actor, fact, report);
+        self.check_lease(id, fact, report);
         match fact {
-            Fact::Loads { ordered } => {
-                self.restarting_index_servers.retain(|restarting| *restarting != actor);
-                if *ordered {
-                    report.goal_reached(Invariant::PlannedRestartObserved);
-                    if let Some(other) = self.restarting_index_servers.first() {
-                        let sentence = format!(
-                            "index server {actor} began a planned restart while index server {other} \
+            Fact::Loads { ordered: true } => {
+                self.restarting.retain(|server| *server != id);
+                report.goal_reached(PlannedRestartObserved);
+                if let Some(other) = self.restarting.first() {
+                    let sentence = format!(
+                        "index server {id} began a planned restart while index server {other} \
                              was still restarting"
-                        );
-                        report.violation(Invariant::OneRestartAtATime, sentence);
-                    }
-                    self.restarting_index_servers.push(actor);
+                    );
+                    report.violation(OneRestartAtATime, sentence);
                 }
+                self.restarting.push(id);
             }
-            Fact::IndexLoaded => self.restarting_index_servers.retain(|restarting| *restarting != actor),
-            Fact::InService => self.storage_servers_in_service.push(actor),
+            Fact::Loads { ordered: false } | Fact::IndexLoaded => {
+                self.restarting.retain(|server| *server != id)
+            }
+            Fact::InService => self.in_service.push(id),
             Fact::Leased { back: true, .. } => {
-                report.goal_reached(Invariant::StorageRecoveryObserved);
-                self.storage_servers_in_service.push(actor);
+                report.goal_reached(StorageRecoveryObserved);
+                self.in_service.push(id);
             }
             Fact::OutOfService => {
-                report.goal_reached(Invariant::StorageOutageObserved);
-                self.storage_servers_in_service.retain(|serving| *serving != actor);
-                report.goal_reached_if(
-                    self.storage_servers_in_service.is_empty(),
-                    Invariant::TotalStorageOutageObserved,
-                );
+                report.goal_reached(StorageOutageObserved);
+                self.in_service.retain(|serving| *serving != id);
+                report.goal_reached_if(self.in_service.is_empty(), TotalStorageOutageObserved);
             }
             _ => {}
         }
     }
 
     fn on_crash(&mut self, actor: ActorId) {
-        self.restarting_index_servers.retain(|restarting| *restarting != actor);
-        self.storage_servers_in_service.retain(|serving| *serving != actor);
+        self.restarting.retain(|server| *server != actor);
+        self.in_service.retain(|serving| *serving != actor);
         self.leases.remove(&actor);
     }
 }
@@ -85,9 +76,9 @@ impl Monitor {
         let lease = self.leases.entry(actor).or_default();
         match fact {
             Fact::InService => lease.expires_at = now + duration,
-            Fact::Asks { number, .. } => (lease.lookup_id, lease.lookup_sent_at) = (*number, now),
+            Fact::Asks { number, .. } => (lease.lookup_id, lease.asked_at) = (*number, now),
             Fact::Leased { number, .. } if *number == lease.lookup_id => {
-                lease.expires_at = lease.lookup_sent_at + duration
+                lease.expires_at = lease.asked_at + duration
             }
             Fact::Served { client } if now >= lease.expires_at => {
                 let over = now.since(lease.expires_at).rounded();
@@ -95,7 +86,7 @@ impl Monitor {
                     "storage server {actor} served client {client} although its lease had expired \
                          {over} earlier"
                 );
-                report.violation(Invariant::ServesOnlyWithValidLease, sentence);
+                report.violation(ServesOnlyWithValidLease, sentence);
             }
             _ => {}
         }
@@ -105,14 +96,11 @@ impl Monitor {
 /// Returns the violations that are visible in the nodes' current states.
 pub(super) fn find_violations(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<(Invariant, String)> {
     let servers = cluster.running(Actor::index);
-    let restarting = servers.filter(|(_, server)| server.is_in_planned_restart()).map(|(id, _)| id);
-    let restarting: Vec<ActorId> = restarting.collect();
+    let restarting: Vec<_> = servers.filter(|(_, server)| server.is_in_planned_restart()).collect();
     if restarting.len() <= 1 {
         return Vec::new();
     }
-    let servers = sim::kit::join_and(&restarting);
-    vec![(
-        Invariant::OneRestartAtATime,
-        format!("index servers {servers} are in planned restarts at the same time"),
-    )]
+    let servers = join_and(restarting.iter().map(|(id, _)| id));
+    let sentence = format!("index servers {servers} are in planned restarts at the same time");
+    vec![(OneRestartAtATime, sentence)]
 }

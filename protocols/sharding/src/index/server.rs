@@ -38,12 +38,8 @@ impl IndexServer {
     /// Starts the server. The index is already loaded at the start of a run, and must be reloaded after a crash.
     pub fn start(durable: &DurableRestartState, incarnation: u32, context: &mut Context<'_>) -> Self {
         context.set_timer(Timer::StatusTick, STATUS_REPORT_INTERVAL);
-        let command_number = durable.last_command.map_or(0, |ordered| ordered.command_number);
-        let mut server = Self {
-            is_index_loaded: incarnation == 0,
-            last_command_number: command_number,
-            ..Self::default()
-        };
+        let last_command_number = durable.last_command.map_or(0, |command| command.command_number);
+        let mut server = Self { is_index_loaded: incarnation == 0, last_command_number, ..Self::default() };
         if server.is_index_loaded {
             context.report_fact(Fact::IndexLoaded);
         } else {
@@ -68,11 +64,11 @@ impl IndexServer {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Message::Ask { number: lookup_id } } => {
-                self.on_lookup(from, lookup_id, context)
+            Event::Message { from, message: Message::Ask { number } } => {
+                self.on_lookup(from, number, context)
             }
-            Event::Message { message: Message::Restart { order: command_number }, .. } => {
-                self.on_restart_command(command_number, context)
+            Event::Message { message: Message::Restart { order }, .. } => {
+                self.on_restart_command(order, context)
             }
             Event::Synced(sync) => self.on_synced(sync, context),
             Event::Timer(Timer::IndexLoaded) => {
@@ -96,40 +92,35 @@ impl IndexServer {
             context.report_fact(Fact::Queue { length: 0 });
         }
         context.cancel_timer(Timer::LookupProcessed);
-        context.set_timer(Timer::IndexLoaded, context.settings().load);
-        context.report_fact(Fact::Loads { ordered: is_planned });
         let load = context.settings().load;
+        context.set_timer(Timer::IndexLoaded, load);
+        context.report_fact(Fact::Loads { ordered: is_planned });
         context.rule("restart", || format!("reloads its index, and cannot serve lookups for {load}"));
     }
 
     /// Persists a new restart command, and ignores duplicates.
-    fn on_restart_command(&mut self, command_number: u64, context: &mut Context<'_>) {
-        let last =
-            self.pending_restart_sync.map_or(self.last_command_number, |(_, command_number)| command_number);
-        if command_number <= last {
-            return context
-                .rule("restart", || format!("ignores a duplicate of restart command {command_number}"));
+    fn on_restart_command(&mut self, number: u64, context: &mut Context<'_>) {
+        let last = self.pending_restart_sync.map_or(self.last_command_number, |(_, number)| number);
+        if number <= last {
+            return context.rule("restart", || format!("ignores a duplicate of restart command {number}"));
         }
-        context.write(RestartCommand { command_number, target_server: context.me() });
-        self.pending_restart_sync = Some((context.sync(), command_number));
+        context.write(RestartCommand { command_number: number, target_server: context.me() });
+        self.pending_restart_sync = Some((context.sync(), number));
     }
 
     /// Executes the restart command once it is durable.
     fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
-        let Some((_, command_number)) = self.pending_restart_sync.take_if(|(pending, _)| *pending == sync)
-        else {
+        let Some((_, number)) = self.pending_restart_sync.take_if(|(pending, _)| *pending == sync) else {
             return;
         };
-        self.last_command_number = command_number;
+        self.last_command_number = number;
         self.start_loading(true, context);
         self.send_status_report(context);
     }
 
     fn send_status_report(&self, context: &mut Context<'_>) {
-        context.send(
-            Settings::CONSOLE_NODE,
-            Message::Report { serving: self.is_index_loaded, order: self.last_command_number },
-        );
+        let status = Message::Report { serving: self.is_index_loaded, order: self.last_command_number };
+        context.send(Settings::CONSOLE_NODE, status);
     }
 
     /// Queues a lookup, or drops it if the index is loading or the queue is full.
@@ -147,16 +138,11 @@ impl IndexServer {
             return context.report_fact(Fact::Full { node: requester });
         }
         context.rule("enqueue", || {
-            format!(
-                "queues {requester}'s lookup at position {} (the limit is {limit})",
-                self.queue_length() + 1
-            )
+            let position = self.queue_length() + 1;
+            format!("queues {requester}'s lookup at position {position} (the limit is {limit})")
         });
-        self.lookup_queue.push_back(QueuedLookup {
-            requester,
-            lookup_id,
-            arrived_at: context.monotonic_time(),
-        });
+        let arrived_at = context.monotonic_time();
+        self.lookup_queue.push_back(QueuedLookup { requester, lookup_id, arrived_at });
         context.report_fact(Fact::Queue { length: self.queue_length() });
         if self.lookup_queue.len() == 1 {
             context.set_timer(Timer::LookupProcessed, context.settings().cost);
@@ -167,10 +153,8 @@ impl IndexServer {
         if let Some(QueuedLookup { requester, lookup_id, arrived_at }) = self.lookup_queue.pop_front() {
             let (age, timeout) = (context.monotonic_time().since(arrived_at), context.settings().timeout);
             context.rule("respond", || {
-                format!(
-                    "responds to {requester}'s lookup {} after it arrived (the lookup timeout is {timeout})",
-                    age.rounded()
-                )
+                let age = age.rounded();
+format!("responds to {requester}'s lookup {age} after it arrived (the lookup timeout is {timeout})")
             });
             context.send(requester, Message::Answer { number: lookup_id });
         }
@@ -192,9 +176,9 @@ impl IndexServer {
         {
             context.report_fact(Fact::Sheds { node: first.requester });
             context.rule("shed", || {
-                let (from, waited) = (first.requester, now.since(first.arrived_at).rounded());
+                let (from, age) = (first.requester, now.since(first.arrived_at).rounded());
                 format!(
-                    "drops {from}'s lookup, which has waited {waited} and would miss its timeout of {timeout}"
+                    "drops {from}'s lookup, which has waited {age} and would miss its timeout of {timeout}"
                 )
             });
             self.lookup_queue.pop_front();

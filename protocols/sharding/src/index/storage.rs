@@ -12,6 +12,7 @@
 
 use super::client::random_server;
 use super::{Context, Event, Fact, Message, Timer};
+use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
 use std::collections::VecDeque;
 
@@ -86,7 +87,7 @@ impl StorageServer {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message: Message::Answer { number } } => {
-                self.on_lookup_response(from, number, context)
+                self.on_answer(from, number, context)
             }
             Event::Message { from, message: Message::Get { number } } => self.on_get(from, number, context),
             Event::Timer(Timer::RenewLease) => self.request_lease(context),
@@ -106,15 +107,15 @@ impl StorageServer {
     fn request_lease(&mut self, context: &mut Context<'_>) {
         self.last_lookup_id += 1;
         self.pending_lookup_sent_at = Some(context.monotonic_time());
-        let chosen_server = random_server(context.settings().index_server_ids(), context);
+        let chosen = random_server(context.settings().index_server_ids(), context);
         let broadcast = context.settings().potholes.no_backoff && self.consecutive_timeouts > 0;
         let (number, tries) = (self.last_lookup_id, u64::from(self.consecutive_timeouts));
         if !broadcast {
             context.rule("renew", || {
-                format!("asks {chosen_server}, a randomly chosen index server, to renew its lease")
+                format!("asks {chosen}, a randomly chosen index server, to renew its lease")
             });
         }
-        for node in context.settings().index_server_ids().filter(|node| broadcast || *node == chosen_server) {
+        for node in context.settings().index_server_ids().filter(|node| broadcast || *node == chosen) {
             context.report_fact(Fact::Asks { node, number, tries });
             context.send(node, Message::Ask { number });
         }
@@ -143,26 +144,26 @@ impl StorageServer {
     }
 
     /// Renews the lease if the response belongs to the outstanding lookup, and otherwise discards it.
-    fn on_lookup_response(&mut self, from: ActorId, lookup_id: u64, context: &mut Context<'_>) {
+    fn on_answer(&mut self, from: ActorId, number: u64, context: &mut Context<'_>) {
         if self.looks_up_per_request {
-            return self.serve_held_request(from, lookup_id, context);
+            return self.serve_held_request(from, number, context);
         }
         let lease = context.settings().lease;
-        let good =
-            |asked: &Time| lookup_id == self.last_lookup_id && context.monotonic_time() < *asked + lease;
-        let Some(asked) = self.pending_lookup_sent_at.filter(good) else {
-            if self.last_successful_lookup_id == lookup_id {
+        let is_current =
+            |asked: &Time| number == self.last_lookup_id && context.monotonic_time() < *asked + lease;
+        let Some(asked) = self.pending_lookup_sent_at.filter(is_current) else {
+            if self.last_successful_lookup_id == number {
                 return context
-                    .rule("lease", || format!("ignores a duplicate response to lookup request {lookup_id}"));
+                    .rule("lease", || format!("ignores a duplicate response to lookup request {number}"));
             }
             context.rule("lease", || {
-                format!("discards {from}'s response, because lookup {lookup_id} has already timed out")
+                format!("discards {from}'s response, because lookup {number} has already timed out")
             });
-            return context.report_fact(Fact::Late { node: from, number: lookup_id });
+            return context.report_fact(Fact::Late { node: from, number });
         };
-        self.last_successful_lookup_id = lookup_id;
+        self.last_successful_lookup_id = number;
         let left = (asked + lease).since(context.monotonic_time());
-        context.report_fact(Fact::Leased { number: lookup_id, back: self.lease_expires_at.is_none() });
+        context.report_fact(Fact::Leased { number, back: self.lease_expires_at.is_none() });
         context
             .rule("lease", || format!("renews its lease, which now has {} of {lease} left", left.rounded()));
         self.lease_expires_at = Some(asked + lease);
@@ -180,14 +181,15 @@ impl StorageServer {
             self.hold_request_and_look_up(from, request_id, context);
         } else if self.has_valid_lease(context) {
             let now = context.monotonic_time();
-            context.rule("serve", || match self.lease_expires_at.unwrap_or(now) {
-                until if now < until => {
-                    format!("serves {from}, because its lease has {} left", until.since(now).rounded())
+            context.rule("serve", || {
+                let until = self.lease_expires_at.unwrap_or(now);
+                let (left, over) = (until.since(now).rounded(), now.since(until).rounded());
+                match now < until {
+                    true => format!("serves {from}, because its lease has {left} left"),
+                    false => format!(
+                        "serves {from} without checking the clock, although its lease expired {over} ago"
+                    ),
                 }
-                until => format!(
-                    "serves {from} without checking the clock, although its lease expired {} ago",
-                    now.since(until).rounded()
-                ),
             });
             context.report_fact(Fact::Served { client: from });
             context.send(from, Message::Here { number: request_id });
@@ -206,10 +208,8 @@ impl StorageServer {
             format!("holds {client}'s request until index server {node} responds to a lookup")
         });
         context.send(node, Message::Ask { number: self.last_lookup_id });
-        if self.held_requests.len() >= MAX_HELD_REQUESTS {
-            self.held_requests.pop_front();
-        }
-        self.held_requests.push_back(HeldRequest { lookup_id: self.last_lookup_id, client, request_id });
+        let held = HeldRequest { lookup_id: self.last_lookup_id, client, request_id };
+        push_bounded(&mut self.held_requests, held, MAX_HELD_REQUESTS);
     }
 
     /// Serves the request that was waiting for this lookup. The server cannot tell whether the client is still waiting.

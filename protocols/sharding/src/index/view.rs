@@ -52,13 +52,9 @@ fn fill_index_server_view(server: &IndexServer, view: &mut ActorView) {
 }
 
 fn fill_storage_server_view(storage: &StorageServer, view: &mut ActorView) {
-    let (role, badge) = if storage.is_in_service() {
-        (fact::IN_SERVICE_ROLE, "")
-    } else {
-        (fact::OUT_OF_SERVICE_ROLE, "no lease")
-    };
-    view.headline = format!("Storage server, {}", role.label);
-    (view.role, view.badge) = (Some(role), badge.to_owned());
+    let role = if storage.is_in_service() { fact::IN_SERVICE_ROLE } else { fact::OUT_OF_SERVICE_ROLE };
+    view.introduce(role, &format!("Storage server, {}", role.label));
+    view.badge = if storage.is_in_service() { "" } else { "no lease" }.to_owned();
     view.subline = match storage.consecutive_timeouts() {
         0 => String::new(),
         tries => format!("{lookups} timed out", lookups = pluralize(tries.into(), "lookup")),
@@ -69,14 +65,11 @@ fn fill_storage_server_view(storage: &StorageServer, view: &mut ActorView) {
 
 fn fill_client_view(client: &Client<StatelessClient>, view: &mut ActorView) {
     view.introduce(Role::CLIENT, "Client");
-    match client.open_request() {
-        Some(open) => {
-            view.add_field("waits", "waiting for", open.node, "asked");
-            view.subline = format!("Waiting for {}", open.node);
-            view.waiting = Some(("get".to_owned(), format!("waiting for {}", open.node)));
-        }
-        None => view.subline = "No request in progress".to_owned(),
-    }
+    view.subline = "No request in progress".to_owned();
+    let Some(open) = client.open_request() else { return };
+    view.add_field("waits", "waiting for", open.node, "asked");
+    view.subline = format!("Waiting for {}", open.node);
+    view.waiting = Some(("get".to_owned(), format!("waiting for {}", open.node)));
 }
 
 // --- strips ---
@@ -84,14 +77,10 @@ fn fill_client_view(client: &Client<StatelessClient>, view: &mut ActorView) {
 pub(super) fn state_strips(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<StatePanel> {
     let legend = "Lookups queued at each index server. Lookups beyond the line will time out before they \
                   are answered.";
-    let queues =
-        StatePanel { title: "Lines", legend, body: StatePanelBody::Bars(lookup_queue_bars(cluster)) };
+    let queues = StatePanel { title: "Lines", legend, body: StatePanelBody::Bars(queue_bars(cluster)) };
     let legend = "How many servers are able to serve requests.";
-    vec![
-        queues,
-        storage_status_strip(cluster),
-        StatePanel::gauges("In service", legend, in_service_gauges(cluster)),
-    ]
+    let in_service = StatePanel::gauges("In service", legend, in_service_gauges(cluster));
+    vec![queues, storage_status_strip(cluster), in_service]
 }
 
 /// The number of queued lookups that an index server can answer within the lookup timeout.
@@ -100,7 +89,7 @@ pub(super) fn max_answerable_queue_length(settings: &Settings) -> f64 {
     (time / settings.cost.seconds()).max(0.0)
 }
 
-fn lookup_queue_bars(cluster: &Cluster<'_, MetadataOutageLab>) -> BarChart {
+fn queue_bars(cluster: &Cluster<'_, MetadataOutageLab>) -> BarChart {
     let useful = max_answerable_queue_length(cluster.settings);
     let bar = |id: ActorId| {
         let server = cluster.actor_state(id).and_then(Actor::index);

@@ -3,35 +3,27 @@
 use super::{Actor, Fact, Invariant, MetadataOutageLab, Settings, fact};
 use sim::prelude::drawing::*;
 use sim::timeline_data::TimelineState;
+use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Plain, SeriesColour, Violation};
 
 /// How much of the run the chart and the lanes cover.
 const TIMELINE_SPAN: Span = Span::secs(16);
-const HEALTHY_STYLE: ItemStyle = ItemStyle::SeriesColour(3);
-const LOAD_SERIES_STYLE: ItemStyle = ItemStyle::SeriesColour(0);
+const HEALTHY_STYLE: ItemStyle = SeriesColour(3);
+const LOAD_SERIES_STYLE: ItemStyle = SeriesColour(0);
 
 pub(super) fn draw(cluster: &Cluster<'_, MetadataOutageLab>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let violated_guarantee = past.shown_violation().map_or("", |it| it.id);
+    let violated = past.shown_violation().map_or("", |it| it.id);
     // Early in a run, a shorter period keeps the events from crowding at the left edge.
-    let period =
-        past.time_window(if past.focus_time() < Time::millis(7_000) { Span::secs(8) } else { TIMELINE_SPAN });
-    let panels = vec![
-        draw_load_chart(cluster.settings, past, period, violated_guarantee),
-        draw_server_meters(cluster),
-        draw_outage_timeline(cluster.settings, past, period, violated_guarantee),
-    ];
-    Whiteboard { panels }
+    let is_early = past.focus_time() < Time::millis(7_000);
+    let period = past.time_window(if is_early { Span::secs(8) } else { TIMELINE_SPAN });
+    let load = load_panel(cluster.settings, past, period, violated);
+    let outages = outages_panel(cluster.settings, past, period, violated);
+    Whiteboard { panels: vec![load, servers_panel(cluster), outages] }
 }
 
 /// Lookups sent and answered in each second, against the capacity of the index servers.
-fn draw_load_chart(
-    settings: &Settings,
-    past: &TraceSoFar<'_>,
-    (from, to): (Time, Time),
-    violated_guarantee: &str,
-) -> Panel {
+fn load_panel(settings: &Settings, past: &TraceSoFar<'_>, (from, to): (Time, Time), violated: &str) -> Panel {
     let capacity = f64::from(settings.index) / settings.cost.seconds();
-    let (mut sent, mut useful) = (Vec::new(), Vec::new());
-    let mut latest = (0, 0);
+    let (mut sent, mut useful, mut latest) = (Vec::new(), Vec::new(), (0, 0));
     let second = Span::secs(1).0;
     for end in from.0 / second + 1..=to.min(past.now()).0 / second {
         let mut counts = (0_u32, 0_u32);
@@ -49,18 +41,15 @@ fn draw_load_chart(
             latest = counts;
         }
     }
-    let is_overloaded = violated_guarantee == "progress" && f64::from(latest.0) > capacity;
+    let is_overloaded = violated == "progress" && f64::from(latest.0) > capacity;
     let mut chart = Chart::new("time (s)", "per second");
     chart.x_axis.range = Some((from.seconds(), to.seconds()));
-    chart.add_curve(
-        DiagramItem::new("sent", if is_overloaded { ItemStyle::Violation } else { LOAD_SERIES_STYLE }),
-        SeriesStyle::Line,
-        sent,
-    );
+    let style = if is_overloaded { Violation } else { LOAD_SERIES_STYLE };
+    chart.add_curve(DiagramItem::new("sent", style), SeriesStyle::Line, sent);
     chart.add_curve(DiagramItem::new("answered in time", HEALTHY_STYLE), SeriesStyle::Line, useful);
     // A capacity far above the load would flatten the curves.
     if chart.series[0].points.iter().any(|(_, rate)| rate * 12.0 > capacity) {
-        chart.limit_lines.push((capacity, DiagramItem::new("capacity", ItemStyle::Plain)));
+        chart.limit_lines.push((capacity, DiagramItem::new("capacity", Plain)));
     }
     let mut panel = Panel::new("Lookups at the metadata service", Diagram::Chart(chart));
     if is_overloaded {
@@ -69,39 +58,36 @@ fn draw_load_chart(
             pluralize(latest.0.into(), "lookup"),
             latest.1
         );
-        panel.add_note(&text, ItemStyle::Violation);
+        panel.add_note(&text, Violation);
     }
     panel
 }
 
 /// The queue of each index server, and how many storage servers can serve clients.
-fn draw_server_meters(cluster: &Cluster<'_, MetadataOutageLab>) -> Panel {
+fn servers_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> Panel {
     let settings = cluster.settings;
     let meter = |heading, segments, value: &str| MeterBar {
         heading,
         segments,
         capacity: Some(1.0),
-        value_label: DiagramItem::new(value, ItemStyle::Plain),
+        value_label: DiagramItem::new(value, Plain),
     };
-    let (limit, in_time) =
-        (f64::from(settings.queue), super::view::max_answerable_queue_length(settings).floor());
+    let limit = f64::from(settings.queue);
+    let in_time = super::view::max_answerable_queue_length(settings).floor();
     let mut meters = Vec::new();
     for id in settings.index_server_ids() {
-        let heading =
-            DiagramItem::new(&format!("index server {id}\nlookup queue"), ItemStyle::Plain).selecting(id);
+        let heading = DiagramItem::new(&format!("index server {id}\nlookup queue"), Plain).selecting(id);
         meters.push(match cluster.actor_state(id) {
             Some(Actor::Index(server)) if server.is_loaded() => {
                 let queued = server.queue_length() as f64;
-                let late = DiagramItem::new("too late", ItemStyle::InTransition)
+                let late = DiagramItem::new("too late", InTransition)
                     .tooltip("These lookups will time out before they are answered.");
-                let segments = vec![
-                    (queued.min(in_time) / limit, DiagramItem::new("in time", LOAD_SERIES_STYLE)),
-                    ((queued - in_time).max(0.0) / limit, late),
-                ];
+                let early = (queued.min(in_time) / limit, DiagramItem::new("in time", LOAD_SERIES_STYLE));
+                let segments = vec![early, ((queued - in_time).max(0.0) / limit, late)];
                 meter(heading, segments, &format!("{} of {}", server.queue_length(), settings.queue))
             }
-            Some(_) => meter(heading, vec![(1.0, DiagramItem::new("reloading", ItemStyle::Down))], ""),
-            None => meter(heading, vec![(1.0, DiagramItem::new("down", ItemStyle::Down))], ""),
+            Some(_) => meter(heading, vec![(1.0, DiagramItem::new("reloading", Down))], ""),
+            None => meter(heading, vec![(1.0, DiagramItem::new("down", Down))], ""),
         });
     }
     let mut counts = [0_u16; 3];
@@ -112,27 +98,22 @@ fn draw_server_meters(cluster: &Cluster<'_, MetadataOutageLab>) -> Panel {
         }
     }
     let healthy = if settings.on_path { "running" } else { "serving" };
-    let states = [(healthy, HEALTHY_STYLE), ("no lease", ItemStyle::InTransition), ("down", ItemStyle::Down)];
-    let segments = counts.iter().zip(states).map(|(count, (text, style))| {
-        (f64::from(*count) / f64::from(settings.storage), DiagramItem::new(text, style))
-    });
-    let heading = DiagramItem::new("storage servers", ItemStyle::Plain);
+    let states = [(healthy, HEALTHY_STYLE), ("no lease", InTransition), ("down", Down)];
+    let share = |count: u16| f64::from(count) / f64::from(settings.storage);
+    let segments =
+        counts.map(share).into_iter().zip(states.map(|(text, style)| DiagramItem::new(text, style)));
+    let heading = DiagramItem::new("storage servers", Plain);
     meters.push(meter(heading, segments.collect(), &format!("{} of {}", counts[0], settings.storage)));
     let dependency = if settings.on_path {
         "A storage server needs a lookup at an index server for every client request."
     } else {
         "A storage server needs a lease, which it renews with a lookup at an index server."
     };
-    Panel::new("Servers now", Diagram::Meters(meters)).with_note(dependency, ItemStyle::Faint)
+    Panel::new("Servers now", Diagram::Meters(meters)).with_note(dependency, Faint)
 }
 
 /// Restarts of the index servers, the lease of one storage server, and what the clients experience.
-fn draw_outage_timeline(
-    settings: &Settings,
-    past: &TraceSoFar<'_>,
-    period: (Time, Time),
-    violated_guarantee: &str,
-) -> Panel {
+fn outages_panel(settings: &Settings, past: &TraceSoFar<'_>, period: (Time, Time), violated: &str) -> Panel {
     let focus = past.focus_time();
     let mut lanes = Swimlanes::new(period);
     let (mut restarting, mut note) = (Vec::new(), None);
@@ -140,11 +121,10 @@ fn draw_outage_timeline(
         let mut lane = past.lane_with_downtime(&format!("index server {id}"), id, period);
         for (from, to, state) in past.actor_states(id, period) {
             if state == TimelineState::Role(fact::LOADING_ROLE) {
-                let overlaps = violated_guarantee == Invariant::OneRestartAtATime.name()
-                    && from <= focus + Span::millis(50)
-                    && focus <= to;
+                let is_at_focus = from <= focus + Span::millis(50) && focus <= to;
+                let overlaps = violated == Invariant::OneRestartAtATime.name() && is_at_focus;
                 restarting.extend(overlaps.then_some(id));
-                let style = if overlaps { ItemStyle::Violation } else { ItemStyle::InTransition };
+                let style = if overlaps { Violation } else { InTransition };
                 lane.add_bar(from, to, DiagramItem::new("restarting", style));
             }
         }
@@ -154,25 +134,24 @@ fn draw_outage_timeline(
         let servers = join_and(&restarting);
         note = Some(format!("The operator console restarted {servers} together, instead of one at a time."));
     }
-    let mut at_focus = past
-        .facts::<Fact>((focus, focus))
-        .filter(|_| violated_guarantee == Invariant::ServesOnlyWithValidLease.name());
+    let served_late = violated == Invariant::ServesOnlyWithValidLease.name();
+    let mut at_focus = past.facts::<Fact>((focus, focus)).filter(|_| served_late);
     let offender = at_focus.find_map(|(_, id, fact)| matches!(fact, Fact::Served { .. }).then_some(id));
     if let Some(id) = offender.or(settings.storage_server_ids().next()).filter(|_| !settings.on_path) {
         let mut lane = lease_lane(settings, past, id, period);
         if offender.is_some() {
-            lane.points.push((focus, DiagramItem::new("serves a client", ItemStyle::Violation)));
+            lane.points.push((focus, DiagramItem::new("serves a client", Violation)));
             note = Some(format!("Storage server {id} served a client after its lease had expired."));
         }
         lanes.lanes.push(lane);
     }
     past.add_partition_bars(&mut lanes);
-    lanes.lanes.push(client_lane(past, period, violated_guarantee == "progress"));
+    lanes.lanes.push(client_lane(past, period, violated == "progress"));
     let mut panel = Panel::new("Outages", Diagram::Lanes(lanes));
-    if violated_guarantee == "progress" {
+    if violated == "progress" {
         note = Some("Client requests keep failing, although all faults have healed.".to_owned());
     }
-    panel.notes.extend(note.map(|note| DiagramItem::new(&note, ItemStyle::Violation)));
+    panel.notes.extend(note.map(|note| DiagramItem::new(&note, Violation)));
     panel
 }
 
@@ -198,7 +177,7 @@ fn lease_lane(settings: &Settings, past: &TraceSoFar<'_>, id: ActorId, period: (
         lane.add_bar(*from, *expiry, DiagramItem::new("lease", HEALTHY_STYLE));
         let next = leases.get(index + 1).map_or(past.now(), |(from, _)| *from);
         if next > *expiry {
-            lane.add_bar(*expiry, next, DiagramItem::new("expired", ItemStyle::InTransition));
+            lane.add_bar(*expiry, next, DiagramItem::new("expired", InTransition));
         }
     }
     lane
@@ -206,9 +185,9 @@ fn lease_lane(settings: &Settings, past: &TraceSoFar<'_>, id: ActorId, period: (
 
 /// The periods in which client requests mostly succeeded or mostly failed.
 fn client_lane(past: &TraceSoFar<'_>, (from, to): (Time, Time), is_violation: bool) -> Lane {
-    let mut lane = Lane::new(DiagramItem::new("clients", ItemStyle::Plain));
+    let mut lane = Lane::new(DiagramItem::new("clients", Plain));
     let step = Span::millis(500).0;
-    let failing = if is_violation { ItemStyle::Violation } else { ItemStyle::InTransition };
+    let failing = if is_violation { Violation } else { InTransition };
     for slot in from.0 / step..=to.min(past.now()).0 / step {
         let (start, end) = (Time(slot * step), Time((slot + 1) * step).min(past.now()));
         let outcomes = past.facts::<Fact>((start, end)).filter_map(|(.., fact)| match fact {
@@ -217,11 +196,8 @@ fn client_lane(past: &TraceSoFar<'_>, (from, to): (Time, Time), is_violation: bo
             _ => None,
         });
         let Some(balance) = outcomes.reduce(|sum: i32, outcome| sum + outcome) else { continue };
-        let item = if balance > 0 {
-            DiagramItem::new("served", HEALTHY_STYLE)
-        } else {
-            DiagramItem::new("failing", failing)
-        };
+        let (text, style) = if balance > 0 { ("served", HEALTHY_STYLE) } else { ("failing", failing) };
+        let item = DiagramItem::new(text, style);
         match lane.bars.last_mut() {
             Some(bar) if bar.item == item => bar.to = end,
             _ => lane.add_bar(start, end, item),
