@@ -82,12 +82,8 @@ impl BlockTree {
         self.main_chain_block_at(height).map_or(BlockId::default(), |block| block.id)
     }
 
-    pub fn blocks_between(
-        &self,
-        above_height: u64,
-        max_height: u64,
-    ) -> impl DoubleEndedIterator<Item = &Arc<Block>> {
-        self.main.range(above_height, max_height)
+    pub fn blocks_between(&self, above: u64, up_to: u64) -> impl DoubleEndedIterator<Item = &Arc<Block>> {
+        self.main.range(above, up_to)
     }
 
     /// The blocks of the main chain, from height 1.
@@ -110,11 +106,8 @@ impl BlockTree {
     }
 
     pub fn get(&self, id: BlockId) -> Option<&Arc<Block>> {
-        if self.is_on_main_chain(id) {
-            self.main_chain_block_at(id.height)
-        } else {
-            self.side_branches.get(&id)
-        }
+        let is_main = self.is_on_main_chain(id);
+        if is_main { self.main_chain_block_at(id.height) } else { self.side_branches.get(&id) }
     }
 
     /// The height of the main-chain block that spends `coin`, and the payee.
@@ -126,12 +119,10 @@ impl BlockTree {
 
     /// The required difficulty of a child of `parent`. At the end of each period, the difficulty is scaled by the ratio of the
     /// target time to the time that the period took, by at most a factor of 4.
-    fn difficulty_for_child_of(&self, parent: BlockId, target_interval: Option<sim::Span>) -> u64 {
+    fn difficulty_for_child_of(&self, parent: BlockId, interval: Option<Span>) -> u64 {
         let Some(last) = self.get(parent) else { return INITIAL_DIFFICULTY };
-        let Some(interval) = target_interval.filter(|_| parent.height.is_multiple_of(RETARGET_PERIOD_BLOCKS))
-        else {
-            return last.work;
-        };
+        let ends_period = parent.height.is_multiple_of(RETARGET_PERIOD_BLOCKS);
+        let Some(interval) = interval.filter(|_| ends_period) else { return last.work };
         let mut first = last;
         for _ in 1..RETARGET_PERIOD_BLOCKS {
             let Some(before) = self.get(first.parent) else { break };
@@ -145,37 +136,35 @@ impl BlockTree {
         scaled.clamp(INITIAL_DIFFICULTY / MAX_DIFFICULTY_FACTOR, INITIAL_DIFFICULTY * MAX_DIFFICULTY_FACTOR)
     }
 
-    /// Builds a block on top of the main chain. `target_interval` is the desired time between blocks, or `None` if the
+    /// Builds a block on top of the main chain. `interval` is the desired time between blocks, or `None` if the
     /// difficulty is fixed.
     pub fn build_next_block(
         &self,
         miner: ActorId,
         wall_time: Time,
         payments: Vec<Payment>,
-        target_interval: Option<sim::Span>,
+        interval: Option<Span>,
     ) -> Block {
         let parent = self.block_id_at_height(self.height());
         let before = self.get(parent).map_or(Time::ZERO, |block| block.stamp);
         let stamp = wall_time.max(Time(before.0 + 1));
-        let work = self.next_difficulty(target_interval);
+        let work = self.next_difficulty(interval);
         let contents = [u64::from(miner.raw()), stamp.0, sim::digest::hash_of(&payments)];
-        let id = BlockId {
-            height: parent.height + 1,
-            hash: finalize_hash(contents.into_iter().fold(parent.hash, mix_word)),
-        };
+        let hash = finalize_hash(contents.into_iter().fold(parent.hash, mix_word));
+        let id = BlockId { height: parent.height + 1, hash };
         Block { id, parent, miner, stamp, work, total: self.total_work() + work, payments: payments.into() }
     }
 
     /// The difficulty of the next block on the main chain.
-    pub fn next_difficulty(&self, target_interval: Option<sim::Span>) -> u64 {
-        self.difficulty_for_child_of(self.block_id_at_height(self.height()), target_interval)
+    pub fn next_difficulty(&self, interval: Option<Span>) -> u64 {
+        self.difficulty_for_child_of(self.block_id_at_height(self.height()), interval)
     }
 
     /// Validates a block whose parent is known: its difficulty must be correct, and it must not spend a coin twice on its
     /// branch.
-    pub fn is_valid_block(&self, block: &Block, target_interval: Option<sim::Span>) -> bool {
+    pub fn is_valid_block(&self, block: &Block, interval: Option<Span>) -> bool {
         let before = self.get(block.parent).map_or(0, |parent| parent.total);
-        if block.work != self.difficulty_for_child_of(block.parent, target_interval)
+        if block.work != self.difficulty_for_child_of(block.parent, interval)
             || block.total != before + block.work
         {
             return false;
@@ -185,9 +174,8 @@ impl BlockTree {
         block.payments.iter().enumerate().all(|(index, payment)| {
             let has_coin = |payments: &[Payment]| payments.iter().any(|other| other.coin == payment.coin);
             let below = self.spend_height_and_payee(&payment.coin).is_some_and(|(height, _)| height <= fork);
-            !below
-                && !has_coin(&block.payments[..index])
-                && !branch.iter().any(|ancestor| has_coin(&ancestor.payments))
+            let is_in_branch = || branch.iter().any(|ancestor| has_coin(&ancestor.payments));
+            !below && !has_coin(&block.payments[..index]) && !is_in_branch()
         })
     }
 
@@ -209,9 +197,8 @@ impl BlockTree {
     pub fn switch_to_tip(&mut self, id: BlockId) -> Reorganisation {
         let mut added = self.side_branch_to(id);
         added.reverse();
-        let Some(from) = added.first().map(|first| first.parent.height) else {
-            return Reorganisation::default();
-        };
+        let Some(first) = added.first() else { return Reorganisation::default() };
+        let from = first.parent.height;
         let dropped: Vec<Arc<Block>> = self.blocks_between(from, self.height()).cloned().collect();
         self.main.truncate(from);
         let spent = Arc::make_mut(&mut self.spends_by_coin);
@@ -259,7 +246,7 @@ crate::deprecated::aliases!(blocks::block);
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim::Span;
+    use Span;
 
     const N1: ActorId = ActorId::node(1);
     const SHOP: ActorId = ActorId::node(7);

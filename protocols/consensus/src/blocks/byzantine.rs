@@ -98,17 +98,15 @@ impl Miner {
         self.try_complete_double_spend(context);
     }
 
-    /// Publishes all withheld blocks except the last `keep_hidden_count`.
-    fn publish_withheld_blocks(&mut self, keep_hidden_count: u64, context: &mut Context<'_>) {
-        let (from, upto) = (self.published_chain_height(), self.chain.height() - keep_hidden_count);
-        self.secret.hidden = keep_hidden_count;
+    /// Publishes all withheld blocks except the last `keep_hidden`.
+    fn publish_withheld_blocks(&mut self, keep_hidden: u64, context: &mut Context<'_>) {
+        let (from, upto) = (self.published_chain_height(), self.chain.height() - keep_hidden);
+        self.secret.hidden = keep_hidden;
         context.rule("withhold", || {
-            format!(
-                "publishes its branch up to block {upto}, while the public chain has height {}",
-                self.secret.public_chain_height
-            )
+            let public = self.secret.public_chain_height;
+            format!("publishes its branch up to block {upto}, while the public chain has height {public}")
         });
-        if keep_hidden_count == 0 {
+        if keep_hidden == 0 {
             context.report_fact(Fact::Shows { count: upto - from });
             self.secret.double_spend_payment_and_delivered = None;
         }
@@ -117,28 +115,25 @@ impl Miner {
 
     /// Reacts to another miner's block while withholding blocks: the miner publishes, keeps waiting or gives up.
     pub fn on_competing_block(&mut self, id: super::block::BlockId, context: &mut Context<'_>) {
+        use MiningStrategy::{DoubleSpend, Selfish};
         if id.height <= self.secret.public_chain_height {
             return;
         }
         self.secret.public_chain_height = id.height;
         let height = self.chain.height();
         match (MiningStrategy::current(context), height.checked_sub(id.height)) {
-            (MiningStrategy::DoubleSpend, _) if id.height < height + MAX_BLOCKS_BEHIND => {
+            (DoubleSpend, _) if id.height < height + MAX_BLOCKS_BEHIND => {
                 self.try_complete_double_spend(context)
             }
-            (MiningStrategy::Selfish, Some(ahead)) if ahead > 1 => {
-                self.publish_withheld_blocks(ahead, context)
-            }
-            (MiningStrategy::Selfish, Some(ahead)) => {
+            (Selfish, Some(ahead)) if ahead > 1 => self.publish_withheld_blocks(ahead, context),
+            (Selfish, Some(ahead)) => {
                 self.publish_withheld_blocks(0, context);
                 self.secret.racing = ahead == 0;
             }
             _ => {
                 context.rule("withhold", || {
-                    format!(
-                        "gives up its branch at height {height}, because the public chain has reached {}",
-                        id.height
-                    )
+                    let public = id.height;
+format!("gives up its branch at height {height}, because the public chain has reached {public}")
                 });
                 context.report_fact(Fact::GivesUp { count: self.secret.hidden });
                 self.secret = WithheldBranchState::default();
@@ -171,9 +166,8 @@ impl Miner {
     /// Mounts an eclipse attack: connects to every miner under many identities, if peer tables are unprotected.
     pub fn launch_eclipse_attack(&self, context: &mut Context<'_>) {
         let settings = context.settings();
-        if !settings.potholes.neighbours_who_call
-            || MiningStrategy::current(context) != MiningStrategy::DoubleSpend
-        {
+        let is_thief = || MiningStrategy::current(context) == MiningStrategy::DoubleSpend;
+        if !settings.potholes.neighbours_who_call || !is_thief() {
             return;
         }
         let (me, shop) = (context.me(), settings.shop_id());

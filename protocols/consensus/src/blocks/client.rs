@@ -42,14 +42,14 @@ impl Requests for Buyer {
     fn send(
         &mut self,
         open: &mut OpenRequest<Arc<str>>,
-        is_retry: bool,
+        retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
         let text = Arc::clone(&open.request);
         let coin = Coin { owner: context.me(), number: open.number };
         let payment = Payment { coin, to: open.node, text: Arc::clone(&text) };
         context.rule("buy", || format!("pays {} for {text} with its coin {}", open.node, coin.number));
-        context.report_fact(if is_retry { Fact::Retried { text } } else { Fact::Asked { text } });
+        context.report_fact(if retry { Fact::Retried { text } } else { Fact::Asked { text } });
         context.send(open.node, Message::Order { number: open.number, payment });
         Some(context.settings().timeout)
     }
@@ -65,9 +65,7 @@ impl Requests for Buyer {
         context.report_fact(Fact::Answered { text: open.request, answer: Arc::clone(&told) });
         let (outcome, output) = match answer {
             OrderOutcome::Delivered => (OperationOutcome::Ok, None),
-            OrderOutcome::NotPaid | OrderOutcome::SplitViewDetected => {
-                (OperationOutcome::Failed, Some(Value::Text(told)))
-            }
+            _ => (OperationOutcome::Failed, Some(Value::Text(told))),
         };
         client.complete_request(open.id, outcome, output, from, context);
     }

@@ -3,6 +3,7 @@
 //! Blocks come at random and can be full, so the deadline is not a time. Once the network has been healthy for long enough
 //! to carry the payment to every miner, the next block with spare room must contain it.
 
+use self::ReinclusionDeadline::{DueInBlocksAboveHeight, PropagatingSince};
 use super::{BlockTree, Coin};
 use sim::prelude::*;
 
@@ -17,7 +18,7 @@ enum ReinclusionDeadline {
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReinclusionTracker {
     /// Coins that the shop has delivered for and that its chain does not contain.
-    deadline_by_coin: SortedMap<Coin, ReinclusionDeadline>,
+    deadlines: SortedMap<Coin, ReinclusionDeadline>,
     /// The greatest height of any block mined so far.
     max_mined_height: u64,
     has_active_fault: bool,
@@ -27,9 +28,7 @@ impl ReinclusionTracker {
     /// Records that a fault has begun or that all faults have ended. Either restarts every wait.
     pub(super) fn set_cluster_healthy(&mut self, healthy: bool, at: Time) {
         self.has_active_fault = !healthy;
-        self.deadline_by_coin
-            .values_mut()
-            .for_each(|missing| *missing = ReinclusionDeadline::PropagatingSince(at));
+        self.deadlines.values_mut().for_each(|deadline| *deadline = PropagatingSince(at));
     }
 
     /// Starts the wait for each of these delivered coins that the shop's chain lacks.
@@ -40,37 +39,37 @@ impl ReinclusionTracker {
         at: Time,
     ) {
         for coin in coins.filter(|coin| chain.spend_height_and_payee(coin).is_none()) {
-            self.deadline_by_coin.insert(*coin, ReinclusionDeadline::PropagatingSince(at));
+            self.deadlines.insert(*coin, PropagatingSince(at));
         }
     }
 
     /// Forgets all coins, because the shop has crashed.
     pub(super) fn clear(&mut self) {
-        self.deadline_by_coin.clear();
+        self.deadlines.clear();
     }
 
     /// Records a newly mined block. `propagation_time` is how long a payment may take to reach every miner.
     pub(super) fn on_block_mined(&mut self, height: u64, at: Time, propagation_time: Span) {
-        for missing in self.deadline_by_coin.values_mut() {
+        for deadline in self.deadlines.values_mut() {
             if !self.has_active_fault
-                && matches!(*missing, ReinclusionDeadline::PropagatingSince(since) if at.since(since) > propagation_time)
+                && matches!(*deadline, PropagatingSince(since) if at.since(since) > propagation_time)
             {
-                *missing = ReinclusionDeadline::DueInBlocksAboveHeight(self.max_mined_height);
+                *deadline = DueInBlocksAboveHeight(self.max_mined_height);
             }
         }
         self.max_mined_height = self.max_mined_height.max(height);
     }
 
-    /// Returns a coin that the shop's block at `height` should have contained. Blocks hold up to `block_capacity` payments.
+    /// Returns a coin that the shop's block at `height` should have contained. Blocks hold up to `capacity` payments.
     pub(super) fn find_overdue_coin(
         &mut self,
         chain: &BlockTree,
         height: u64,
-        block_capacity: usize,
+        capacity: usize,
     ) -> Option<Coin> {
-        self.deadline_by_coin.retain(|coin, _| chain.spend_height_and_payee(coin).is_none());
-        chain.main_chain_block_at(height).filter(|block| block.payments.len() < block_capacity)?;
-        let is_due = |missing: &ReinclusionDeadline| matches!(*missing, ReinclusionDeadline::DueInBlocksAboveHeight(above) if height > above);
-        self.deadline_by_coin.iter().find(|(_, missing)| is_due(missing)).map(|(coin, _)| *coin)
+        self.deadlines.retain(|coin, _| chain.spend_height_and_payee(coin).is_none());
+        chain.main_chain_block_at(height).filter(|block| block.payments.len() < capacity)?;
+        let is_due = |deadline: &ReinclusionDeadline| matches!(*deadline, DueInBlocksAboveHeight(above) if height > above);
+        self.deadlines.iter().find(|(_, deadline)| is_due(deadline)).map(|(coin, _)| *coin)
     }
 }

@@ -58,10 +58,10 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
             }
         }
         // Witnesses can expose an operator that lies, but cannot stop it from signing two logs.
-        LedgerKind::SignedLog => claims.push(GuaranteeClaim::always(
-            Invariant::OperatorNeverEquivocates.name(),
-            &ToleratedFaults::standard(),
-        )),
+        LedgerKind::SignedLog => {
+            let name = Invariant::OperatorNeverEquivocates.name();
+            claims.push(GuaranteeClaim::always(name, &ToleratedFaults::standard()));
+        }
     }
     if settings.timing_assumptions_hold() {
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, &tolerated));

@@ -56,7 +56,7 @@ impl SignedLogNode {
             Event::Timer(Timer::SyncWithPeers) => {
                 context.set_timer(Timer::SyncWithPeers, context.settings().status);
                 if context.me() != LOG_OPERATOR {
-                    self.poll_operator_for_entries(context);
+                    self.poll_operator(context);
                     self.query_witnesses(context);
                 }
             }
@@ -69,28 +69,24 @@ impl SignedLogNode {
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Order { number, payment } => {
-                let is_pending =
-                    self.shop.try_open_order(from, number, &payment, self.unsynced_writes, context);
-                if is_pending {
+                if self.shop.try_open_order(from, number, &payment, self.unsynced_writes, context) {
                     let coin = payment.coin;
                     // Send no more payments to an operator that was caught equivocating.
                     if self.proof.is_none() {
                         context.send(LOG_OPERATOR, Message::Payment(payment));
                     }
-                    self.settle_decided_orders(&[coin], context);
+                    self.settle_orders(&[coin], context);
                 }
             }
             Message::Payment(payment) => self.append_payment(payment, context),
             Message::News { size } => self.send_log_entries(from, size, context),
-            Message::Entries { head, first: first_index, entries } => {
-                self.on_log_entries(head, first_index, &entries, context)
-            }
+            Message::Entries { head, first, entries } => self.on_entries(head, first, &entries, context),
             Message::Same(head) => self.on_tree_head_check_request(from, head, context),
             // The shop may have lost that tree head in a crash and received a different log since, so check it again.
             Message::Agree { head } if head.root_differs_from_log(&self.history) == Some(false) => {
                 let agreed = self.agreed.entry(from).or_default();
                 *agreed = head.size.max(*agreed);
-                self.settle_decided_orders(&self.shop.open_order_coins(), context);
+                self.settle_orders(&self.shop.open_order_coins(), context);
             }
             Message::Differ { heads } => {
                 if let Some(other) = heads.iter().find(|head| self.conflicts_with_own_log(head)) {
@@ -118,63 +114,53 @@ impl SignedLogNode {
             other.push(payment.clone());
         }
         let entry = if lies { payment.with_payee(LOG_OPERATOR) } else { payment };
-        let first_index = self.history.size();
+        let first = self.history.size();
         self.history.push(entry.clone());
-        context.report_fact(Fact::Writes { size: first_index + 1, text: Arc::clone(&entry.text) });
-        self.unsynced_writes
-            .write_and_sync(DiskRecord::Entries { entries: [entry].into(), head: None }, context);
-        readers.for_each(|reader| self.send_log_entries(reader, first_index, context));
+        context.report_fact(Fact::Writes { size: first + 1, text: Arc::clone(&entry.text) });
+        let record = DiskRecord::Entries { entries: [entry].into(), head: None };
+        self.unsynced_writes.write_and_sync(record, context);
+        readers.for_each(|reader| self.send_log_entries(reader, first, context));
     }
 
-    /// Sends `reader` the entries from index `first_index` on, with a signed tree head.
-    fn send_log_entries(&mut self, reader: ActorId, first_index: u64, context: &mut Context<'_>) {
+    /// Sends `reader` the entries from index `first` on, with a signed tree head.
+    fn send_log_entries(&mut self, reader: ActorId, first: u64, context: &mut Context<'_>) {
         let other =
             self.forked_log_shown_to_victims.as_ref().filter(|_| shows_forked_log_to(reader, context));
         let history = other.unwrap_or(&self.history);
-        if context.me() != LOG_OPERATOR || first_index == history.size() {
+        if context.me() != LOG_OPERATOR || first == history.size() {
             return;
         }
         let Some(head) = history.signed_tree_head() else { return };
-        let entries = history.entries().range(first_index.min(head.size), head.size).cloned().collect();
-        let message = Message::Entries { head, first: first_index, entries };
+        let entries = history.entries().range(first.min(head.size), head.size).cloned().collect();
+        let message = Message::Entries { head, first, entries };
         let skip_fsync = context.settings().potholes.sign_too_soon;
         context.rule("sign", || {
             let when = if skip_fsync { "without waiting for fsync" } else { "once its log is durable" };
             format!("sends {reader} a signed tree head of size {} {when}", head.size)
         });
-        context.send_when_synced(
-            self.unsynced_writes.pending_sync().filter(|_| !skip_fsync),
-            reader,
-            message,
-        );
+        let sync = self.unsynced_writes.pending_sync().filter(|_| !skip_fsync);
+        context.send_when_synced(sync, reader, message);
     }
 
     // --- all readers ---
 
-    fn poll_operator_for_entries(&self, context: &mut Context<'_>) {
+    fn poll_operator(&self, context: &mut Context<'_>) {
         if self.proof.is_none() {
             context.send(LOG_OPERATOR, Message::News { size: self.history.size() });
         }
     }
 
     /// Appends new entries if the resulting log has the signed root. A different root is evidence of a split view.
-    fn on_log_entries(
-        &mut self,
-        head: SignedTreeHead,
-        first_index: u64,
-        entries: &[Payment],
-        context: &mut Context<'_>,
-    ) {
+    fn on_entries(&mut self, head: SignedTreeHead, first: u64, batch: &[Payment], context: &mut Context<'_>) {
         let size = self.history.size();
         if self.proof.is_some() || !head.has_valid_signature() {
             return;
         }
-        let new =
-            usize::try_from(size.saturating_sub(first_index)).ok().and_then(|known| entries.get(known..));
-        let new = new.filter(|_| first_index <= size).unwrap_or_default();
+        let new = usize::try_from(size.saturating_sub(first)).ok().and_then(|known| batch.get(known..));
+        let new = new.filter(|_| first <= size).unwrap_or_default();
         match self.history.merkle_root_after_appending(new, head.size) {
             // Some earlier entries are missing.
-            None => self.poll_operator_for_entries(context),
+            None => self.poll_operator(context),
             Some(root) if root != head.root => self.record_split_view(head, context),
             Some(_) if new.is_empty() => {}
             Some(_) => {
@@ -190,7 +176,7 @@ impl SignedLogNode {
                 self.unsynced_writes
                     .write_and_sync(DiskRecord::Entries { entries: new.into(), head: Some(head) }, context);
                 self.query_witnesses(context);
-                self.settle_decided_orders(&self.shop.open_order_coins(), context);
+                self.settle_orders(&self.shop.open_order_coins(), context);
             }
         }
     }
@@ -199,18 +185,16 @@ impl SignedLogNode {
         head.has_valid_signature() && head.root_differs_from_log(&self.history) == Some(true)
     }
 
-    /// Records `conflicting_head` and this node's last verified tree head as proof that the operator has equivocated.
-    fn record_split_view(&mut self, conflicting_head: SignedTreeHead, context: &mut Context<'_>) {
+    /// Records `other` and this node's last verified tree head as proof that the operator has equivocated.
+    fn record_split_view(&mut self, other: SignedTreeHead, context: &mut Context<'_>) {
         if let (None, Some(head)) = (self.proof, self.head) {
-            self.proof = Some([head, conflicting_head]);
+            self.proof = Some([head, other]);
             context.rule("verify", || {
-                format!(
-                    "stops trusting the operator, because the signed tree heads of sizes {} and {} conflict",
-                    head.size, conflicting_head.size
-                )
+                let (own, other) = (head.size, other.size);
+format!("stops trusting the operator, because the signed tree heads of sizes {own} and {other} conflict")
             });
-            context.report_fact(Fact::Catches { size: conflicting_head.size });
-            self.settle_decided_orders(&self.shop.open_order_coins(), context);
+            context.report_fact(Fact::Catches { size: other.size });
+            self.settle_orders(&self.shop.open_order_coins(), context);
         }
     }
 
@@ -228,7 +212,7 @@ impl SignedLogNode {
             });
             self.unsynced_writes.send_after_sync(shop, Message::Agree { head }, context);
         } else {
-            self.poll_operator_for_entries(context);
+            self.poll_operator(context);
         }
     }
 
@@ -252,35 +236,33 @@ impl SignedLogNode {
     }
 
     /// Settles each order for `coins` whose outcome is known: its entry is confirmed, or the operator was caught equivocating.
-    fn settle_decided_orders(&mut self, coins: &[Coin], context: &mut Context<'_>) {
+    fn settle_orders(&mut self, coins: &[Coin], context: &mut Context<'_>) {
+        use OrderOutcome::{Delivered, NotPaid, SplitViewDetected};
         let (me, settings) = (context.me(), context.settings());
         let trusting = settings.potholes.nobody_compares;
-        let upto = if trusting {
-            self.history.size()
-        } else {
-            self.witness_confirmed_log_size(settings.witness_majority_size())
-        };
+        let majority = settings.witness_majority_size();
+        let upto = if trusting { self.history.size() } else { self.witness_confirmed_log_size(majority) };
         let settled = |coin: &Coin| {
             if self.proof.is_some() {
-                return Some((*coin, 0, OrderOutcome::SplitViewDetected));
+                return Some((*coin, 0, SplitViewDetected));
             }
             let (at, payment) = self.history.find_spend(coin).filter(|(at, _)| *at < upto)?;
-            let answer = if payment.to == me { OrderOutcome::Delivered } else { OrderOutcome::NotPaid };
+            let answer = if payment.to == me { Delivered } else { NotPaid };
             Some((*coin, at + 1, answer))
         };
         let settled: Vec<(Coin, u64, OrderOutcome)> = coins.iter().filter_map(settled).collect();
         for (coin, at, answer) in settled {
             context.rule("settle", || match answer {
-                OrderOutcome::Delivered if trusting => {
+                Delivered if trusting => {
                     format!("delivers for entry {at} without asking any witness")
                 }
-                OrderOutcome::Delivered => format!(
+                Delivered => format!(
                     "delivers for entry {at}, because most witnesses confirm the log up to entry {upto}"
                 ),
-                OrderOutcome::NotPaid => {
+                NotPaid => {
                     format!("refuses to deliver, because entry {at} pays the coin to another payee")
                 }
-                OrderOutcome::SplitViewDetected => {
+                SplitViewDetected => {
                     "refuses to deliver, because the operator has signed conflicting logs".to_owned()
                 }
             });

@@ -134,10 +134,8 @@ impl SignedTreeHead {
     /// Whether the tree head carries the operator's valid signature.
     pub fn has_valid_signature(&self) -> bool {
         let signature = Signature::from_components(self.signature[0], self.signature[1]);
-        OPERATOR_SIGNING_KEY
-            .verifying_key()
-            .verify_strict(&Self::bytes_to_sign(self.size, &self.root), &signature)
-            .is_ok()
+        let signed = Self::bytes_to_sign(self.size, &self.root);
+        OPERATOR_SIGNING_KEY.verifying_key().verify_strict(&signed, &signature).is_ok()
     }
 
     /// Whether the first `size` entries of `history` have a different root. Returns `None` if `history` is too short to tell.

@@ -2,7 +2,7 @@
 //! readers.
 
 use super::{Block, BlockId, Payment, SignedTreeHead};
-use serde::Serialize;
+use sim::prelude::*;
 use std::sync::Arc;
 
 /// The shop's response to an order.
@@ -120,25 +120,19 @@ fn describe_payments(payments: &[Payment]) -> String {
         [] => "no payments".to_owned(),
         [one] => format!("the payment for {}", one.text),
         many => {
-            format!("the payments for {}", sim::kit::join_and(many.iter().map(|payment| &payment.text)))
+            format!("the payments for {}", join_and(many.iter().map(|payment| &payment.text)))
         }
     }
 }
 
 fn describe_blocks(blocks: &[Arc<Block>]) -> String {
     let describe = |block: &Arc<Block>| {
-        format!(
-            "block {}, mined by {}, with {}",
-            block.id.height,
-            block.miner,
-            describe_payments(&block.payments)
-        )
+        let payments = describe_payments(&block.payments);
+        format!("block {}, mined by {}, with {payments}", block.id.height, block.miner)
     };
     let more = blocks.len().saturating_sub(6);
     let mut all: Vec<String> = blocks.iter().take(6).map(describe).collect();
-    if more > 0 {
-        all.push(format!("and {more} more"));
-    }
+    all.extend((more > 0).then(|| format!("and {more} more")));
     all.join("; ")
 }
 

@@ -43,7 +43,7 @@ pub struct Miner {
 }
 
 /// The target time between blocks, or `None` if the difficulty is fixed.
-fn target_block_interval(settings: &Settings) -> Option<Span> {
+fn target_interval(settings: &Settings) -> Option<Span> {
     settings.retarget.then_some(settings.block_time)
 }
 
@@ -54,10 +54,8 @@ impl Miner {
             if context.me() == context.settings().shop_id() { fact::SHOP_ROLE } else { fact::MINER_ROLE };
         context.report_fact(Fact::Starts { role, size: chain.height() });
         context.set_timer(Timer::SyncWithPeers, context.settings().status);
-        let lost = durable
-            .payments_in_shop_wallet
-            .iter()
-            .filter(|payment| chain.spend_height_and_payee(&payment.coin).is_none());
+        let wallet = durable.payments_in_shop_wallet.iter();
+        let lost = wallet.filter(|payment| chain.spend_height_and_payee(&payment.coin).is_none());
         let lost_payments = lost.map(|payment| (payment.coin, payment.clone())).collect();
         let mut miner = Self {
             lost_payments,
@@ -90,9 +88,7 @@ impl Miner {
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Order { number, payment } => {
-                let is_pending =
-                    self.shop.try_open_order(from, number, &payment, self.unsynced_writes, context);
-                if is_pending {
+                if self.shop.try_open_order(from, number, &payment, self.unsynced_writes, context) {
                     send_to_peers(&Message::Payment(payment.clone()), context);
                     let coin = payment.coin;
                     self.add_to_mempool(payment);
@@ -106,11 +102,9 @@ impl Miner {
             Message::Reply { number, answer: OrderOutcome::Delivered } => {
                 self.on_order_delivered(number, context)
             }
-            Message::Call { names: identity_count } => {
-                self.admit_peer(from, identity_count, context);
-            }
+            Message::Call { names } => _ = self.admit_peer(from, names, context),
             Message::Tip { tip, total } if self.admit_peer(from, 1, context) => {
-                self.on_tip_announcement(from, tip, total, context)
+                self.on_tip(from, tip, total, context)
             }
             Message::WhichBlocks { known } if self.admit_peer(from, 0, context) => {
                 let blocks = self.chain.blocks_after_locator(&known, self.published_chain_height());
@@ -134,9 +128,8 @@ impl Miner {
         if share == 0 {
             return;
         }
-        let mean = settings.block_time.0 as f64
-            * self.chain.next_difficulty(target_block_interval(settings)) as f64
-            / INITIAL_DIFFICULTY as f64;
+        let difficulty = self.chain.next_difficulty(target_interval(settings));
+        let mean = settings.block_time.0 as f64 * difficulty as f64 / INITIAL_DIFFICULTY as f64;
         let span = -libm::log(context.new_rng().random_fraction()) * mean * 10_000.0 / share as f64;
         let span = Span(span as u64).max(Span::micros(1));
         self.next_block_mined_at = Time(context.monotonic_time().0.saturating_add(span.0));
@@ -155,8 +148,7 @@ impl Miner {
         let mut payments: Vec<Payment> = others.take(capacity).cloned().collect();
         payments.extend(own);
         let (me, clock) = (context.me(), context.wall_time());
-        let block =
-            self.chain.build_next_block(me, clock, payments, target_block_interval(context.settings()));
+        let block = self.chain.build_next_block(me, clock, payments, target_interval(context.settings()));
         let id = block.id;
         context.rule("mine", || {
             let (height, payments) = (id.height, pluralize(block.payments.len() as u64, "payment"));
@@ -168,29 +160,27 @@ impl Miner {
         self.publish_or_withhold_block(strategy, context);
     }
 
-    /// Broadcasts the blocks above height `above_height`, up to height `max_height`.
-    pub(super) fn broadcast_blocks(&self, above_height: u64, max_height: u64, context: &mut Context<'_>) {
-        send_to_peers(
-            &Message::Blocks(self.chain.blocks_between(above_height, max_height).cloned().collect()),
-            context,
-        );
+    /// Broadcasts the blocks above height `above`, up to height `up_to`.
+    pub(super) fn broadcast_blocks(&self, above: u64, up_to: u64, context: &mut Context<'_>) {
+        let blocks = self.chain.blocks_between(above, up_to).cloned().collect();
+        send_to_peers(&Message::Blocks(blocks), context);
     }
 
     // --- other nodes ---
 
     /// Returns whether to accept a message from `from`, which is normally always true. With the `neighbours_who_call` pothole,
-    /// only peers already in the table are accepted, and `from` takes `identity_count` slots from the oldest peers.
-    fn admit_peer(&mut self, from: ActorId, identity_count: u8, context: &mut Context<'_>) -> bool {
+    /// only peers already in the table are accepted, and `from` takes `identities` slots from the oldest peers.
+    fn admit_peer(&mut self, from: ActorId, identities: u8, context: &mut Context<'_>) -> bool {
         let settings = context.settings();
         if !settings.potholes.neighbours_who_call || context.me() == settings.shop_id() {
             return true;
         }
         let known = self.peer_table.contains(&from);
-        if identity_count > 1 || (identity_count == 1 && !known) {
+        if identities > 1 || (identities == 1 && !known) {
             context.rule("peers", || {
-                format!("gives {identity_count} of its {PEER_TABLE_SLOTS} peer slots to {from}, evicting the oldest peers if necessary")
+                format!("gives {identities} of its {PEER_TABLE_SLOTS} peer slots to {from}, evicting the oldest peers if necessary")
             });
-            self.peer_table.splice(0..0, std::iter::repeat_n(from, identity_count.into()));
+            self.peer_table.splice(0..0, std::iter::repeat_n(from, identities.into()));
             self.peer_table.truncate(PEER_TABLE_SLOTS.into());
         }
         known
@@ -213,10 +203,8 @@ impl Miner {
     fn rebroadcast_lost_payments(&self, to: ActorId, context: &mut Context<'_>) {
         if context.settings().rebroadcast && !self.lost_payments.is_empty() {
             context.rule("rebroadcast", || {
-                format!(
-                    "resends {} to {to}",
-                    pluralize(self.lost_payments.len() as u64, "unconfirmed payment")
-                )
+                let payments = pluralize(self.lost_payments.len() as u64, "unconfirmed payment");
+                format!("resends {payments} to {to}")
             });
             context.send(to, Message::RebroadcastPayments(self.lost_payments.values().cloned().collect()));
         }
@@ -229,31 +217,23 @@ impl Miner {
     }
 
     /// Handles a peer's tip announcement: requests missing blocks, or replies with its own tip if that has more work.
-    fn on_tip_announcement(
-        &mut self,
-        from: ActorId,
-        tip: BlockId,
-        total_work: u64,
-        context: &mut Context<'_>,
-    ) {
+    fn on_tip(&mut self, from: ActorId, tip: BlockId, total: u64, context: &mut Context<'_>) {
         if tip.height > 0 && !self.chain.contains(tip) {
             context.rule("peers", || {
                 format!("asks {from} for blocks, because it lacks {from}'s tip, block {}", tip.height)
             });
             self.request_blocks(from, context);
-        } else if total_work > self.chain.total_work() {
+        } else if total > self.chain.total_work() {
             // The node has this branch but does not follow it, because it was withholding blocks when the branch arrived.
             self.apply_fork_choice(tip, context);
-        } else if total_work < self.chain.total_work() && self.secret.hidden == 0 {
+        } else if total < self.chain.total_work() && self.secret.hidden == 0 {
             self.send_chain_tip(from, context);
         }
     }
 
     fn request_blocks(&self, from: ActorId, context: &mut Context<'_>) {
-        context.send(
-            from,
-            Message::WhichBlocks { known: self.chain.block_locator(self.published_chain_height()) },
-        );
+        let known = self.chain.block_locator(self.published_chain_height());
+        context.send(from, Message::WhichBlocks { known });
     }
 
     /// Validates received blocks, adds them to the block tree, and applies the fork-choice rule.
@@ -305,11 +285,10 @@ impl Miner {
             false => ("total work", total, self.chain.total_work()),
         };
         context.rule("fork-choice", || {
-            let (verb, exceeds) =
-                if theirs > own { ("follows", "exceeds") } else { ("ignores", "does not exceed") };
+            let verb = if theirs > own { "follows" } else { "ignores" };
+            let (exceeds, tip) = (if theirs > own { "exceeds" } else { "does not exceed" }, id.height);
             format!(
-                "{verb} the branch that ends in block {}, because its {measure}, {theirs}, {exceeds} {own}",
-                id.height
+                "{verb} the branch that ends in block {tip}, because its {measure}, {theirs}, {exceeds} {own}"
             )
         });
         if theirs > own {
@@ -322,10 +301,8 @@ impl Miner {
     pub(super) fn switch_to_tip(&mut self, id: BlockId, context: &mut Context<'_>) {
         let had = self.chain.total_work();
         let change = self.chain.switch_to_tip(id);
-        self.unsynced_writes.write_and_sync(
-            DiskRecord::Blocks { above: change.from, blocks: Arc::clone(&change.added) },
-            context,
-        );
+        let record = DiskRecord::Blocks { above: change.from, blocks: Arc::clone(&change.added) };
+        self.unsynced_writes.write_and_sync(record, context);
         for payment in change.added.iter().flat_map(|block| block.payments.iter()) {
             self.pool.remove(&payment.coin);
             self.lost_payments.remove(&payment.coin);
@@ -337,9 +314,8 @@ impl Miner {
                 change.dropped.iter().flat_map(|block| block.payments.iter().cloned()).collect();
             let mut missing = payments.to_vec();
             missing.retain(|payment| self.chain.spend_height_and_payee(&payment.coin).is_none());
-            for payment in
-                missing.iter().filter(|it| it.to == context.me() && self.shop.delivered.contains(&it.coin))
-            {
+            let was_sale = |it: &&Payment| it.to == context.me() && self.shop.delivered.contains(&it.coin);
+            for payment in missing.iter().filter(was_sale) {
                 self.lost_payments.insert(payment.coin, payment.clone());
             }
             let forgets = context.settings().potholes.forget_undone;
@@ -358,11 +334,8 @@ impl Miner {
             context.report_fact(Fact::Drops { count, height: change.from + 1, had, has, payments });
         }
         for block in change.added.iter() {
-            context.report_fact(Fact::Adds {
-                height: block.id.height,
-                miner: block.miner,
-                total: block.total,
-            });
+            let Block { id, miner, total, .. } = **block;
+            context.report_fact(Fact::Adds { height: id.height, miner, total });
         }
         self.schedule_next_mined_block(context);
         self.settle_confirmed_orders(&self.shop.open_order_coins(), context);
@@ -401,10 +374,8 @@ impl Miner {
 
 /// Whether this miner allows only one payment per block. With the `uneven_rules` pothole, every third miner does.
 fn limits_block_to_one_payment(context: &Context<'_>) -> bool {
-    let me = context.me();
-    context.settings().potholes.uneven_rules
-        && me != context.settings().shop_id()
-        && me.number().is_multiple_of(3)
+    let (me, settings) = (context.me(), context.settings());
+    settings.potholes.uneven_rules && me != settings.shop_id() && me.number().is_multiple_of(3)
 }
 
 /// Sends a message to every other node.

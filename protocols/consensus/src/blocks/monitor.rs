@@ -1,5 +1,6 @@
 //! Checks the invariants incrementally as a run proceeds.
 
+use super::Invariant::*;
 use super::confirmation::ReinclusionTracker;
 use super::miner::MAX_PAYMENTS_PER_BLOCK;
 use super::{Actor, Coin, Fact, Invariant, Miner, Payment, PaymentLedger, Settings};
@@ -14,16 +15,16 @@ pub struct Monitor {
     /// The total work of each running node's chain.
     total_work_by_node: SortedMap<ActorId, u64>,
     /// The total work that every chain must have by each deadline.
-    chain_work_deadlines: DeadlineQueue<u64>,
+    work_deadlines: DeadlineQueue<u64>,
     /// The coins for which the shop has delivered, with the height of each payment's block.
-    height_by_delivered_coin: Arc<SortedMap<Coin, u64>>,
+    delivery_heights: Arc<SortedMap<Coin, u64>>,
     /// The payments for which the shop has delivered, by index in the log.
     sold_payment_by_log_index: Arc<SortedMap<u64, Payment>>,
     /// What each reader of the log was shown.
-    shown_log_by_reader: SortedMap<ActorId, ChunkedVec<Payment>>,
+    shown_logs: SortedMap<ActorId, ChunkedVec<Payment>>,
     /// The first payment that any reader was shown at each position of the log.
     first_payment_by_index: ChunkedVec<Payment>,
-    reinclusion_tracker: ReinclusionTracker,
+    reinclusion: ReinclusionTracker,
     /// Whether the operator has deliberately forked its log.
     operator_equivocated: bool,
 }
@@ -33,12 +34,12 @@ impl sim::Monitor<PaymentLedger> for Monitor {
         Self {
             settings: Arc::new(settings.clone()),
             total_work_by_node: SortedMap::new(),
-            chain_work_deadlines: DeadlineQueue::default(),
-            height_by_delivered_coin: Arc::default(),
+            work_deadlines: DeadlineQueue::default(),
+            delivery_heights: Arc::default(),
             sold_payment_by_log_index: Arc::default(),
-            shown_log_by_reader: SortedMap::new(),
+            shown_logs: SortedMap::new(),
             first_payment_by_index: ChunkedVec::new(),
-            reinclusion_tracker: ReinclusionTracker::default(),
+            reinclusion: ReinclusionTracker::default(),
             operator_equivocated: false,
         }
     }
@@ -51,38 +52,37 @@ impl sim::Monitor<PaymentLedger> for Monitor {
         state: Option<&Actor>,
         report: &mut MonitorReport,
     ) {
-        if self.chain_work_deadlines.is_suspended() && report.is_cluster_healthy() {
+        use MonitorEvent::{Crashed, Disturbed, Healed, Started};
+        if self.work_deadlines.is_suspended() && report.is_cluster_healthy() {
             self.on_faults_healed(at);
         }
         match (happening, state) {
-            (MonitorEvent::Started, Some(Actor::Miner(miner))) => {
+            (Started, Some(Actor::Miner(miner))) => {
                 self.total_work_by_node.insert(actor, miner.chain.total_work());
-                self.reinclusion_tracker.track_coins(miner.shop.delivered.iter(), &miner.chain, at);
-                if !self.chain_work_deadlines.is_suspended() {
+                self.reinclusion.track_coins(miner.shop.delivered.iter(), &miner.chain, at);
+                if !self.work_deadlines.is_suspended() {
                     self.on_faults_healed(at);
                 }
             }
-            (MonitorEvent::Started, Some(Actor::Reader(reader)))
-                if self.shown_log_by_reader.contains_key(&actor) =>
-            {
-                self.shown_log_by_reader.insert(actor, reader.history.entries().clone());
+            (Started, Some(Actor::Reader(reader))) if self.shown_logs.contains_key(&actor) => {
+                self.shown_logs.insert(actor, reader.history.entries().clone());
             }
-            (MonitorEvent::Crashed, _) => {
+            (Crashed, _) => {
                 self.total_work_by_node.remove(&actor);
                 if actor == self.settings.shop_id() {
-                    self.reinclusion_tracker.clear();
+                    self.reinclusion.clear();
                 }
             }
-            (MonitorEvent::Healed, _) => self.on_faults_healed(at),
-            (MonitorEvent::Disturbed, _) => {
-                self.chain_work_deadlines.suspend();
-                self.reinclusion_tracker.set_cluster_healthy(false, at);
+            (Healed, _) => self.on_faults_healed(at),
+            (Disturbed, _) => {
+                self.work_deadlines.suspend();
+                self.reinclusion.set_cluster_healthy(false, at);
             }
             (MonitorEvent::Fact(fact), Some(Actor::Miner(miner))) => {
-                self.on_chain_fact(at, actor, fact, miner, report)
+                self.on_miner_fact(at, actor, fact, miner, report)
             }
             (MonitorEvent::Fact(Fact::Reads { .. }), Some(Actor::Reader(reader))) => {
-                self.check_new_log_entries(actor, reader.history.entries(), report);
+                self.check_new_entries(actor, reader.history.entries(), report);
             }
             (MonitorEvent::Fact(fact), _) => self.on_log_or_client_fact(fact, report),
             _ => {}
@@ -90,7 +90,7 @@ impl sim::Monitor<PaymentLedger> for Monitor {
     }
 
     fn looks_around(&self) -> bool {
-        self.chain_work_deadlines.is_suspended()
+        self.work_deadlines.is_suspended()
     }
 
     fn set(&mut self, settings: &Settings) {
@@ -98,7 +98,7 @@ impl sim::Monitor<PaymentLedger> for Monitor {
     }
 
     fn due(&self) -> Option<Time> {
-        self.chain_work_deadlines.earliest_deadline()
+        self.work_deadlines.earliest_deadline()
     }
 
     fn on_due(&mut self, at: Time, report: &mut MonitorReport) {
@@ -107,10 +107,10 @@ impl sim::Monitor<PaymentLedger> for Monitor {
 }
 
 impl Monitor {
-    fn on_chain_fact(
+    fn on_miner_fact(
         &mut self,
         at: Time,
-        node: ActorId,
+        id: ActorId,
         fact: &Fact,
         miner: &Miner,
         report: &mut MonitorReport,
@@ -118,52 +118,49 @@ impl Monitor {
         self.check_chain_convergence(at, report);
         match fact {
             Fact::Finds { height } => {
-                self.reinclusion_tracker.on_block_mined(*height, at, self.settings.max_propagation_time())
+                self.reinclusion.on_block_mined(*height, at, self.settings.max_propagation_time())
             }
             Fact::Adds { height, total, .. } => {
                 let max_work = self.total_work_by_node.values().max().copied();
-                self.total_work_by_node.insert(node, *total);
+                self.total_work_by_node.insert(id, *total);
                 if Some(*total) > max_work {
-                    self.chain_work_deadlines.push(at + self.settings.max_propagation_time(), *total);
+                    self.work_deadlines.push(at + self.settings.max_propagation_time(), *total);
                 }
-                if node == self.settings.shop_id() {
+                if id == self.settings.shop_id() {
                     self.check_no_double_spend(*height, miner, report);
                     self.check_overdue_payments(*height, miner, report);
                 }
             }
             Fact::Drops { count, had, has, payments, .. } => {
-                report.goal_reached(Invariant::AbandonedBlockObserved);
+                report.goal_reached(AbandonedBlockObserved);
                 let coins = payments.iter().map(|payment| &payment.coin);
                 let delivered = coins.filter(|coin| miner.shop.delivered.contains(coin));
-                self.reinclusion_tracker.track_coins(delivered, &miner.chain, at);
-                report.goal_reached_if(*count >= 6, Invariant::SixBlockReorgObserved);
-                report.violation_if(has < had, Invariant::ChainWorkNeverDecreases, || {
-                    let blocks = sim::kit::pluralize(*count, "block");
+                self.reinclusion.track_coins(delivered, &miner.chain, at);
+                report.goal_reached_if(*count >= 6, SixBlockReorgObserved);
+                report.violation_if(has < had, ChainWorkNeverDecreases, || {
+                    let blocks = pluralize(*count, "block");
                     format!(
-                        "{node} abandoned {blocks} for a branch with less total work ({has} instead of {had})"
+                        "{id} abandoned {blocks} for a branch with less total work ({has} instead of {had})"
                     )
                 });
-                let is_lost = |coin| {
-                    miner.chain.spend_height_and_payee(coin).is_none() && !miner.pool.contains_key(coin)
-                };
-                if let Some(lost) = payments.iter().find(|payment| is_lost(&payment.coin)) {
+                let mut missing =
+                    payments.iter().filter(|it| miner.chain.spend_height_and_payee(&it.coin).is_none());
+                if let Some(lost) = missing.find(|it| !miner.pool.contains_key(&it.coin)) {
                     let sentence = format!(
-                        "{node} abandoned the block in which {lost}, and did not return that payment to its mempool"
+                        "{id} abandoned the block in which {lost}, and did not return that payment to its mempool"
                     );
-                    report.violation(Invariant::PaymentsSurviveReorg, sentence);
+                    report.violation(PaymentsSurviveReorg, sentence);
                 }
             }
-            Fact::Returns { .. } => report.goal_reached(Invariant::ReturnToMempoolObserved),
-            Fact::MissedBlockWhilePaused => report.goal_reached(Invariant::PausedMinerObserved),
+            Fact::Returns { .. } => report.goal_reached(ReturnToMempoolObserved),
+            Fact::MissedBlockWhilePaused => report.goal_reached(PausedMinerObserved),
             Fact::Delivers { payment, at, .. } => {
-                Arc::make_mut(&mut self.height_by_delivered_coin).insert(payment.coin, *at);
+                Arc::make_mut(&mut self.delivery_heights).insert(payment.coin, *at);
                 let is_unpaid =
-                    miner.chain.spend_height_and_payee(&payment.coin).is_none_or(|(_, to)| to != node);
-                report.violation_if(is_unpaid, Invariant::DeliveredGoodsArePaid, || {
-                    format!(
-                        "the shop, {node}, delivered {}, but its chain does not contain the payment",
-                        payment.text
-                    )
+                    miner.chain.spend_height_and_payee(&payment.coin).is_none_or(|(_, to)| to != id);
+                report.violation_if(is_unpaid, DeliveredGoodsArePaid, || {
+                    let item = &payment.text;
+                    format!("the shop, {id}, delivered {item}, but its chain does not contain the payment")
                 });
             }
             _ => {}
@@ -172,61 +169,45 @@ impl Monitor {
 
     /// Reports a violation if the shop's block at `height` sends a coin for which the shop has delivered to another payee.
     fn check_no_double_spend(&self, height: u64, miner: &Miner, report: &mut MonitorReport) {
-        let payments = miner
-            .chain
-            .main_chain_block_at(height)
-            .map(|block| Arc::clone(&block.payments))
-            .unwrap_or_default();
+        let Some(block) = miner.chain.main_chain_block_at(height) else { return };
         let shop = self.settings.shop_id();
-        let taken = payments
-            .iter()
-            .find(|one| one.to != shop && self.height_by_delivered_coin.contains_key(&one.coin));
-        if let Some(taken) = taken {
-            let buyer = taken.coin.owner;
-            let recipient =
-                if taken.to == buyer { "back to the buyer".to_owned() } else { format!("to {}", taken.to) };
-            let sentence = format!(
-                "the shop, {shop}, delivered goods to {buyer}, but block {height} double-spends the coin that paid \
+        let is_theft = |it: &&Payment| it.to != shop && self.delivery_heights.contains_key(&it.coin);
+        let Some(taken) = block.payments.iter().find(is_theft) else { return };
+        let buyer = taken.coin.owner;
+        let recipient =
+            if taken.to == buyer { "back to the buyer".to_owned() } else { format!("to {}", taken.to) };
+        let sentence = format!(
+            "the shop, {shop}, delivered goods to {buyer}, but block {height} double-spends the coin that paid \
                  for them, sending it {recipient}"
-            );
-            report.violation(Invariant::DeliveredGoodsArePaid, sentence);
-        }
+        );
+        report.violation(DeliveredGoodsArePaid, sentence);
     }
 
     /// A block that the shop follows must not leave out a payment that is overdue.
     fn check_overdue_payments(&mut self, height: u64, miner: &Miner, report: &mut MonitorReport) {
         // A miner with the old rules considers its block full after one payment.
         let capacity = if self.settings.potholes.uneven_rules { 1 } else { MAX_PAYMENTS_PER_BLOCK };
-        if let Some(coin) = self.reinclusion_tracker.find_overdue_coin(&miner.chain, height, capacity) {
-            let sentence = format!(
-                "the shop, {}, delivered goods to {}, but the payment dropped out of the chain \
-                 and is still missing at block {height}",
-                self.settings.shop_id(),
-                coin.owner
-            );
-            report.violation(Invariant::DeliveredGoodsArePaid, sentence);
-        }
+        let Some(coin) = self.reinclusion.find_overdue_coin(&miner.chain, height, capacity) else { return };
+        let (shop, buyer) = (self.settings.shop_id(), coin.owner);
+        let sentence = format!(
+            "the shop, {shop}, delivered goods to {buyer}, but the payment dropped out of the chain \
+                 and is still missing at block {height}"
+        );
+        report.violation(DeliveredGoodsArePaid, sentence);
     }
 
     /// Compares a reader's new entries with what other readers were shown, and with what the shop delivered for.
-    fn check_new_log_entries(
-        &mut self,
-        reader: ActorId,
-        entries: &ChunkedVec<Payment>,
-        report: &mut MonitorReport,
-    ) {
-        let known = self.shown_log_by_reader.insert(reader, entries.clone()).map_or(0, |before| before.len());
-        for (index, entry) in (known..).zip(entries.range(known.min(entries.len()), entries.len())) {
+    fn check_new_entries(&mut self, id: ActorId, log: &ChunkedVec<Payment>, report: &mut MonitorReport) {
+        let known = self.shown_logs.insert(id, log.clone()).map_or(0, |before| before.len());
+        for (index, entry) in (known..).zip(log.range(known.min(log.len()), log.len())) {
             match self.first_payment_by_index.get(index) {
                 None => self.first_payment_by_index.push(entry.clone()),
                 Some(first) if first != entry && !self.operator_equivocated => {
+                    let (number, one, other) = (index + 1, &first.text, &entry.text);
                     let sentence = format!(
-                        "an honest operator signed two conflicting logs: entry {} is “{}” in one and “{}” in the other",
-                        index + 1,
-                        first.text,
-                        entry.text
+                        "an honest operator signed two conflicting logs: entry {number} is “{one}” in one and “{other}” in the other"
                     );
-                    report.violation(Invariant::OperatorNeverEquivocates, sentence);
+                    report.violation(OperatorNeverEquivocates, sentence);
                 }
                 Some(_) => {}
             }
@@ -245,10 +226,10 @@ impl Monitor {
             Fact::Catches { size } if !self.operator_equivocated => {
                 let sentence =
                     format!("an honest operator signed two logs that differ before entry {}", size + 1);
-                report.violation(Invariant::OperatorNeverEquivocates, sentence);
+                report.violation(OperatorNeverEquivocates, sentence);
             }
-            Fact::Retried { .. } => report.goal_reached(Invariant::ClientRetryObserved),
-            Fact::GaveUp { .. } => report.goal_reached(Invariant::ClientGiveUpObserved),
+            Fact::Retried { .. } => report.goal_reached(ClientRetryObserved),
+            Fact::GaveUp { .. } => report.goal_reached(ClientGiveUpObserved),
             _ => {}
         }
     }
@@ -256,37 +237,34 @@ impl Monitor {
     /// If a witness sees another payment at this position than the shop delivered for, a majority must back the shop.
     fn check_sale_witnessed(&self, index: u64, report: &mut MonitorReport) {
         let Some(sold) = self.sold_payment_by_log_index.get(&index) else { return };
-        let seen = self
-            .settings
-            .witness_ids()
-            .filter_map(|watcher| self.shown_log_by_reader.get(&watcher)?.get(index));
+        let seen = self.settings.witness_ids().filter_map(|id| self.shown_logs.get(&id)?.get(index));
         let (same, others): (Vec<&Payment>, Vec<&Payment>) = seen.partition(|payment| *payment == sold);
         if let Some(other) = others.first().filter(|_| same.len() < self.settings.witness_majority_size()) {
             let (shop, payee) = (sold.to, other.to);
-            let witnesses = sim::kit::pluralize(others.len() as u64, "witness");
+            let witnesses = pluralize(others.len() as u64, "witness");
             let sentence = format!(
                 "the shop, {shop}, delivered the order because its log says that {sold}, but according to \
                  {witnesses}, that coin went to {payee}"
             );
-            report.violation(Invariant::DeliveredGoodsArePaid, sentence);
+            report.violation(DeliveredGoodsArePaid, sentence);
         }
     }
 
     // --- convergence ---
 
     fn on_faults_healed(&mut self, at: Time) {
-        self.reinclusion_tracker.set_cluster_healthy(true, at);
+        self.reinclusion.set_cluster_healthy(true, at);
         let max_work = self.total_work_by_node.values().max().copied().unwrap_or(0);
-        self.chain_work_deadlines.resume_with_backlog(at + self.settings.max_propagation_time(), max_work);
+        self.work_deadlines.resume_with_backlog(at + self.settings.max_propagation_time(), max_work);
     }
 
     fn check_chain_convergence(&mut self, at: Time, report: &mut MonitorReport) {
-        while let Some(total) = self.chain_work_deadlines.pop_overdue(at) {
+        while let Some(total) = self.work_deadlines.pop_overdue(at) {
             if let Some((node, work)) = self.total_work_by_node.iter().find(|(_, work)| **work < total) {
                 let sentence = format!(
                     "{node}'s chain still has a total work of {work}, long after a chain with {total} was mined"
                 );
-                report.violation(Invariant::ChainsConverge, sentence);
+                report.violation(ChainsConverge, sentence);
             }
         }
     }
@@ -331,7 +309,7 @@ mod tests {
             for (reader, coin) in [(2, 1), (3, coin)] {
                 let mut entries = ChunkedVec::new();
                 entries.push(payment(coin, SHOP));
-                monitor.check_new_log_entries(ActorId::node(reader), &entries, &mut report);
+                monitor.check_new_entries(ActorId::node(reader), &entries, &mut report);
             }
             let names: Vec<_> =
                 report.all_violations().map(|(place, _)| Invariant::ALL[place].name).collect();
@@ -349,7 +327,7 @@ mod tests {
             for index in 0..backers + dissenters {
                 let mut entries = ChunkedVec::new();
                 entries.push(payment(1, if index < backers { SHOP } else { ActorId::node(1) }));
-                monitor.shown_log_by_reader.insert(ActorId::node(2 + index), entries);
+                monitor.shown_logs.insert(ActorId::node(2 + index), entries);
             }
             let mut report = MonitorReport::default();
             monitor.observe(Time::ZERO, SHOP, &MonitorEvent::Fact(&sold), None, &mut report);

@@ -30,9 +30,8 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
                 ("no_witnesses", potholes.nobody_compares),
             ]);
             let mut ignored = parameters.non_default_assignments();
-            ignored.retain(|set| {
-                set.split_once('=').is_some_and(|(id, _)| BLOCKCHAIN_ONLY_SETTINGS.contains(&id))
-            });
+            let is_for_chain = |(id, _): (&str, &str)| BLOCKCHAIN_ONLY_SETTINGS.contains(&id);
+            ignored.retain(|set| set.split_once('=').is_some_and(is_for_chain));
             let ignored: Vec<String> =
                 ignored.iter().map(|set| DisplayNames::new(NAMES).assignment_with_aliases(set)).collect();
             vec![
@@ -49,20 +48,13 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
                 ("deliver_too_soon", potholes.deliver_too_soon),
                 ("unfiltered_peers", potholes.neighbours_who_call),
             ]);
+            let retarget =
+                format_if_changed("retarget", format_on_off(set.retarget), format_on_off(used.retarget));
+            let depth = format_if_changed("confirmations", set.depth, used.depth);
             vec![
                 overrides_note(&cause, [(set.ledger != used.ledger).then(|| "ledger=chain".to_owned())]),
-                overrides_note(
-                    "count_blocks=on",
-                    [format_if_changed(
-                        "retarget",
-                        format_on_off(set.retarget),
-                        format_on_off(used.retarget),
-                    )],
-                ),
-                overrides_note(
-                    "deliver_too_soon=on",
-                    [format_if_changed("confirmations", set.depth, used.depth)],
-                ),
+                overrides_note("count_blocks=on", [retarget]),
+                overrides_note("deliver_too_soon=on", [depth]),
             ]
         }
     };

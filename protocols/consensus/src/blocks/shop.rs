@@ -49,11 +49,8 @@ impl Shop {
         context: &mut Context<'_>,
     ) -> bool {
         if self.delivered.contains(&payment.coin) {
-            unsynced.send_after_sync(
-                buyer,
-                Message::Reply { number: request_number, answer: OrderOutcome::Delivered },
-                context,
-            );
+            let reply = Message::Reply { number: request_number, answer: OrderOutcome::Delivered };
+            unsynced.send_after_sync(buyer, reply, context);
             return false;
         }
         self.orders

@@ -35,12 +35,10 @@ pub(super) fn describe_actor(actor: ActorId, state: Option<&Actor>, durable: &Du
         Some(Actor::Reader(reader)) => describe_log_node(reader, view),
         Some(Actor::Client(client)) => client.fill_view(view, |what| format!("buy {what}")),
         None if actor.is_client() => {}
-        None => view.add_field(
-            "height",
-            "ledger length on disk",
-            durable.blocks.len().max(durable.entries.len()),
-            "",
-        ),
+        None => {
+            let length = durable.blocks.len().max(durable.entries.len());
+            view.add_field("height", "ledger length on disk", length, "");
+        }
     }
 }
 
@@ -70,12 +68,8 @@ fn join_item_names<'a>(payments: impl Iterator<Item = &'a Payment>) -> String {
 }
 
 fn describe_shop(shop: &Shop, view: &mut ActorView) {
-    view.add_field(
-        "orders",
-        "open orders",
-        join_item_names(shop.orders.values().map(|order| &order.payment)),
-        "",
-    );
+    let orders = join_item_names(shop.orders.values().map(|order| &order.payment));
+    view.add_field("orders", "open orders", orders, "");
     view.add_field("delivered", "orders delivered", shop.delivered.len(), "delivers");
 }
 
@@ -87,8 +81,7 @@ fn describe_log_node(reader: &SignedLogNode, view: &mut ActorView) {
         fact::SHOP_ROLE => ("Shop", "reads"),
         _ => ("Witness", "reads"),
     };
-    view.role = Some(reader.role);
-    view.headline = format!("{what} with a log of {log}");
+    view.introduce(reader.role, &format!("{what} with a log of {log}"));
     view.badge = log;
     view.add_field("height", "log entries", size, since);
     if let Some([one, other]) = reader.proof {
@@ -113,11 +106,8 @@ pub(super) fn state_strips(cluster: &Cluster<'_, PaymentLedger>) -> Vec<StatePan
 
 /// Labels a payment with its item or, if the payee is not the shop, with the payee, as in `→n1`.
 fn payment_label(payment: &Payment, settings: &Settings) -> Arc<str> {
-    if payment.to == settings.shop_id() {
-        Arc::clone(&payment.text)
-    } else {
-        format!("→{}", payment.to).into()
-    }
+    let Payment { to, text, .. } = payment;
+    if *to == settings.shop_id() { Arc::clone(text) } else { format!("→{to}").into() }
 }
 
 /// The height of the last block that both chains share.
@@ -173,11 +163,8 @@ fn payment_logs_strip(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
     let shop = cluster.running(Actor::reader).last().map(|(_, reader)| reader.history.entries());
     let rows = cluster.running(Actor::reader).map(|(actor, reader)| {
         let (entries, size) = (reader.history.entries(), reader.history.size());
-        let settled = if actor == cluster.settings.shop_id() {
-            reader.witness_confirmed_log_size(cluster.settings.witness_majority_size())
-        } else {
-            size
-        };
+        let confirmed = || reader.witness_confirmed_log_size(cluster.settings.witness_majority_size());
+        let settled = if actor == cluster.settings.shop_id() { confirmed() } else { size };
         let cells = (size.saturating_sub(MAX_CELLS_PER_ROW)..size).filter_map(|index| {
             let entry = entries.get(index)?;
             let other = shop.and_then(|shop| shop.get(index)).is_some_and(|one| one != entry);
@@ -224,9 +211,8 @@ fn orders_strip(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
 /// Where the shop's ledger spends a payment's coin: the position, the number of confirmations and the payee.
 fn spend_position_depth_payee(shop: &Actor, payment: &Payment) -> Option<(u64, u64, ActorId)> {
     if let Some(Miner { chain, .. }) = shop.miner() {
-        return chain
-            .spend_height_and_payee(&payment.coin)
-            .map(|(height, to)| (height, chain.height() + 1 - height, to));
+        let (height, to) = chain.spend_height_and_payee(&payment.coin)?;
+        return Some((height, chain.height() + 1 - height, to));
     }
     let history = &shop.reader()?.history;
     history.find_spend(&payment.coin).map(|(index, entry)| (index + 1, history.size() - index, entry.to))

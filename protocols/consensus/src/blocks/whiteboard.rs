@@ -5,8 +5,9 @@ use super::{
     Actor, LOG_OPERATOR, LedgerKind, Payment, PaymentLedger, Settings, SignedLogNode, block_tree_diagram,
     view,
 };
-use crate::whiteboard_helpers;
+use crate::whiteboard_helpers::{empty_log_grid, explain_violation, last_log_positions};
 use sim::prelude::drawing::*;
+use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
 /// The most entries shown of each copy.
 const MAX_SHOWN_LOG_ENTRIES: u64 = 10;
@@ -14,11 +15,11 @@ const MAX_SHOWN_LOG_ENTRIES: u64 = 10;
 const MAX_CONFLICT_SCAN: u64 = 100;
 
 /// A node's copy of the log, read from its disk if the node is down.
-struct LogReplicaView<'a> {
+struct LogReplica<'a> {
     id: ActorId,
-    row_heading: DiagramItem,
+    heading: DiagramItem,
     payments: &'a ChunkedVec<Payment>,
-    live_node_and_log: Option<(&'a SignedLogNode, &'a PaymentLog)>,
+    live: Option<(&'a SignedLogNode, &'a PaymentLog)>,
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, PaymentLedger>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -29,25 +30,15 @@ pub(super) fn draw(cluster: &Cluster<'_, PaymentLedger>, past: &TraceSoFar<'_>) 
     let mut copies = Vec::new();
     for (id, reader, durable) in cluster.nodes_with_disks(Actor::reader) {
         let Some(reader) = reader else {
-            let row_heading = DiagramItem::new(&cast.kind_name_and_id(id), ItemStyle::Down).selecting(id);
-            copies.push(LogReplicaView {
-                id,
-                row_heading,
-                payments: &durable.entries,
-                live_node_and_log: None,
-            });
+            let heading = DiagramItem::new(&cast.kind_name_and_id(id), Down).selecting(id);
+            copies.push(LogReplica { id, heading, payments: &durable.entries, live: None });
             continue;
         };
         let mut add = |name: &str, history| {
-            let row_heading =
-                DiagramItem::new(name, if id == LOG_OPERATOR { ItemStyle::Leader } else { ItemStyle::Plain })
-                    .selecting(id);
-            copies.push(LogReplicaView {
-                id,
-                row_heading,
-                payments: PaymentLog::entries(history),
-                live_node_and_log: Some((reader, history)),
-            });
+            let heading =
+                DiagramItem::new(name, if id == LOG_OPERATOR { Leader } else { Plain }).selecting(id);
+            let (payments, live) = (PaymentLog::entries(history), Some((reader, history)));
+            copies.push(LogReplica { id, heading, payments, live });
         };
         add(&cast.kind_name_and_id(id), &reader.history);
         if let Some(other) = &reader.forked_log_shown_to_victims {
@@ -55,88 +46,71 @@ pub(super) fn draw(cluster: &Cluster<'_, PaymentLedger>, past: &TraceSoFar<'_>) 
         }
     }
     let mut log = log_entries_panel(cluster.settings, &copies);
-    whiteboard_helpers::explain_violation(&mut log, past);
+    explain_violation(&mut log, past);
     Whiteboard { panels: vec![log, tree_heads_panel(cluster.settings, &copies)] }
 }
 
 /// Whether two copies have different entries at a position, counting from 1.
-fn log_copies_conflict_at(copies: &[LogReplicaView<'_>], position: u64) -> bool {
+fn conflict_at(copies: &[LogReplica<'_>], position: u64) -> bool {
     let mut entries = copies.iter().filter_map(|copy| copy.payments.get(position - 1));
     entries.next().is_some_and(|first| entries.any(|other| other != first))
 }
 
-fn log_entries_panel(settings: &Settings, copies: &[LogReplicaView<'_>]) -> Panel {
+fn log_entries_panel(settings: &Settings, copies: &[LogReplica<'_>]) -> Panel {
     let sizes = copies.iter().map(|copy| copy.payments.len());
     let (shortest, last) = (sizes.clone().min().unwrap_or(0), sizes.max().unwrap_or(0));
-    let mut suspects =
-        whiteboard_helpers::last_log_positions(last.min(shortest + MAX_CONFLICT_SCAN), 2 * MAX_CONFLICT_SCAN);
-    let conflict = suspects.find(|position| log_copies_conflict_at(copies, *position));
+    let mut suspects = last_log_positions(last.min(shortest + MAX_CONFLICT_SCAN), 2 * MAX_CONFLICT_SCAN);
+    let conflict = suspects.find(|position| conflict_at(copies, *position));
     let focus = conflict.unwrap_or(last);
-    let columns = whiteboard_helpers::last_log_positions(
-        last.min(focus + MAX_SHOWN_LOG_ENTRIES / 3),
-        MAX_SHOWN_LOG_ENTRIES,
-    );
-    let mut grid = whiteboard_helpers::empty_log_grid("entry", &columns, focus);
+    let columns = last_log_positions(last.min(focus + MAX_SHOWN_LOG_ENTRIES / 3), MAX_SHOWN_LOG_ENTRIES);
+    let mut grid = empty_log_grid("entry", &columns, focus);
     for copy in copies {
+        let (is_shop, majority) = (copy.id == settings.shop_id(), settings.witness_majority_size());
         let cell = |position: u64| {
             let payment = copy.payments.get(position - 1)?;
-            let style = match copy.live_node_and_log {
-                _ if log_copies_conflict_at(copies, position) => {
+            let style = match copy.live {
+                _ if conflict_at(copies, position) => {
                     let shown_to_shop = copies.iter().rev().find_map(|copy| copy.payments.get(position - 1));
-                    if shown_to_shop == Some(payment) {
-                        ItemStyle::InTransition
-                    } else {
-                        ItemStyle::Violation
-                    }
+                    if shown_to_shop == Some(payment) { InTransition } else { Violation }
                 }
-                None => ItemStyle::Down,
-                Some((reader, _))
-                    if copy.id == settings.shop_id()
-                        && position > reader.witness_confirmed_log_size(settings.witness_majority_size()) =>
-                {
-                    ItemStyle::Pending
+                None => Down,
+                Some((reader, _)) if is_shop && position > reader.witness_confirmed_log_size(majority) => {
+                    Pending
                 }
-                Some(_) => ItemStyle::Plain,
+                Some(_) => Plain,
             };
             Some(DiagramItem::new(&payment.text, style).tooltip(&payment.to_string()))
         };
-        grid.push_row(copy.row_heading.clone(), columns.clone().map(cell));
+        grid.push_row(copy.heading.clone(), columns.clone().map(cell));
     }
     let panel = Panel::new("Append-only transparency log of payments", Diagram::Grid(grid));
     match conflict {
         Some(position) => {
             let text = format!("The log has forked: there are two different versions of entry {position}.");
-            panel.with_note(&text, ItemStyle::Violation)
+            panel.with_note(&text, Violation)
         }
-        None => {
-            panel.with_note("Dashed: not yet confirmed by a majority of the witnesses.", ItemStyle::Faint)
-        }
+        None => panel.with_note("Dashed: not yet confirmed by a majority of the witnesses.", Faint),
     }
 }
 
-fn tree_heads_panel(settings: &Settings, copies: &[LogReplicaView<'_>]) -> Panel {
+fn tree_heads_panel(settings: &Settings, copies: &[LogReplica<'_>]) -> Panel {
     let mut grid = Grid::with_columns("", ["size", "Merkle root", "status"]);
     for copy in copies {
         let size = copy.payments.len();
-        let root =
-            copy.live_node_and_log.and_then(|(_, history)| history.merkle_root(size)).filter(|_| size > 0);
-        let root = root.map(|root| DiagramItem::new(&format!("{root:?}")[..8], ItemStyle::Plain));
-        let status = match copy.live_node_and_log {
-            None => DiagramItem::new("down", ItemStyle::Down),
-            Some((reader, _)) if reader.proof.is_some() => {
-                DiagramItem::new("saw conflict", ItemStyle::Violation)
-                    .tooltip("It holds two signed tree heads that contradict each other.")
-            }
-            _ if copy.id == LOG_OPERATOR => DiagramItem::new("signs", ItemStyle::Leader),
+        let root = copy.live.and_then(|(_, history)| history.merkle_root(size)).filter(|_| size > 0);
+        let root = root.map(|root| DiagramItem::new(&format!("{root:?}")[..8], Plain));
+        let status = match copy.live {
+            None => DiagramItem::new("down", Down),
+            Some((reader, _)) if reader.proof.is_some() => DiagramItem::new("saw conflict", Violation)
+                .tooltip("It holds two signed tree heads that contradict each other."),
+            _ if copy.id == LOG_OPERATOR => DiagramItem::new("signs", Leader),
             _ if copy.id == settings.shop_id() && settings.potholes.nobody_compares => {
-                DiagramItem::new("unwitnessed", ItemStyle::InTransition)
+                DiagramItem::new("unwitnessed", InTransition)
             }
-            _ => DiagramItem::new("verified", ItemStyle::Faint),
+            _ => DiagramItem::new("verified", Faint),
         };
-        grid.push_row(
-            copy.row_heading.clone(),
-            [Some(DiagramItem::new(&size.to_string(), ItemStyle::Plain)), root, Some(status)],
-        );
+        let size = DiagramItem::new(&size.to_string(), Plain);
+        grid.push_row(copy.heading.clone(), [Some(size), root, Some(status)]);
     }
     Panel::new("Signed tree heads", Diagram::Grid(grid))
 }
