@@ -153,13 +153,13 @@ impl OutboundCallManager {
         let now = context.monotonic_time();
         let start = (call_id + u64::from(call.attempt_count)) % u64::from(count.max(1));
         let mut draw = context.new_rng();
-        let target = (0..u64::from(count)).map(|step| (start + step) % u64::from(count)).find_map(|index| {
-            let target = ActorId::node(first + u16::try_from(index).unwrap_or_default());
-            if call.attempts_in_flight.iter().any(|other| other.target == target) {
-                return None;
-            }
-            let gate = self.callee_guards.entry(target).or_default();
-            Some((target, gate.try_admit(now, context.settings(), &mut draw)?))
+        let rotated = (0..u64::from(count)).map(|step| ((start + step) % u64::from(count)) as u16);
+        let is_unused = |id: &ActorId| call.attempts_in_flight.iter().all(|other| other.target != *id);
+        let target = rotated.map(|index| ActorId::node(first + index)).filter(is_unused).find_map(|id| {
+            Some((
+                id,
+                self.callee_guards.entry(id).or_default().try_admit(now, context.settings(), &mut draw)?,
+            ))
         });
         let key = call.key;
         let Some((target, breaker_generation)) = target else {

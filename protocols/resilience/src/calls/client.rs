@@ -142,15 +142,13 @@ impl Client {
     fn on_call_finished(&mut self, result: Option<FinishedCall>, context: &mut Context<'_>) {
         let Some(FinishedCall { cause, answer, took, .. }) = result else { return };
         let CallPurpose::Wish(operation) = cause else { return };
-        let good = answer == ResponseStatus::Ok;
-        self.recent_outcomes.record(good);
-        if good {
-            context.report_fact(Fact::Answered { took });
-            context.complete_operation(operation, OperationOutcome::Ok, [], Some(FRONT_END_NODE));
-        } else {
-            context.report_fact(Fact::GaveUp { took, answer });
-            context.complete_operation(operation, OperationOutcome::Unknown, [], None);
-        }
+        self.recent_outcomes.record(answer == ResponseStatus::Ok);
+        let (fact, outcome, responder) = match answer {
+            ResponseStatus::Ok => (Fact::Answered { took }, OperationOutcome::Ok, Some(FRONT_END_NODE)),
+            _ => (Fact::GaveUp { took, answer }, OperationOutcome::Unknown, None),
+        };
+        context.report_fact(fact);
+        context.complete_operation(operation, outcome, [], responder);
     }
 }
 
@@ -184,9 +182,9 @@ pub fn parse_command(verb: &str, args: &[std::sync::Arc<str>]) -> Result<UserCom
         ("get", [key]) => Ok(UserCommand::Get(super::message::parse_item_key(key)?)),
         ("get", _) => Err("get needs one item, as in “get c1 milk”".to_owned()),
         ("surge", [times, span]) => {
-            let factor =
-                times.strip_suffix('x').and_then(|n| n.parse().ok()).filter(|n| (1..=50).contains(n));
-            let factor = factor.ok_or_else(|| format!("“{times}” is not a valid factor. Use 1x to 50x"))?;
+            let Some(Ok(factor @ 1..=50)) = times.strip_suffix('x').map(str::parse::<u32>) else {
+                return Err(format!("“{times}” is not a valid factor. Use 1x to 50x"));
+            };
             let span: Span = span.parse().map_err(|_| {
                 format!("“{span}” is not a valid duration. Use a number and a unit, such as 2s")
             })?;

@@ -94,9 +94,9 @@ pub enum Fact {
 /// The display role of each tier. The front end is drawn as the leader because it is the node that every client contacts.
 pub(super) fn display_role(tier: Tier) -> Role {
     match tier {
-        Tier::FrontEnd => Role { rank: RoleCategory::Leader, label: "front", version: 0 },
-        Tier::Service => Role { rank: RoleCategory::Follower, label: "service", version: 0 },
-        Tier::Store => Role { rank: RoleCategory::Learner, label: "store", version: 0 },
+        Tier::FrontEnd => Role::new(RoleCategory::Leader, "front", 0),
+        Tier::Service => Role::new(RoleCategory::Follower, "service", 0),
+        Tier::Store => Role::new(RoleCategory::Learner, "store", 0),
     }
 }
 

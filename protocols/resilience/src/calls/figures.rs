@@ -22,12 +22,10 @@ sim::figures! {
         provenance: DerivedFromPublishedFormula,
         x: Axis::linear("offered load", "1/s"),
         y: Axis::linear("completed in time", "%"),
-        published: &[
-            ReferenceCurve {
-                name: "one retry",
-                points: &[(100.0, 100.0), (140.0, 100.0), (160.0, 0.0), (280.0, 0.0)],
-            },
-        ],
+        published: &[ReferenceCurve {
+            name: "one retry",
+            points: &[(100.0, 100.0), (140.0, 100.0), (160.0, 0.0), (280.0, 0.0)],
+        }],
         ours: FigureMethod::Computed {
             names: &["one retry", "no retry"],
             parts: (OFFERED_LOADS_PER_SECOND.len() * 2) as u32,
@@ -55,12 +53,10 @@ sim::figures! {
         provenance: DerivedFromPublishedFormula,
         x: Axis::linear("requests lost", "%"),
         y: Axis::linear("attempts", ""),
-        published: &[
-            ReferenceCurve {
-                name: "three attempts",
-                points: &[(10.0, 1.11), (30.0, 1.39), (50.0, 1.75), (70.0, 2.19), (90.0, 2.71)],
-            },
-        ],
+        published: &[ReferenceCurve {
+            name: "three attempts",
+            points: &[(10.0, 1.11), (30.0, 1.39), (50.0, 1.75), (70.0, 2.19), (90.0, 2.71)],
+        }],
         ours: FigureMethod::Computed { names: &["three attempts"], parts: 5, part: attempts_per_call_points },
         tolerance: "within 5 %",
     }
@@ -118,10 +114,10 @@ fn metastable_failure_points(part_index: u32) -> Vec<CurvePoint> {
     // The interval between a device's calls that gives a tenth of the paper's load.
     let period = Span(SIMULATED_DEVICE_COUNT * 10_000_000_000 / u64::from(load)).to_command_syntax();
     // A single server with an effectively unbounded queue and no overload protection.
+    let size =
+        format!("services=1 clients=1 devices={SIMULATED_DEVICE_COUNT} keys=1 cached=600s period={period}");
     let measures = Experiment::new(&super::LAB)
-        .set(&format!(
-            "services=1 clients=1 devices={SIMULATED_DEVICE_COUNT} keys=1 cached=600s period={period}"
-        ))
+        .set(&size)
         .set("work=33.333ms refusal=0s front_work=0s front_timeout=60s")
         .set("retrying=devices budget=1000 backoff=1ms guard=off hedge=0s timeout=1s")
         .set("queue=10000 stale_work_served=on deadline_not_passed=on")
@@ -212,27 +208,26 @@ enum OptimisticLockingRequest {
 
 /// Simulates `clients` clients that each update one row under optimistic concurrency control. Returns the total number of calls.
 fn count_contended_calls(strategy: usize, clients: u32, seed: u64) -> u64 {
+    use OptimisticLockingRequest::{Read, WriteIfVersion};
     let mut draw = KeyedRng::new(seed, RandomPurpose::Workload, strategy as u64, u64::from(clients), 0);
-    let mut moves: BinaryHeap<Reverse<(u64, u32, OptimisticLockingRequest)>> = BinaryHeap::new();
+    let first_read = |client| Reverse((network_delay_micros(&mut draw), client, Read));
+    let mut moves: BinaryHeap<_> = (0..clients).map(first_read).collect();
     let mut tries = vec![(0u32, BACKOFF_BASE_MICROS); clients as usize];
-    for client in 0..clients {
-        moves.push(Reverse((network_delay_micros(&mut draw), client, OptimisticLockingRequest::Read)));
-    }
     let (mut version, mut calls) = (0, 0);
     while let Some(Reverse((now, client, next))) = moves.pop() {
         calls += 1;
         match next {
-            OptimisticLockingRequest::Read => {
+            Read => {
                 let arrives = now + network_delay_micros(&mut draw) + network_delay_micros(&mut draw);
-                moves.push(Reverse((arrives, client, OptimisticLockingRequest::WriteIfVersion(version))));
+                moves.push(Reverse((arrives, client, WriteIfVersion(version))));
             }
-            OptimisticLockingRequest::WriteIfVersion(read) if read == version => version += 1,
-            OptimisticLockingRequest::WriteIfVersion(_) => {
-                let Some((attempt, before)) = tries.get_mut(client as usize) else { continue };
+            WriteIfVersion(read) if read == version => version += 1,
+            WriteIfVersion(_) => {
+                let (attempt, before) = &mut tries[client as usize];
                 *attempt += 1;
                 let wait = backoff_micros(strategy, *attempt, before, &mut draw);
                 let arrives = now + network_delay_micros(&mut draw) + wait + network_delay_micros(&mut draw);
-                moves.push(Reverse((arrives, client, OptimisticLockingRequest::Read)));
+                moves.push(Reverse((arrives, client, Read)));
             }
         }
     }

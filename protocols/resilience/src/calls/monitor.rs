@@ -78,11 +78,10 @@ impl sim::Monitor<OverloadLab> for Monitor {
                 self.restart_recovery_period(at);
             }
             Fact::Surge { times } => {
-                if *times > 1 {
-                    self.surging_clients.insert(id);
-                } else {
-                    self.surging_clients.remove(&id);
-                }
+                match times {
+                    2.. => self.surging_clients.insert(id),
+                    _ => self.surging_clients.remove(&id),
+                };
                 self.restart_recovery_period(at);
             }
             _ => {}
@@ -173,12 +172,12 @@ impl Monitor {
 /// Checks a service's store reads in flight for duplicate keys and against the bulkhead.
 fn check_store_reads(actor_id: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
     let Some(node) = state.and_then(Actor::node).filter(|node| node.tier() == Tier::Service) else { return };
-    let mut seen = SortedSet::new();
-    if let Some(twice) = node.outbound_calls().open_call_keys().find(|key| !seen.insert(*key)) {
+    let (calls, mut seen) = (node.outbound_calls(), SortedSet::new());
+    if let Some(twice) = calls.open_call_keys().find(|key| !seen.insert(*key)) {
         let sentence = format!("{actor_id} has two store reads of {twice} in flight at once");
         report.violation(Invariant::SingleFlightPerKey, sentence);
     }
-    let reads = node.outbound_calls().open_call_count();
+    let reads = calls.open_call_count();
     report.violation_if(reads > node.bulkhead_limit(), Invariant::BulkheadRespected, || {
         format!("{actor_id} has {reads} store reads in flight, more than its bulkhead allows")
     });

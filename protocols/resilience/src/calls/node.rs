@@ -177,8 +177,7 @@ impl Node {
 
     /// Starts on the next queued request if idle, and reports changes in queue length and busy state.
     fn serve_next_request(&mut self, context: &mut Context<'_>) {
-        let policy = self.tier.serving_config(context.settings());
-        self.request_processor.serve_next_if_idle(&policy, context);
+        self.request_processor.serve_next_if_idle(&self.tier.serving_config(context.settings()), context);
         self.request_processor.report_backlog(self.awaiting_callee_count(), context);
         if self.tier == Tier::Service {
             self.request_processor.report_busy_state(context);
@@ -187,37 +186,37 @@ impl Node {
 
     /// Replies to a request whose processing has finished, or makes the downstream call that it needs.
     fn on_request_processed(&mut self, job: ReceivedRequest, context: &mut Context<'_>) {
+        let key = job.key;
         match self.tier {
             Tier::Store => job.reply(ResponseStatus::Ok, context),
             Tier::FrontEnd => {
                 let done = self.forward(job, context);
                 self.on_call_finished(done, context);
             }
-            Tier::Service if self.cache.is_fresh(job.key, context.monotonic_time()) => {
-                context.rule("cache", || format!("finds {} in its cache", job.key));
+            Tier::Service if self.cache.is_fresh(key, context.monotonic_time()) => {
+                context.rule("cache", || format!("finds {key} in its cache"));
                 job.reply(ResponseStatus::Ok, context);
             }
             Tier::Service if context.settings().potholes.cold_cache_open => {
                 context.rule("cache", || {
-                    let (key, reads) =
-                        (job.key, pluralize(self.outbound_calls.open_call_count().into(), "read"));
+                    let reads = pluralize(self.outbound_calls.open_call_count().into(), "read");
                     format!(
                         "misses {key} and reads it from the store at once, with {reads} already in flight"
                     )
                 });
                 let done = self.forward(job, context);
-                self.report_store_read(job.key, context);
+                self.report_store_read(key, context);
                 self.on_call_finished(done, context);
             }
             Tier::Service => {
                 if self.cache.join_waiters(job) {
                     context.rule("cache", || {
-                        format!("misses {} and waits for the read that another request began", job.key)
+                        format!("misses {key} and waits for the read that another request began")
                     });
-                    context.report_fact(Fact::Shares { key: job.key });
+                    context.report_fact(Fact::Shares { key });
                 } else {
                     let bulkhead = context.settings().fetches;
-                    context.rule("cache", || format!("misses {} and needs a store read, with {} in flight and a bulkhead of {bulkhead}", job.key, self.outbound_calls.open_call_count()));
+                    context.rule("cache", || format!("misses {key} and needs a store read, with {} in flight and a bulkhead of {bulkhead}", self.outbound_calls.open_call_count()));
                 }
                 self.start_store_reads(context);
             }

@@ -149,7 +149,7 @@ impl CalleeOverloadGuard {
             OverloadGuardKind::CircuitBreaker => match self.breaker_state {
                 BreakerState::Closed => true,
                 BreakerState::Open(until) | BreakerState::Probing(until) if now < until => false,
-                BreakerState::Open(_) | BreakerState::Probing(_) => {
+                _ => {
                     self.set_breaker_state(BreakerState::Probing(now + settings.open_for));
                     true
                 }

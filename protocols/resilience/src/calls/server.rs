@@ -162,13 +162,11 @@ impl RequestProcessor {
 
     /// Handles the end of a time slice. Returns the job if its processing is complete.
     pub fn on_work_slice_done(&mut self, context: &mut Context<'_>) -> Option<ReceivedRequest> {
-        let (job, left) = self.request_in_service?;
+        let (job, left) = self.request_in_service.take()?;
         if left > Span::ZERO {
             self.run_work_slice(job, left, context);
-            return None;
         }
-        self.request_in_service = None;
-        Some(job)
+        (left == Span::ZERO).then_some(job)
     }
 
     /// Reports the queue length as a fact if it has changed.

@@ -245,18 +245,16 @@ impl Settings {
         let expiry_rate = u64::from(self.keys) * services * 1_000_000_000_000 / self.cached.0.max(1);
         let network_time = self.latency_max * 6;
         let response_time = self.front_work + self.work * 6 + self.store_work * 2 + network_time;
+        let fill_time = network_time + self.store_work * (u64::from(self.fetches) + 2) * services;
         self.load
             && self.guard == OverloadGuardKind::CircuitBreaker
             && self.offered_milli_rps() > 0
             && busy(self.work, self.offered_milli_rps() / services) <= 660
             && busy(self.front_work, self.offered_milli_rps()) <= 330
             && busy(self.store_work, expiry_rate) <= 500
-            && self.deadline >= response_time
-            && self.deadline <= Span::secs(2)
-            && self.timeout >= self.front_timeout
-            && self.front_timeout >= network_time + self.work * 4
-            && self.store_timeout >= network_time + self.store_work * (u64::from(self.fetches) + 2) * services
-            && self.store_timeout <= Span::secs(2)
+            && (response_time..=Span::secs(2)).contains(&self.deadline)
+            && (network_time + self.work * 4..=self.timeout).contains(&self.front_timeout)
+            && (fill_time..=Span::secs(2)).contains(&self.store_timeout)
             && self.keys <= 16
             && self.budget <= 20
             && self.queue >= 32

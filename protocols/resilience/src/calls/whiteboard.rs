@@ -24,10 +24,9 @@ fn load_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Timed
     let [mut calls, mut attempts, mut reads] = [const { Vec::new() }; 3];
     for second in recent.one_second_periods() {
         calls.extend(recent.trace_so_far.operations(second).iter().map(|call| call.invoked));
-        for (arrow, _) in recent.trace_so_far.messages(second) {
-            if arrow.asks && arrow.from.is_node() {
-                if arrow.from == FRONT_END_NODE { &mut attempts } else { &mut reads }.push(arrow.sent);
-            }
+        let messages = recent.trace_so_far.messages(second);
+        for (arrow, _) in messages.iter().filter(|(arrow, _)| arrow.asks && arrow.from.is_node()) {
+            if arrow.from == FRONT_END_NODE { &mut attempts } else { &mut reads }.push(arrow.sent);
         }
     }
     let answered = facts.iter().filter(|(.., fact)| matches!(fact, Fact::Answered { .. }));
@@ -191,10 +190,9 @@ fn callers_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Ti
             DiagramItem::new(&format!("{made} of {allowed}"), style)
         });
         for callee in settings.callees(id) {
+            let is_early = early.is_some_and(|(from, to, _)| (from, to) == (id, callee));
             let breaker = match (caller.map(|caller| caller.breaker_state(callee)), guard) {
-                _ if early.is_some_and(|early| (early.0, early.1) == (id, callee)) => {
-                    DiagramItem::new("closed early", ItemStyle::Violation)
-                }
+                _ if is_early => DiagramItem::new("closed early", ItemStyle::Violation),
                 (None, _) => DiagramItem::new("down", ItemStyle::Down),
                 (_, OverloadGuardKind::Unguarded) => DiagramItem::new("none", ItemStyle::Faint),
                 (_, OverloadGuardKind::AdaptiveThrottle) => {

@@ -48,13 +48,12 @@ impl open_loop::Request for ShopRequest {
 
     fn invoke(&self, context: &mut Context<'_>) -> OperationId {
         let text = reword_trace_text(&self.label());
-        match self {
-            Self::PlaceOrder { order, item_name } => {
-                context.invoke_operation("put", &order.to_string(), [item_name.to_value()], text)
-            }
-            Self::FindOrder(order) => context.invoke_operation("get", &order.to_string(), [], text),
-            Self::CountOrders => context.invoke_operation("get", "", [], text),
-        }
+        let (function, key, input) = match self {
+            Self::PlaceOrder { order, item_name } => ("put", order.to_string(), Some(item_name.to_value())),
+            Self::FindOrder(order) => ("get", order.to_string(), None),
+            Self::CountOrders => ("get", String::new(), None),
+        };
+        context.invoke_operation(function, &key, input, text)
     }
 
     fn send(&self, request: u64, timeout: Span, context: &mut Context<'_>) {

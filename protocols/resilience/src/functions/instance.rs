@@ -52,19 +52,18 @@ impl FunctionInstance {
     }
 
     fn set_state(&mut self, state: InstanceState, context: &mut Context<'_>) {
-        use InstanceState::{Busy, IdleAndWarm};
-        match (std::mem::replace(&mut self.state, state), state) {
-            (before, _) if before == state => {}
-            (Busy | IdleAndWarm, Busy | IdleAndWarm) => {
-                context.report_fact(Fact::Works { busy: state == Busy })
-            }
-            _ => context.report_fact(Fact::Is { life: state }),
+        let is_running = |state| matches!(state, InstanceState::Busy | InstanceState::IdleAndWarm);
+        let before = std::mem::replace(&mut self.state, state);
+        if before != state {
+            let (stays_running, busy) =
+                (is_running(before) && is_running(state), state == InstanceState::Busy);
+            context.report_fact(if stays_running { Fact::Works { busy } } else { Fact::Is { life: state } });
         }
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
-        let (last, position) =
-            (self.last_invocation_id, self.invocation.as_ref().map(|it| it.batch_position));
+        let last = self.last_invocation_id;
+        let position = self.invocation.as_ref().map(|work| work.batch_position);
         match event {
             Event::Message { message: Message::Call { number, task }, .. } if number > last => {
                 self.last_invocation_id = number;

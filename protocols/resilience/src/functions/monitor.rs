@@ -37,8 +37,8 @@ impl sim::Monitor<ServerlessLab> for Monitor {
             }
             Fact::Handled { order } => _ = self.attempted_orders.remove(order),
             Fact::SetAside { order, word } => self.on_dead_letter(id, *order, word, report),
-            Fact::Scales { wanted, load, most } => {
-                if let Some(sentence) = describe_scaling_error(&self.settings, id, *wanted, *load, *most) {
+            Fact::Scales { .. } => {
+                if let Some(sentence) = describe_scaling_error(&self.settings, id, fact) {
                     report.violation(Invariant::InstanceCountTracksLoad, sentence);
                 }
             }
@@ -62,27 +62,17 @@ impl Monitor {
     }
 }
 
-/// Describes how far the autoscaler is from the load, if it is too far. `load` is the mean number of concurrent requests since
-/// the last sample and `peak` is its recent maximum, both in hundredths.
-pub(super) fn describe_scaling_error(
-    settings: &Settings,
-    platform: ActorId,
-    wanted: u32,
-    load: u64,
-    peak: u64,
-) -> Option<String> {
+/// Describes how far the autoscaler is from the load, if `sample` is a [`Fact::Scales`] that is too far.
+pub(super) fn describe_scaling_error(settings: &Settings, node: ActorId, sample: &Fact) -> Option<String> {
+    let Fact::Scales { wanted, load, most: peak } = *sample else { return None };
     let wanted = u64::from(wanted);
     let format_load = |load: u64| format!("{}.{} concurrent requests", load / 100, load % 100 / 10);
     let count = || pluralize(wanted, "instance");
     if wanted * 200 < load && wanted < u64::from(settings.instances) {
-        return Some(format!(
-            "{platform} scaled to only {} despite a load of {}",
-            count(),
-            format_load(load)
-        ));
+        return Some(format!("{node} scaled to only {} despite a load of {}", count(), format_load(load)));
     }
     let is_too_many = wanted > peak * 3 / 2 / settings.target + 1;
-    is_too_many.then(|| format!("{platform} scaled to {} for a peak of only {}", count(), format_load(peak)))
+    is_too_many.then(|| format!("{node} scaled to {} for a peak of only {}", count(), format_load(peak)))
 }
 
 #[cfg(test)]

@@ -9,6 +9,7 @@ use super::settings::instance_node;
 use super::store::{BufferedOrderStore, DurableOrderStore, OrderId, OrderStoreDiskWrite};
 use super::{Context, Event, Fact, Timer};
 use InstanceSlotState::{Called, Idle, NotRunning, Unresponsive};
+use InvocationTask::{Find, Orders, WarmUp};
 use sim::prelude::*;
 use std::collections::VecDeque;
 
@@ -156,7 +157,7 @@ impl FaasPlatform {
             }
             Message::Find { request, order } => {
                 let known = self.order_store().queue.get(&order).map(|queued| queued.word.clone());
-                let task = InvocationTask::Find { client: from, request, order, known };
+                let task = Find { client: from, request, order, known };
                 if !self.try_invoke_or_enqueue(task, context) {
                     context.report_fact(Fact::Throttled { orders: 0 });
                     context.send(from, Message::Refused { request, full: true });
@@ -241,7 +242,7 @@ impl FaasPlatform {
         while self.running_instance_count() < self.autoscaler.wanted
             && let Some(slot) = self.find_slot_in_state(NotRunning)
         {
-            self.invoke_instance_in_slot(slot, InvocationTask::WarmUp, context);
+            self.invoke_instance_in_slot(slot, WarmUp, context);
         }
         while self.running_instance_count() > self.autoscaler.wanted
             && let Some(slot) = self.find_slot_in_state(Idle)
@@ -251,7 +252,7 @@ impl FaasPlatform {
     }
 
     fn warm_up_count(&self) -> usize {
-        self.running_invocations.values().filter(|running| running.task == InvocationTask::WarmUp).count()
+        self.running_invocations.values().filter(|running| running.task == WarmUp).count()
     }
 
     fn run_autoscaler(&mut self, context: &mut Context<'_>) {
@@ -284,14 +285,14 @@ impl FaasPlatform {
         self.set_slot(slot, Idle);
         context.set_timer(Timer::Idle(slot), context.settings().idle);
         match (task, outcome) {
-            (InvocationTask::WarmUp, _) => {}
-            (InvocationTask::Find { client, request, .. }, InvocationResult::Found { word }) => {
+            (WarmUp, _) => {}
+            (Find { client, request, .. }, InvocationResult::Found { word }) => {
                 context.send(client, Message::Found { request, word });
             }
-            (InvocationTask::Find { client, request, .. }, _) => {
-                context.send(client, Message::Refused { request, full: false });
+            (Find { client, request, .. }, _) => {
+                context.send(client, Message::Refused { request, full: false })
             }
-            (InvocationTask::Orders(orders), outcome) => {
+            (Orders(orders), outcome) => {
                 for &Order { id, .. } in orders.iter() {
                     match &outcome {
                         InvocationResult::Done { failed } if !failed.contains(&id) => {
@@ -325,16 +326,12 @@ impl FaasPlatform {
         context.set_timer(Timer::Idle(slot), MAX_ORDER_RETRY_BACKOFF);
         self.set_slot(slot, Unresponsive);
         match task {
-            InvocationTask::WarmUp => {}
-            InvocationTask::Find { client, request, .. } => {
-                context.send(client, Message::Refused { request, full: false });
-            }
-            InvocationTask::Orders(orders) if context.settings().uses_sqs() => {
+            WarmUp => {}
+            Find { client, request, .. } => context.send(client, Message::Refused { request, full: false }),
+            Orders(orders) if context.settings().uses_sqs() => {
                 orders.iter().for_each(|order| self.on_failed_order_attempt(order.id, invoked_at, context));
             }
-            InvocationTask::Orders(orders) => {
-                orders.iter().for_each(|it| self.postpone_order(it.id, 0, context))
-            }
+            Orders(orders) => orders.iter().for_each(|it| self.postpone_order(it.id, 0, context)),
         }
         self.scale_to_desired(context);
     }
@@ -387,14 +384,13 @@ impl FaasPlatform {
             let mut taken: Vec<(OrderId, u32)> = Vec::new();
             while saturating_u32(taken.len()) < context.settings().batch && is_due(&self.postponements_by_due)
             {
-                taken.extend(
-                    self.postponements_by_due.pop_first().map(|((_, order), before)| (order, before)),
-                );
+                let next = self.postponements_by_due.pop_first();
+                taken.extend(next.map(|((_, order), before)| (order, before)));
             }
             let queue = &self.order_store().queue;
             let order = |(id, _): &(OrderId, u32)| Some(Order { id: *id, word: queue.get(id)?.word.clone() });
             let orders = taken.iter().filter_map(order).collect();
-            if self.try_invoke_or_enqueue(InvocationTask::Orders(orders), context) {
+            if self.try_invoke_or_enqueue(Orders(orders), context) {
                 continue;
             }
             self.order_delivery_paused_until = now + INITIAL_ORDER_RETRY_BACKOFF;
@@ -423,7 +419,7 @@ impl FaasPlatform {
         let (now, max_wait) = (context.monotonic_time(), context.settings().limit);
         while let Some((since, task)) = self.tasks_awaiting_instance.front().cloned() {
             match task {
-                InvocationTask::Find { client, request, .. } if now.since(since) > max_wait => {
+                Find { client, request, .. } if now.since(since) > max_wait => {
                     context.send(client, Message::Refused { request, full: true });
                 }
                 task if !self.try_dispatch(&task, context) => break,

@@ -13,13 +13,11 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ServerlessLab>) -> Vec<(Inva
             violations.push((Invariant::ConnectionsNeverExhausted, sentence));
         }
     }
-    if let Some(Actor::Platform(platform)) = cluster.actor_state(PLATFORM_NODE) {
-        for (order, queued) in &platform.order_store().queue {
-            if queued.aside && is_payload_well_formed(&queued.word) {
-                let sentence = format!("order {order} is valid but was dead-lettered");
-                violations.push((Invariant::NoValidOrderDeadLettered, sentence));
-            }
-        }
+    let platform = cluster.actor_state(PLATFORM_NODE).and_then(Actor::store);
+    let orders = platform.into_iter().flat_map(|store| &store.queue);
+    for (order, _) in orders.filter(|(_, queued)| queued.aside && is_payload_well_formed(&queued.word)) {
+        let sentence = format!("order {order} is valid but was dead-lettered");
+        violations.push((Invariant::NoValidOrderDeadLettered, sentence));
     }
     violations
 }

@@ -49,8 +49,7 @@ impl DurableOrderStore {
     pub fn apply(&mut self, write: &OrderStoreDiskWrite) {
         match write {
             OrderStoreDiskWrite::Accepts(order, word) => {
-                let queued = QueuedOrder { word: word.clone(), runs: 0, aside: false };
-                self.queue.insert(*order, queued);
+                self.queue.insert(*order, QueuedOrder { word: word.clone(), runs: 0, aside: false });
             }
             OrderStoreDiskWrite::Failed(order) => {
                 if let Some(queued) = self.queue.get_mut(order) {

@@ -118,14 +118,12 @@ fn instances_strip(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let believed = |at: usize| {
         let platform = running_platform(cluster)?;
         let entry = |text: &str, tone| TableEntry::new(text).emphasised(tone);
+        let task_label = |slot| platform.task_in_slot(slot).map_or("invoked".into(), |task| task.label());
         Some(match *platform.instance_slots().get(at)? {
             InstanceSlotState::NotRunning => entry(InstanceState::NotRunning.label(), Emphasis::Faint),
             InstanceSlotState::Idle => TableEntry::new("idle"),
             InstanceSlotState::Unresponsive => entry("unresponsive", Emphasis::Divergent),
-            slot => entry(
-                &platform.task_in_slot(slot).map_or("invoked".into(), |it| it.label()),
-                Emphasis::Leader,
-            ),
+            slot => entry(&task_label(slot), Emphasis::Leader),
         })
     };
     let row = |(at, node): (usize, ActorId)| {

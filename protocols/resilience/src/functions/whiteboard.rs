@@ -21,13 +21,10 @@ const MAX_ORDERS_PER_ROW: usize = 3;
 pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     let recent = ChartTimeWindow::new(past, Span::secs(16));
     let (facts, settings) = (recent.facts::<Fact>(), cluster.settings);
-    let mut panels = Vec::new();
-    if !settings.uses_autoscaler() || settings.potholes.pool_per_instance {
-        panels.push(connections_panel(cluster, &recent, &facts));
-    }
-    if settings.uses_autoscaler() {
-        panels.push(autoscaler_panel(cluster, &recent, &facts));
-    }
+    let has_autoscaler = settings.uses_autoscaler();
+    let shows_connections = !has_autoscaler || settings.potholes.pool_per_instance;
+    let mut panels = Vec::from_iter(shows_connections.then(|| connections_panel(cluster, &recent, &facts)));
+    panels.extend(has_autoscaler.then(|| autoscaler_panel(cluster, &recent, &facts)));
     panels.extend([connection_holders_panel(cluster, &facts), orders_panel(cluster, &facts)]);
     Whiteboard { panels }
 }
@@ -78,10 +75,10 @@ fn autoscaler_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: 
     let (mut instances, mut loads, mut errors) = (Vec::new(), Vec::new(), Vec::new());
     let mut worst: Option<(u64, String)> = None;
     for &(at, _, fact) in facts {
-        let Fact::Scales { wanted, load, most } = *fact else { continue };
+        let Fact::Scales { wanted, load, .. } = *fact else { continue };
         instances.push((at.seconds(), f64::from(wanted)));
         loads.push((at.seconds(), load as f64 / 100.0));
-        if let Some(error) = describe_scaling_error(cluster.settings, PLATFORM_NODE, wanted, load, most) {
+        if let Some(error) = describe_scaling_error(cluster.settings, PLATFORM_NODE, fact) {
             errors.push((at.seconds(), f64::from(wanted)));
             let size = load.abs_diff(u64::from(wanted) * 100);
             if worst.as_ref().is_none_or(|(largest, _)| size > *largest) {

@@ -1,11 +1,9 @@
 //! The clients' requests: placing an order, which starts a workflow, and reading the payment ledger.
 
+use super::job::{JobId, LedgerPage, WorkflowOutcome};
 use super::message::{describe_outcome, describe_payments};
 use super::names::reword_trace_text;
-use super::{
-    Context, Fact, JobId, JobsLab, LedgerPage, Message, Settings, Timer, WORKFLOW_SERVICE_NODE,
-    WorkflowOutcome,
-};
+use super::{Context, Fact, JobsLab, Message, Settings, Timer, WORKFLOW_SERVICE_NODE};
 use sim::client::UniqueValues;
 use sim::prelude::*;
 use std::sync::Arc;
@@ -29,10 +27,12 @@ impl ClientState {
     pub fn request_label(&self, request: JobsClientRequest) -> String {
         match request {
             JobsClientRequest::PlaceOrder => format!("order {}", self.last_job_id),
-            JobsClientRequest::Books(page) => {
-                format!("books {}", page.unwrap_or(self.last_job_id.ledger_page()))
-            }
+            JobsClientRequest::Books(page) => format!("books {}", self.page_or_latest(page)),
         }
+    }
+
+    fn page_or_latest(&self, page: Option<LedgerPage>) -> LedgerPage {
+        page.unwrap_or(self.last_job_id.ledger_page())
     }
 }
 
@@ -72,7 +72,7 @@ impl Requests for ClientState {
                 (context.invoke_operation("append", &page, input, label), WORKFLOW_SERVICE_NODE)
             }
             JobsClientRequest::Books(page) => {
-                let page = page.unwrap_or(self.last_job_id.ledger_page()).to_string();
+                let page = self.page_or_latest(*page).to_string();
                 let label = reword_trace_text(&self.request_label(*request)).into_owned();
                 let id = context.invoke_operation("read", &page, None, label);
                 (id, context.settings().external_service_node(true))
@@ -92,9 +92,7 @@ impl Requests for ClientState {
         let number = open.number;
         let message = match open.request {
             JobsClientRequest::PlaceOrder => Message::Order { number, job: self.last_job_id },
-            JobsClientRequest::Books(page) => {
-                Message::Books { number, page: page.unwrap_or(self.last_job_id.ledger_page()) }
-            }
+            JobsClientRequest::Books(page) => Message::Books { number, page: self.page_or_latest(page) },
         };
         context.send(open.node, message);
         Some(context.settings().timeout)

@@ -1,7 +1,7 @@
 //! The facts that this lab's actors report to monitors, timeline bands, measures and lesson conditions.
 
+use super::job::{Activity, ActivityResult, JobId, PendingTask, WorkflowOutcome};
 use super::names::reword_trace_text;
-use super::{Activity, ActivityResult, JobId, PendingTask, WorkflowOutcome};
 use sim::kit::ordinal;
 use sim::prelude::*;
 use std::sync::Arc;

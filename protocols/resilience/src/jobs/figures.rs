@@ -32,15 +32,13 @@ sim::figures! {
         provenance: DerivedFromPublishedFormula,
         x: Axis::linear("results lost", "%"),
         y: Axis::linear("deliveries per task", ""),
-        published: &[
-            ReferenceCurve {
-                name: DELIVERIES_CURVE_NAME,
-                points: &[
-                    (0.0, 1.0), (10.0, 1.111), (20.0, 1.25), (30.0, 1.429),
-                    (40.0, 1.667), (50.0, 2.0), (60.0, 2.5), (70.0, 3.333),
-                ],
-            },
-        ],
+        published: &[ReferenceCurve {
+            name: DELIVERIES_CURVE_NAME,
+            points: &[
+                (0.0, 1.0), (10.0, 1.111), (20.0, 1.25), (30.0, 1.429),
+                (40.0, 1.667), (50.0, 2.0), (60.0, 2.5), (70.0, 3.333),
+            ],
+        }],
         ours: FigureMethod::Computed { names: &[DELIVERIES_CURVE_NAME], parts: 8, part: deliveries_per_task_points },
         tolerance: "within 10 %",
     }

@@ -193,14 +193,11 @@ impl Job {
 
     /// The number of completed activities and timers, which also identifies the pending task within the workflow.
     pub fn completed_activity_count(&self) -> u32 {
-        self.completed_activities().zip(0..).last().map_or(0, |(_, before)| before + 1)
+        self.completed_activities().count() as u32
     }
 
     pub fn outcome(&self) -> Option<WorkflowOutcome> {
-        match self.history.last() {
-            Some(HistoryEvent::Ended(end)) => Some(*end),
-            _ => None,
-        }
+        if let Some(HistoryEvent::Ended(end)) = self.history.last() { Some(*end) } else { None }
     }
 
     /// Whether the payment is recorded as completed, or `None` if it was never scheduled.

@@ -82,12 +82,9 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 
 /// One column per tier, in call order: clients, workflow service, workers, external services.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
-    ClusterLayout::Columns(vec![
-        client_ids(settings.clients),
-        vec![WORKFLOW_SERVICE_NODE],
-        settings.worker_ids().collect(),
-        [true, false].map(|pays| settings.external_service_node(pays)).into(),
-    ])
+    let (clients, workers) = (client_ids(settings.clients), settings.worker_ids().collect());
+    let external = [true, false].map(|pays| settings.external_service_node(pays)).into();
+    ClusterLayout::Columns(vec![clients, vec![WORKFLOW_SERVICE_NODE], workers, external])
 }
 
 #[cfg(test)]

@@ -58,10 +58,7 @@ use client::ClientState;
 use external_service::ExternalService;
 pub use fact::Fact;
 use invariants::Invariant;
-use job::{
-    Activity, ActivityResult, IdempotencyKey, JobId, LedgerPage, PendingTask, RecordedActivity,
-    WorkflowOutcome,
-};
+use job::{Activity, ActivityResult, IdempotencyKey, JobId, LedgerPage, RecordedActivity, WorkflowOutcome};
 use message::Message;
 use service::WorkflowService;
 use settings::{Settings, WORKFLOW_SERVICE_NODE};

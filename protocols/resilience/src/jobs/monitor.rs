@@ -77,23 +77,13 @@ impl sim::Monitor<JobsLab> for Monitor {
                     .insert(*job, OpenJob { started_at: at, deliveries: 0, latest_assignment: None });
                 self.clear_dead_letter_mark(*job);
             }
-            Fact::Gives { job, times, .. } => {
-                if let Some(open) = self.open_jobs.get_mut(job) {
-                    open.deliveries = *times;
-                }
-            }
-            Fact::Takes { job, at, .. } => {
-                if let Some(open) = self.open_jobs.get_mut(job) {
-                    let before = open.latest_assignment.replace((*at, id));
-                    let is_shared = before.is_some_and(|(step, other)| step == *at && other != id);
-                    report.goal_reached_if(is_shared, Invariant::TaskOnTwoWorkersObserved);
-                }
-            }
-            Fact::GivenBack { job, .. } => {
-                if let Some(open) = self.open_jobs.get_mut(job) {
-                    open.latest_assignment = None;
-                }
-            }
+            Fact::Gives { job, times, .. } => self.update_open_job(job, |open| open.deliveries = *times),
+            Fact::Takes { job, at, .. } => self.update_open_job(job, |open| {
+                let before = open.latest_assignment.replace((*at, id));
+                let is_shared = before.is_some_and(|(step, other)| step == *at && other != id);
+                report.goal_reached_if(is_shared, Invariant::TaskOnTwoWorkersObserved);
+            }),
+            Fact::GivenBack { job, .. } => self.update_open_job(job, |open| open.latest_assignment = None),
             Fact::Ends { job, end, .. } => self.on_job_ended(*job, *end, report),
             Fact::Pays { job, times } if *times > 1 => {
                 let often = if *times == 2 { "twice".to_owned() } else { format!("{times} times") };
@@ -186,11 +176,17 @@ impl sim::Monitor<JobsLab> for Monitor {
 }
 
 impl Monitor {
+    fn update_open_job(&mut self, job: &JobId, update: impl FnOnce(&mut OpenJob)) {
+        if let Some(open) = self.open_jobs.get_mut(job) {
+            update(open);
+        }
+    }
+
     fn on_job_ended(&mut self, job: JobId, end: WorkflowOutcome, report: &mut MonitorReport) {
         self.open_jobs.remove(&job);
-        let side_effects = self.side_effects_of(job);
-        side_effects.is_dead_lettered = end != WorkflowOutcome::Completed;
-        let paid = side_effects.is_paid;
+        let effects = self.side_effects_of(job);
+        effects.is_dead_lettered = end != WorkflowOutcome::Completed;
+        let paid = effects.is_paid;
         self.ended_job_count += 1;
         if self.ended_job_count.is_multiple_of(EFFECT_RETENTION_JOBS) {
             self.side_effects.retain(|job, effects| {

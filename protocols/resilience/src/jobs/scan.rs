@@ -1,6 +1,6 @@
 //! Checks the invariants from the histories and ledgers alone, independently of the monitor and its facts.
 
-use super::{Activity, Actor, DurableJobStore, Invariant, JobsLab, WorkflowOutcome};
+use super::{Activity, Actor, DurableJobStore, Invariant, JobsLab, WORKFLOW_SERVICE_NODE, WorkflowOutcome};
 use sim::protocol::Cluster;
 
 /// Returns the current violations that are visible in the nodes that are up.
@@ -15,10 +15,8 @@ pub(super) fn find_violations(cluster: &Cluster<'_, JobsLab>) -> Vec<(Invariant,
             violations.push((Invariant::PaidAtMostOnce, sentence));
         }
     }
-    let Some(Actor::Service(service)) = cluster.actor_state(super::settings::WORKFLOW_SERVICE_NODE) else {
-        return violations;
-    };
-    for (id, job) in service.store().jobs() {
+    let service = cluster.actor_state(WORKFLOW_SERVICE_NODE).and_then(Actor::store);
+    for (id, job) in service.into_iter().flat_map(DurableJobStore::jobs) {
         if job.outcome() == Some(WorkflowOutcome::ReplayMismatch) {
             let sentence = format!("the replay of workflow “{id}” did not match its history");
             violations.push((Invariant::ReplayMatchesHistory, sentence));

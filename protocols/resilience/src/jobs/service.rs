@@ -7,6 +7,7 @@
 use super::job::{Activity, Job, JobId, PendingTask, WorkflowOutcome};
 use super::settings::{ReplayMismatchPolicy, RetryPolicy};
 use super::{Context, DiskWrite, DurableJobStore, Event, Fact, Message, ReplayOutcome, Timer};
+use TaskState::{Acknowledged, BackingOff, Queued, Sleeping, With};
 use sim::prelude::*;
 use std::collections::VecDeque;
 
@@ -82,15 +83,13 @@ impl WorkflowService {
                     context.report_fact(Fact::Overdue { job: id });
                     return self.fire_workflow_timer(id, context);
                 }
-                self.set_task_state_for(id, TaskState::Sleeping, left, context);
+                self.set_task_state_for(id, Sleeping, left, context);
             }
             // An acknowledged task is no longer in any queue, so it cannot be redelivered.
-            (_, Some(worker)) if job.acknowledged => {
-                self.task_states.insert(id, TaskState::Acknowledged(worker));
-            }
+            (_, Some(worker)) if job.acknowledged => _ = self.task_states.insert(id, Acknowledged(worker)),
             (_, Some(worker)) => {
                 let timeout = context.settings().effective_visibility_timeout();
-                self.set_task_state_for(id, TaskState::With(worker), timeout, context);
+                self.set_task_state_for(id, With(worker), timeout, context);
             }
             (_, None) => self.enqueue_task(id, context),
         }
@@ -109,7 +108,7 @@ impl WorkflowService {
 
     fn enqueue_task(&mut self, job: JobId, context: &mut Context<'_>) {
         context.cancel_timer(Timer::Job(job.0));
-        if self.task_states.insert(job, TaskState::Queued) != Some(TaskState::Queued) {
+        if self.task_states.insert(job, Queued) != Some(Queued) {
             self.task_queue.push_back(job);
         }
     }
@@ -166,7 +165,7 @@ impl WorkflowService {
             {
                 context.cancel_timer(Timer::Job(job.0));
                 self.apply_and_persist(DiskWrite::Acknowledge(job, from), context);
-                self.task_states.insert(job, TaskState::Acknowledged(from));
+                self.task_states.insert(job, Acknowledged(from));
             }
             Message::GiveBack { job, at, free } => {
                 self.record_worker_capacity(from, free, context);
@@ -174,7 +173,7 @@ impl WorkflowService {
                     context.report_fact(Fact::GivenBack { job, from });
                     self.apply_and_persist(DiskWrite::GiveBack(job), context);
                     let backoff = context.settings().redelivery_backoff(1);
-                    self.set_task_state_for(job, TaskState::BackingOff, backoff, context);
+                    self.set_task_state_for(job, BackingOff, backoff, context);
                 }
             }
             Message::Next { job, at, next, free } => {
@@ -216,7 +215,7 @@ impl WorkflowService {
 
     /// Returns true if the workflow's pending task is activity `at` and is delivered to `worker`.
     fn holds_activity(&self, worker: ActorId, job: JobId, at: u32) -> bool {
-        self.task_state(job) == Some(TaskState::With(worker))
+        self.task_state(job) == Some(With(worker))
             && matches!(self.task_at(job, at), Some(PendingTask::Step(_)))
     }
 
@@ -255,7 +254,7 @@ impl WorkflowService {
             ReplayOutcome::Do(Activity::Sleep) => {
                 let pause = context.settings().pause;
                 self.apply_and_persist(DiskWrite::Wait(job, context.wall_time() + pause), context);
-                self.set_task_state_for(job, TaskState::Sleeping, pause, context);
+                self.set_task_state_for(job, Sleeping, pause, context);
             }
             ReplayOutcome::Do(call) => {
                 self.apply_and_persist(DiskWrite::Ask(job, call), context);
@@ -271,14 +270,14 @@ impl WorkflowService {
                 });
                 self.apply_and_persist(DiskWrite::GiveBack(job), context);
                 let backoff = context.settings().rest_most.max(context.settings().hide);
-                self.set_task_state_for(job, TaskState::BackingOff, backoff, context);
+                self.set_task_state_for(job, BackingOff, backoff, context);
             }
         }
     }
 
     /// Removes a finished task, even if it has been requeued or delivered to another worker.
     fn remove_task(&mut self, job: JobId) {
-        if self.task_states.remove(&job) == Some(TaskState::Queued) {
+        if self.task_states.remove(&job) == Some(Queued) {
             self.task_queue.retain(|queued| *queued != job);
         }
     }
@@ -311,10 +310,10 @@ impl WorkflowService {
 
     fn on_job_timer(&mut self, job: JobId, context: &mut Context<'_>) {
         match self.task_state(job) {
-            Some(TaskState::With(worker)) => self.on_visibility_timeout(job, worker, context),
-            Some(TaskState::BackingOff) => self.enqueue_task(job, context),
-            Some(TaskState::Sleeping) => self.fire_workflow_timer(job, context),
-            Some(TaskState::Queued | TaskState::Acknowledged(_)) | None => {}
+            Some(With(worker)) => self.on_visibility_timeout(job, worker, context),
+            Some(BackingOff) => self.enqueue_task(job, context),
+            Some(Sleeping) => self.fire_workflow_timer(job, context),
+            Some(Queued | Acknowledged(_)) | None => {}
         }
     }
 
@@ -328,7 +327,7 @@ impl WorkflowService {
         context.report_fact(Fact::Silent { job, from });
         if context.settings().potholes.poison {
             context.rule("timeout", || format!("puts {} back at the front of the queue after delivery {given}, ignoring the limit of {limit}", job.describe()));
-            self.task_states.insert(job, TaskState::Queued);
+            self.task_states.insert(job, Queued);
             self.task_queue.push_front(job);
         } else if is_limited && given >= limit {
             context.rule("timeout", || {
@@ -338,12 +337,10 @@ impl WorkflowService {
         } else {
             let backoff = context.settings().redelivery_backoff(given);
             context.rule("timeout", || {
-                format!(
-                    "will redeliver the task of {} in {backoff}, because delivery {given}, to {from}, timed out",
-                    job.describe()
-                )
+                let workflow = job.describe();
+                format!("will redeliver the task of {workflow} in {backoff}, because delivery {given}, to {from}, timed out")
             });
-            self.set_task_state_for(job, TaskState::BackingOff, backoff, context);
+            self.set_task_state_for(job, BackingOff, backoff, context);
         }
     }
 
@@ -375,7 +372,7 @@ impl WorkflowService {
             self.store.apply(&write);
             context.write(write);
             self.unsynced_writes.send_after_sync(worker, message, context);
-            self.set_task_state_for(id, TaskState::With(worker), timeout, context);
+            self.set_task_state_for(id, With(worker), timeout, context);
         }
     }
 
@@ -383,9 +380,8 @@ impl WorkflowService {
     /// resort.
     fn pick_worker(&mut self, previous: Option<ActorId>, context: &Context<'_>) -> Option<ActorId> {
         let (now, timeout) = (context.monotonic_time(), context.settings().hide);
-        let is_free =
-            |free: &&mut WorkerCapacity| free.free_slots > 0 && now.since(free.reported_at) <= timeout;
-        let order = |free: &&mut WorkerCapacity| (Some(free.worker) != previous, free.free_slots);
+        let is_free = |it: &&mut WorkerCapacity| it.free_slots > 0 && now.since(it.reported_at) <= timeout;
+        let order = |it: &&mut WorkerCapacity| (Some(it.worker) != previous, it.free_slots);
         let candidates = self.worker_capacities.iter_mut().filter(is_free);
         let free = candidates.reduce(|one, other| if order(&other) > order(&one) { other } else { one })?;
         free.free_slots -= 1;

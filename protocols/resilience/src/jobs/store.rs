@@ -1,6 +1,7 @@
 //! Durable state: the workflow service's histories, and each external service's ledger.
 
-use super::job::{HistoryEvent, Job};
+use super::job::HistoryEvent::{self, *};
+use super::job::Job;
 use super::{Activity, ActivityResult, IdempotencyKey, JobId, LedgerPage, WorkflowOutcome};
 use sim::prelude::*;
 use std::sync::Arc;
@@ -14,10 +15,7 @@ pub enum DiskWrite {
     /// A new version of the workflow code is deployed.
     Deploy,
     /// A workflow starts. `by` is the client that waits for its result, with its request ID.
-    Begin {
-        job: JobId,
-        by: Option<(ActorId, u64)>,
-    },
+    Begin { job: JobId, by: Option<(ActorId, u64)> },
     /// The pending task is delivered to a worker.
     Give(JobId, ActorId),
     /// The worker returned the task, which resets its delivery count.
@@ -32,6 +30,7 @@ pub enum DiskWrite {
     Record(JobId, ActivityResult),
     /// The workflow's timer expired.
     Fire(JobId),
+    /// The workflow completed or was dead-lettered.
     End(JobId, WorkflowOutcome),
     /// An external service records an action together with its idempotency key.
     Book(IdempotencyKey, Activity),
@@ -104,7 +103,7 @@ impl DurableJobStore {
     }
 
     /// Appends events to a workflow's history and resets the delivery state of its task.
-    fn append_history(&mut self, job: JobId, entries: &[HistoryEvent]) {
+    fn add_events(&mut self, job: JobId, entries: &[HistoryEvent]) {
         self.update_job(job, |job| {
             job.history.extend(entries);
             (job.given, job.to, job.acknowledged) = (0, None, false);
@@ -113,10 +112,7 @@ impl DurableJobStore {
 
     /// Appends a completed workflow task and the event that it decided on.
     fn append_decision(&mut self, job: JobId, decision: HistoryEvent) {
-        self.append_history(
-            job,
-            &[HistoryEvent::WorkflowTaskStarted, HistoryEvent::WorkflowTaskCompleted, decision],
-        );
+        self.add_events(job, &[WorkflowTaskStarted, WorkflowTaskCompleted, decision]);
     }
 
     /// Deletes the oldest ended workflow that no client will ask about again, if more than [`MAX_RETAINED_ENDED_JOBS`] of those exist.
@@ -131,7 +127,6 @@ impl DurableJobStore {
     }
 
     pub fn apply(&mut self, write: &DiskWrite) {
-        use HistoryEvent::*;
         match *write {
             DiskWrite::Deploy => self.code_deployment_count += 1,
             DiskWrite::Begin { job, by } => {
@@ -158,10 +153,10 @@ impl DurableJobStore {
                 self.update_job(id, |job| job.due = due);
             }
             DiskWrite::Record(id, answer) => {
-                self.append_history(id, &[ActivityStarted, StepDone(answer), WorkflowTaskScheduled])
+                self.add_events(id, &[ActivityStarted, StepDone(answer), WorkflowTaskScheduled])
             }
-            DiskWrite::Fire(id) => self.append_history(id, &[TimerFired, WorkflowTaskScheduled]),
-            DiskWrite::End(id, end @ WorkflowOutcome::TaskTimedOut) => self.append_history(id, &[Ended(end)]),
+            DiskWrite::Fire(id) => self.add_events(id, &[TimerFired, WorkflowTaskScheduled]),
+            DiskWrite::End(id, end @ WorkflowOutcome::TaskTimedOut) => self.add_events(id, &[Ended(end)]),
             DiskWrite::End(id, end) => self.append_decision(id, Ended(end)),
             DiskWrite::Book(key, call) => {
                 let page = self.ledger.entry(key.job.ledger_page()).or_default();

@@ -14,13 +14,8 @@ use std::sync::Arc;
 /// The maximum number of workflows shown, newest first.
 const MAX_SHOWN_JOBS: usize = 8;
 
-pub(super) fn describe_actor(
-    _: ActorId,
-    state: Option<&Actor>,
-    disk: &DurableJobStore,
-    view: &mut ActorView,
-) {
-    match state {
+pub(super) fn describe_actor(_: ActorId, live: Option<&Actor>, disk: &DurableJobStore, view: &mut ActorView) {
+    match live {
         Some(Actor::Service(service)) => {
             view.introduce(WORKFLOW_SERVICE_ROLE, "Workflow service: stores histories and assigns tasks");
             add_histories_to_view(service.store(), view);

@@ -78,15 +78,14 @@ impl WorkflowWhiteboard<'_> {
     fn choose_focused_job(&mut self, past: &TraceSoFar<'_>) -> Option<()> {
         let violation = past.violation();
         let is = |invariant: Invariant| violation.is_some_and(|violation| violation.id == invariant.name());
-        let is_about_email = is(Invariant::NoDuplicateEmailIfNoFault) || is(Invariant::EmailedAtLeastOnce);
+        let is_duplicate = is(Invariant::NoDuplicateEmailIfNoFault);
+        let is_about_email = is_duplicate || is(Invariant::EmailedAtLeastOnce);
         let is_paid = |job| execution_count(self.cluster, job, Activity::Pay) > 0;
         let event = self.facts.iter().find_map(|&(at, _, fact)| {
             let (job, problem) = match *fact {
                 _ if at < violation?.at && is_about_email => return None,
                 Fact::Pays { job, times: 2.. } => (job, RepeatedActivity(Activity::Pay)),
-                Fact::Mails { job, whom, times: 2.. } if is(Invariant::NoDuplicateEmailIfNoFault) => {
-                    (job, RepeatedActivity(whom))
-                }
+                Fact::Mails { job, whom, times: 2.. } if is_duplicate => (job, RepeatedActivity(whom)),
                 Fact::Stops { job, recorded, asks: called } => (job, ReplayMismatch { recorded, called }),
                 Fact::Ends { job, end, .. } if end != WorkflowOutcome::Completed && is_paid(job) => {
                     (job, DeadLetteredAfterPayment)
@@ -97,9 +96,9 @@ impl WorkflowWhiteboard<'_> {
         });
         let limit = self.cluster.settings.deliveries;
         let poison = self.store.open_jobs().find(|(id, job)| id.is_poison() && job.given > limit);
-        let is_late = is(Invariant::EveryWorkflowEnds)
-            || is(Invariant::EmailedAtLeastOnce)
-            || violation.is_some_and(|it| it.id == "progress");
+        let liveness =
+            [Invariant::EveryWorkflowEnds.name(), Invariant::EmailedAtLeastOnce.name(), "progress"];
+        let is_late = violation.is_some_and(|it| liveness.contains(&it.id));
         let is_later = |at: Time| violation.is_some_and(|it| at + TIMELINE_SPAN_BOUNDS[0] > it.at);
         let began_later =
             |job| self.facts.iter().any(|(at, _, fact)| **fact == Fact::Begins { job } && is_later(*at));
@@ -267,26 +266,21 @@ impl WorkflowWhiteboard<'_> {
     /// The label of a fact in the lanes, if it is about the chosen workflow.
     fn timeline_label_for_fact(&self, fact: &Fact) -> Option<DiagramItem> {
         use ItemStyle::{Faint, InTransition, Plain, Violation};
-        let repeated = |call, times: u32| {
-            error_style_if(times > 1 && self.problem == Some(RepeatedActivity(call)), Plain)
-        };
+        let repeated = |call| error_style_if(self.problem == Some(RepeatedActivity(call)), Plain);
+        let dead_letter_style = error_style_if(self.problem.is_some(), InTransition);
         let (job, text, style) = match *fact {
             Fact::Begins { job } => (job, "start", Plain),
             Fact::Records { job, .. } => (job, "recorded", Faint),
             Fact::Silent { job, .. } => (job, "timeout", InTransition),
             Fact::Ends { job, end: WorkflowOutcome::Completed, .. } => (job, "completed", Plain),
-            Fact::Ends { job, .. } => {
-                (job, "dead-lettered", error_style_if(self.problem.is_some(), InTransition))
-            }
+            Fact::Ends { job, .. } => (job, "dead-lettered", dead_letter_style),
             Fact::Takes { job, call, .. } => (job, activity_label(call), Plain),
             Fact::Stops { job, .. } => (job, "mismatch", Violation),
-            Fact::Pays { job, times } => {
-                (job, if times > 1 { "charged again" } else { "charged" }, repeated(Activity::Pay, times))
-            }
+            Fact::Pays { job, times: 2.. } => (job, "charged again", repeated(Activity::Pay)),
+            Fact::Pays { job, .. } => (job, "charged", Plain),
             Fact::Knows { job } => (job, "duplicate ignored", InTransition),
-            Fact::Mails { job, whom, times } => {
-                (job, if times > 1 { "sent again" } else { "sent" }, repeated(whom, times))
-            }
+            Fact::Mails { job, whom, times: 2.. } => (job, "sent again", repeated(whom)),
+            Fact::Mails { job, .. } => (job, "sent", Plain),
             _ => return None,
         };
         (job == self.focused_job).then(|| DiagramItem::new(text, style))
@@ -313,12 +307,10 @@ impl WorkflowWhiteboard<'_> {
             let is_shown = |at: Time, actor: ActorId| actor == node && (period.0..=period.1).contains(&at);
             let own = points.iter().filter(|(at, actor, _)| is_shown(*at, *actor));
             lane.points.extend(own.map(|(at, _, label)| (*at, label.clone())));
-            for &(at, actor, fact) in self.facts {
-                if matches!(fact, Fact::Dies { .. }) && is_shown(at, actor) {
-                    let style = error_style_if(self.problem == Some(PoisonJob), ItemStyle::Down);
-                    let restarted_at = (at + settings.restart).min(past.now());
-                    lane.add_bar(at, restarted_at, DiagramItem::new("crash", style));
-                }
+            let crashes = self.facts.iter().filter(|(.., fact)| matches!(fact, Fact::Dies { .. }));
+            for &(at, ..) in crashes.filter(|(at, actor, _)| is_shown(*at, *actor)) {
+                let style = error_style_if(self.problem == Some(PoisonJob), ItemStyle::Down);
+                lane.add_bar(at, (at + settings.restart).min(past.now()), DiagramItem::new("crash", style));
             }
             lanes.lanes.push(lane);
         }

@@ -150,10 +150,8 @@ impl Worker {
             self.call_external_service(job, context);
         } else if let Some(task) = self.running_activities.remove(&job) {
             context.rule("activity", || {
-                format!(
-                    "returns “{}” for “{job}” to the queue after {MAX_EXTERNAL_CALL_ATTEMPTS} attempts without a response",
-                    task.call
-                )
+                let call = task.call;
+                format!("returns “{call}” for “{job}” to the queue after {MAX_EXTERNAL_CALL_ATTEMPTS} attempts without a response")
             });
             let free = self.free_task_slots(context);
             context.send(WORKFLOW_SERVICE_NODE, Message::GiveBack { job, at: task.activity_index, free });
@@ -163,11 +161,10 @@ impl Worker {
     fn call_external_service(&mut self, job: JobId, context: &mut Context<'_>) {
         let Some(task) = self.running_activities.get_mut(&job) else { return };
         task.attempt_count += 1;
-        let salt = if context.settings().potholes.key_per_try {
-            context.new_rng().random_range(1..=u16::MAX)
-        } else {
-            0
-        };
+        let mut salt = 0;
+        if context.settings().potholes.key_per_try {
+            salt = context.new_rng().random_range(1..=u16::MAX);
+        }
         let tool = context.settings().external_service_node(task.call == Activity::Pay);
         let key = IdempotencyKey { job, step: task.activity_index + 1, salt };
         context.rule("activity", || {

@@ -37,17 +37,13 @@ impl ReplayCursor<'_> {
 
 /// Replays this version of the workflow code against `recorded`, and returns what the code does next.
 pub fn replay_workflow(recorded: &[RecordedActivity], version: u32, recipients: &[u8]) -> ReplayOutcome {
-    let mut cursor = ReplayCursor(recorded.iter());
-    purchase_workflow(&mut cursor, version, recipients).err().unwrap_or(ReplayOutcome::Completed)
+    let result = purchase(&mut ReplayCursor(recorded.iter()), version, recipients);
+    result.err().unwrap_or(ReplayOutcome::Completed)
 }
 
 /// The workflow: an agent asks a model whether the purchase can wait, pays, and emails each recipient. Even-numbered versions
 /// send the first email before they pay.
-fn purchase_workflow(
-    cursor: &mut ReplayCursor<'_>,
-    version: u32,
-    recipients: &[u8],
-) -> Result<(), ReplayOutcome> {
+fn purchase(cursor: &mut ReplayCursor<'_>, version: u32, recipients: &[u8]) -> Result<(), ReplayOutcome> {
     if cursor.replay_activity(Activity::AskAiModel)? == ActivityResult::BuyLater {
         cursor.replay_activity(Activity::Sleep)?;
     }

@@ -13,12 +13,10 @@ use std::sync::Arc;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum ShopClientRequest {
+    /// Places an order.
     Buy(Order),
     /// Looks up the latest order of `whom`, by default the client itself. `only` pins the read to one server.
-    Look {
-        whom: Option<ActorId>,
-        only: Option<ActorId>,
-    },
+    Look { whom: Option<ActorId>, only: Option<ActorId> },
 }
 
 impl ShopClientRequest {

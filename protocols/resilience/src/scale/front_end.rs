@@ -64,11 +64,9 @@ impl FrontEnd {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message: Message::Buy { number, order } } => {
-                self.on_order(OrderId { client: from, number }, order, context);
+                self.on_order(from, number, order, context)
             }
-            Event::Message { message: message @ Message::Did { .. }, .. } => {
-                self.on_step_response(message, context)
-            }
+            Event::Message { message, .. } => self.on_step_response(message, context),
             Event::Timer(Timer::Again(client)) => self.on_call_timeout(ActorId::client(client), context),
             Event::Timer(Timer::UtilisationTick) => self.utilisation_meter.on_second_elapsed(context),
             Event::Synced(sync) => self.journal.on_synced(sync, context),
@@ -77,8 +75,7 @@ impl FrontEnd {
         self.journal.start_sync_if_idle(context);
     }
 
-    fn on_order(&mut self, id: OrderId, order: Order, context: &mut Context<'_>) {
-        let OrderId { client, number } = id;
+    fn on_order(&mut self, client: ActorId, number: u64, order: Order, context: &mut Context<'_>) {
         match self.latest_order_by_client.get(&client) {
             Some(record) if record.number == number && record.is_finished() => {
                 return self.reply_to_client(client, context);

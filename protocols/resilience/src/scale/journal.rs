@@ -52,10 +52,8 @@ impl GroupCommitJournal {
 
     pub fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
         let Some((_, count)) = self.sync_in_flight.take_if(|(id, _)| *id == sync) else { return };
-        for _ in 0..count {
-            if let Some(log_length) = self.unsynced_log_lengths.pop_front() {
-                self.durable_writes_and_length = (self.durable_writes_and_length.0 + 1, log_length);
-            }
+        for log_length in self.unsynced_log_lengths.drain(..count as usize) {
+            self.durable_writes_and_length = (self.durable_writes_and_length.0 + 1, log_length);
         }
         let durable = self.durable_writes_and_length.0;
         while let Some((_, to, message)) = self.messages_awaiting_sync.pop_front_if(|held| held.0 <= durable)

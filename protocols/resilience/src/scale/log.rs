@@ -88,11 +88,10 @@ impl Log {
     /// Truncates the log to `len` entries.
     pub fn truncate(&mut self, len: u64) {
         self.entries.truncate(len);
-        let joins = self.entries.iter().filter_map(|entry| match entry.what {
-            EntryPayload::Joins(server) => Some(server),
-            EntryPayload::Order(..) => None,
+        self.joined = self.entries.iter().fold(ServerSet::default(), |joined, entry| match entry.what {
+            EntryPayload::Joins(server) => joined.with_server(server),
+            EntryPayload::Order(..) => joined,
         });
-        self.joined = joins.fold(ServerSet::default(), ServerSet::with_server);
     }
 }
 

@@ -92,11 +92,7 @@ impl Actor {
     }
 
     pub fn shop_state(&self) -> Option<&ShopState> {
-        match self {
-            Actor::Server(server) => Some(server.shop_state()),
-            Actor::Service(service) => Some(service.shop_state()),
-            Actor::Front(_) | Actor::Client(_) => None,
-        }
+        self.server().map(Server::shop_state).or(self.service().map(Microservice::shop_state))
     }
 }
 

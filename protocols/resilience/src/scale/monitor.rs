@@ -55,11 +55,10 @@ impl sim::Monitor<ScalingLab> for Monitor {
             self.order_completion_times.clear();
             self.pre_join_window_span = None;
         }
-        if let MonitorEvent::Fact(fact) = happening {
-            self.check_fact(at, actor, fact, report);
-        }
+        let MonitorEvent::Fact(fact) = happening else { return };
+        self.check_fact(at, actor, fact, report);
         // Servers announce a checksum only every few entries, which would miss a difference in the last entries of a run.
-        if let (MonitorEvent::Fact(Fact::Busy { .. }), Some(Actor::Server(server))) = (happening, state) {
+        if let (Fact::Busy { .. }, Some(Actor::Server(server))) = (fact, state) {
             self.check_checksum(actor, server.applied_index(), server.shop_state().checksum(), report);
         }
     }

@@ -16,12 +16,10 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
         settings.shape == Architecture::Monolith && potholes.sync_each && batch > 1 =>
             "no_batching=on overrides batch_size={batch}, so each message carries one order.",
     };
+    let monolith_only = ["nodes", "spares", "reads", "batch", "window", "beat", "threads", "thread_per_peer"];
     let (shape, unused): (&str, &[&str]) = match settings.shape {
         Architecture::Monolith => ("monolith", &["deadline", "partner"]),
-        Architecture::Microservices => (
-            "microservices",
-            &["nodes", "spares", "reads", "batch", "window", "beat", "threads", "thread_per_peer"],
-        ),
+        Architecture::Microservices => ("microservices", &monolith_only),
     };
     for assignment in parameters.non_default_assignments() {
         if assignment.split_once('=').is_some_and(|(id, _)| unused.contains(&id)) {

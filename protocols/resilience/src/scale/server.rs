@@ -29,7 +29,7 @@ struct PendingRead {
 }
 
 /// The leader's replication state for one follower.
-#[derive(Clone, Copy, Debug, Serialize)]
+#[derive(Clone, Copy, Debug, Default, Serialize)]
 struct FollowerProgress {
     /// The index of the next entry to send (Raft's `nextIndex`). It advances on sending, without waiting for a response.
     next_index: u64,
@@ -49,15 +49,7 @@ struct FollowerProgress {
 
 impl FollowerProgress {
     fn new(next_index: u64, counts_towards_quorum: bool) -> Self {
-        Self {
-            next_index,
-            next_index_after_timeout: next_index,
-            match_index: 0,
-            appends_in_flight: 0,
-            has_sent_since_heartbeat: false,
-            sent_commit_index: 0,
-            counts_towards_quorum,
-        }
+        Self { next_index, next_index_after_timeout: next_index, counts_towards_quorum, ..Self::default() }
     }
 }
 
@@ -92,8 +84,8 @@ impl Server {
         let is_leader = me == Settings::ORDER_ENTRY_NODE;
         let leader_state = is_leader.then(|| {
             let first = ServerSet::first_n_nodes(context.settings().nodes);
-            let peers =
-                disk.log.joined.iter().fold(first, ServerSet::with_server).iter().filter(|id| *id != me);
+            let members = disk.log.joined.iter().fold(first, ServerSet::with_server);
+            let peers = members.iter().filter(|id| *id != me);
             let progress = |id| (id, FollowerProgress::new(recovered_log_length + 1, first.contains(id)));
             let (incarnation, followers) = (recovery.starts + 1, peers.map(progress).collect());
             LeaderState { incarnation, followers, latest_request_by_client: SortedMap::new() }
@@ -190,11 +182,7 @@ impl Server {
                 self.journal.send_when_durable(from, Message::Has { life, upto, fits }, context);
                 self.schedule_work_batch(context);
             }
-            Message::Has { life, upto, fits }
-                if self.leader_state.as_ref().is_some_and(|it| it.incarnation == life) =>
-            {
-                self.on_append_response(from, upto, fits, context)
-            }
+            Message::Has { life, upto, fits } => self.on_ack(from, life, upto, fits, context),
             _ => {}
         }
     }
@@ -371,10 +359,10 @@ impl Server {
         self.replicate_to(server, context);
     }
 
-    /// Handles a follower's response to an append of the current incarnation. See [`Message::Has`] for `upto` and `fits`.
-    fn on_append_response(&mut self, server: ActorId, upto: u64, fits: bool, context: &mut Context<'_>) {
+    /// Handles a follower's response to an append. See [`Message::Has`] for the arguments.
+    fn on_ack(&mut self, server: ActorId, life: u32, upto: u64, fits: bool, context: &mut Context<'_>) {
         let committed = self.commit_index;
-        let Some(leader) = &mut self.leader_state else { return };
+        let Some(leader) = self.leader_state.as_mut().filter(|it| it.incarnation == life) else { return };
         let Some(peer) = leader.followers.get_mut(&server) else { return };
         self.utilisation_meter.spend_cpu_on_peer_messages(1, context);
         peer.appends_in_flight = peer.appends_in_flight.saturating_sub(1);
@@ -500,9 +488,8 @@ impl Server {
                 self.journal.write(write, self.log.last_index(), context);
             }
         }
-        let ready: Vec<PendingRead> =
-            self.pending_reads.extract_if(.., |read| read.min_applied_index <= self.applied_index).collect();
-        for read in ready {
+        let ready = self.pending_reads.extract_if(.., |read| read.min_applied_index <= self.applied_index);
+        for read in ready.collect::<Vec<_>>() {
             self.serve_read(read, context);
         }
         if self.applied_index < self.commit_index {

@@ -39,9 +39,8 @@ impl Microservice {
         context.assert_or_abort(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
         context.report_fact(Fact::Serves { part: NodeRole::Service(step) });
         let (journal, shop_state) = (GroupCommitJournal::default(), disk.books.clone());
-        let (calls_awaiting_partner, utilisation_meter) =
-            (SortedMap::new(), UtilisationMeter::start(context));
-        Self { step, journal, shop_state, calls_awaiting_partner, utilisation_meter }
+        let utilisation_meter = UtilisationMeter::start(context);
+        Self { step, journal, shop_state, calls_awaiting_partner: SortedMap::new(), utilisation_meter }
     }
 
     pub fn step(&self) -> OrderStep {

@@ -64,14 +64,11 @@ impl ShopState {
         price: u64,
         misreads_gift_flag: bool,
     ) -> OrderStepDecision {
-        let fresh = OrderStepProgress { number: id.number, pieces: 0, coins: 0, undone: false };
-        let done = match self.progress_of(id.client, step) {
-            Some(mark) if mark.number > id.number || mark.number == id.number && mark.undone => {
-                return Superseded;
-            }
-            Some(mark) if mark.number == id.number && mark.pieces >= item_count => return Duplicate,
-            Some(mark) if mark.number == id.number => mark,
-            _ => fresh,
+        let done = match self.progress_of(id.client, step).filter(|mark| mark.number >= id.number) {
+            Some(mark) if mark.number > id.number || mark.undone => return Superseded,
+            Some(mark) if mark.pieces >= item_count => return Duplicate,
+            Some(mark) => mark,
+            None => OrderStepProgress { number: id.number, pieces: 0, coins: 0, undone: false },
         };
         let due = u64::from(item_count - done.pieces) * price;
         let coins = match step {

@@ -142,20 +142,20 @@ fn throughput_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: 
 fn call_chain_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>) -> Panel {
     let (settings, is_violated) = (cluster.settings, recent.trace_so_far.violation().is_some());
     let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
+    let front_node = Settings::ORDER_ENTRY_NODE;
     let card = |node: ActorId, name: String| {
         let rate = last_second_of(cluster, node).map(|done| u64::from(done.orders));
         let style = if rate.is_some() { ItemStyle::Plain } else { ItemStyle::Down };
         let mut card = GraphCard::new(DiagramItem::new(&name, style).selecting(node));
-        let is_front = node == Settings::ORDER_ENTRY_NODE;
+        let is_front = node == front_node;
         let noun = if is_front { "order" } else { "call" };
         let text = rate.map_or("down".to_owned(), |rate| format!("{}/s", pluralize(rate, noun)));
         let is_chatty = is_violated && !is_front && settings.potholes.call_per_item;
         card.lines.push(DiagramItem::new(&text, error_style_if(is_chatty, ItemStyle::Plain)));
         card
     };
-    let mut front =
-        card(Settings::ORDER_ENTRY_NODE, node_label(Settings::ORDER_ENTRY_NODE, settings)).placed_at(0, 1);
-    if let Some(Actor::Front(state)) = cluster.actor_state(Settings::ORDER_ENTRY_NODE) {
+    let mut front = card(front_node, node_label(front_node, settings)).placed_at(0, 1);
+    if let Some(Actor::Front(state)) = cluster.actor_state(front_node) {
         let (open, queued) = state.running_and_queued_counts();
         let style = error_style_if(is_violated && queued > 0, ItemStyle::Plain);
         front.lines.push(DiagramItem::new(&format!("{open} running, {queued} queued"), style));
