@@ -29,11 +29,9 @@ impl<'a> ChartTimeWindow<'a> {
     /// The period in pieces of one second, so that a busy run stays within the limit of each query. They begin one second
     /// early, because a rate looks back that far.
     pub fn one_second_periods(&self) -> Vec<(Time, Time)> {
-        let seconds = (self.starts_at.0 / NANOS_PER_SECOND).saturating_sub(1)
-            ..=self.trace_so_far.now().0 / NANOS_PER_SECOND;
-        seconds
-            .map(|second| (Time(second * NANOS_PER_SECOND), Time((second + 1) * NANOS_PER_SECOND - 1)))
-            .collect()
+        let first = (self.starts_at.0 / NANOS_PER_SECOND).saturating_sub(1);
+        let period = |second| (Time(second * NANOS_PER_SECOND), Time((second + 1) * NANOS_PER_SECOND - 1));
+        (first..=self.trace_so_far.now().0 / NANOS_PER_SECOND).map(period).collect()
     }
 
     pub fn facts<F: sim::protocol::Fact>(&self) -> Vec<(Time, ActorId, &'a F)> {
@@ -54,17 +52,14 @@ impl<'a> ChartTimeWindow<'a> {
 
     /// The times at which curves have a point.
     pub fn sample_times(&self) -> impl Iterator<Item = Time> {
-        (self.starts_at.0.div_ceil(CHART_POINT_INTERVAL_NANOS)
-            ..=self.trace_so_far.now().0 / CHART_POINT_INTERVAL_NANOS)
-            .map(|step| Time(step * CHART_POINT_INTERVAL_NANOS))
+        let step = CHART_POINT_INTERVAL_NANOS;
+        (self.starts_at.0.div_ceil(step)..=self.trace_so_far.now().0 / step).map(move |n| Time(n * step))
     }
 
     /// The curve of a rate per second: at each point, how many of these sorted times lie in the preceding second.
     pub fn rate_curve(&self, times: &[Time]) -> CurvePoints {
-        let count = |end: Time| {
-            times.partition_point(|at| *at <= end)
-                - times.partition_point(|at| at.0 + NANOS_PER_SECOND <= end.0)
-        };
+        let until = |end: Time| times.partition_point(|at| *at <= end);
+        let count = |end: Time| until(end) - times.partition_point(|at| at.0 + NANOS_PER_SECOND <= end.0);
         self.sample_times().map(|end| (end.seconds(), count(end) as f64)).collect()
     }
 
@@ -75,11 +70,9 @@ impl<'a> ChartTimeWindow<'a> {
         let first = changes.get(early.saturating_sub(1)).map_or(present, |(_, value)| *value);
         let mut value = if self.starts_at == Time::ZERO { 0 } else { first };
         let mut points = vec![(self.starts_at.seconds(), f64::from(value))];
-        for close in changes[early..].chunk_by(|one, next| {
-            one.0.0 / (CHART_POINT_INTERVAL_NANOS / 2) == next.0.0 / (CHART_POINT_INTERVAL_NANOS / 2)
-        }) {
-            let peak =
-                close.iter().fold(close[0], |peak, change| if change.1 > peak.1 { *change } else { peak });
+        let bucket = |at: Time| at.0 / (CHART_POINT_INTERVAL_NANOS / 2);
+        for close in changes[early..].chunk_by(|one, next| bucket(one.0) == bucket(next.0)) {
+            let peak = close.iter().fold(close[0], |peak, next| if next.1 > peak.1 { *next } else { peak });
             let last = close[close.len() - 1];
             value = last.1;
             points.extend([peak, last].map(|(at, value)| (at.seconds(), f64::from(value))));
@@ -90,9 +83,8 @@ impl<'a> ChartTimeWindow<'a> {
 
     /// Shades the times when a node was down or paused.
     pub fn shade_outages(&self, chart: &mut Chart, node: ActorId) {
-        for (from, to, state) in
-            self.trace_so_far.actor_states(node, (self.starts_at, self.trace_so_far.now()))
-        {
+        let period = (self.starts_at, self.trace_so_far.now());
+        for (from, to, state) in self.trace_so_far.actor_states(node, period) {
             let state = match state {
                 TimelineState::Down => "down",
                 TimelineState::Paused => "paused",

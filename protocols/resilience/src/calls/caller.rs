@@ -74,13 +74,9 @@ pub struct OutboundCallManager {
 impl OutboundCallManager {
     pub fn new(recovery: RecoveryInfo) -> Self {
         let next_call_id = recovery.first_request_number();
-        Self {
-            next_call_id,
-            first_call_id_since_restart: next_call_id,
-            open_calls: SortedMap::new(),
-            retry_budget: RetryBudget::default(),
-            callee_guards: SortedMap::new(),
-        }
+        let first_call_id_since_restart = next_call_id;
+        let (open_calls, retry_budget, callee_guards) = Default::default();
+        Self { next_call_id, first_call_id_since_restart, open_calls, retry_budget, callee_guards }
     }
 
     /// The number of calls in progress.
@@ -155,12 +151,10 @@ impl OutboundCallManager {
         let mut draw = context.new_rng();
         let rotated = (0..u64::from(count)).map(|step| ((start + step) % u64::from(count)) as u16);
         let is_unused = |id: &ActorId| call.attempts_in_flight.iter().all(|other| other.target != *id);
-        let target = rotated.map(|index| ActorId::node(first + index)).filter(is_unused).find_map(|id| {
-            Some((
-                id,
-                self.callee_guards.entry(id).or_default().try_admit(now, context.settings(), &mut draw)?,
-            ))
-        });
+        let mut candidates = rotated.map(|index| ActorId::node(first + index)).filter(is_unused);
+        let (guards, settings) = (&mut self.callee_guards, context.settings());
+        let mut admit = |id| guards.entry(id).or_default().try_admit(now, settings, &mut draw);
+        let target = candidates.find_map(|id| Some((id, admit(id)?)));
         let key = call.key;
         let Some((target, breaker_generation)) = target else {
             context.rule("attempt", || {

@@ -185,9 +185,9 @@ pub fn parse_command(verb: &str, args: &[std::sync::Arc<str>]) -> Result<UserCom
             let Some(Ok(factor @ 1..=50)) = times.strip_suffix('x').map(str::parse::<u32>) else {
                 return Err(format!("“{times}” is not a valid factor. Use 1x to 50x"));
             };
-            let span: Span = span.parse().map_err(|_| {
-                format!("“{span}” is not a valid duration. Use a number and a unit, such as 2s")
-            })?;
+            let Ok(span) = span.parse::<Span>() else {
+                return Err(format!("“{span}” is not a valid duration. Use a number and a unit, such as 2s"));
+            };
             Ok(UserCommand::Surge(factor, span.min(Span::secs(600))))
         }
         ("surge", _) => Err("surge needs a factor and a duration, as in “surge c1 4x 2s”".to_owned()),

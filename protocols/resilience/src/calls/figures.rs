@@ -190,9 +190,9 @@ const BACKOFF_CAP_MICROS: u64 = 2_000_000;
 const RUNS_PER_POINT: u64 = 8;
 
 fn backoff_jitter_points(part_index: u32) -> Vec<CurvePoint> {
-    let (row, strategy) =
-        (part_index as usize / BACKOFF_STRATEGY_COUNT, part_index as usize % BACKOFF_STRATEGY_COUNT);
-    let clients = CONTENDING_CLIENT_COUNTS[row % CONTENDING_CLIENT_COUNTS.len()];
+    let (index, sizes) = (part_index as usize, CONTENDING_CLIENT_COUNTS);
+    let strategy = index % BACKOFF_STRATEGY_COUNT;
+    let clients = sizes[index / BACKOFF_STRATEGY_COUNT % sizes.len()];
     let calls: u64 = (0..RUNS_PER_POINT).map(|run| count_contended_calls(strategy, clients, run)).sum();
     vec![(strategy, f64::from(clients), calls as f64 / RUNS_PER_POINT as f64)]
 }

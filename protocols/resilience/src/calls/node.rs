@@ -50,19 +50,14 @@ impl Node {
     pub fn start(recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         let tier = Tier::of_node(context.me(), context.settings());
         context.report_fact(Fact::Serves { part: tier });
-        let mut node = Self {
-            tier,
-            request_processor: RequestProcessor::default(),
-            outbound_calls: OutboundCallManager::new(recovery),
-            cache: Cache::default(),
-            bulkhead_limit: context.settings().fetches,
-        };
+        let (request_processor, cache) = Default::default();
+        let outbound_calls = OutboundCallManager::new(recovery);
+        let &Settings { fetches: bulkhead_limit, clients, .. } = context.settings();
+        let mut node = Self { tier, request_processor, outbound_calls, cache, bulkhead_limit };
         match (tier, recovery.starts) {
             (Tier::Service, 0) => node.warm_cache(context),
             (Tier::Service, _) => context.report_fact(Fact::CacheEmptied),
-            (Tier::FrontEnd, 1..) => {
-                context.broadcast(client_ids(context.settings().clients), &Message::ReconnectRequired)
-            }
+            (Tier::FrontEnd, 1..) => context.broadcast(client_ids(clients), &Message::ReconnectRequired),
             _ => {}
         }
         node
@@ -144,35 +139,31 @@ impl Node {
     }
 
     pub fn on_timer(&mut self, timer: Timer, context: &mut Context<'_>) {
-        let done = match timer {
+        let mut done = None;
+        match timer {
             Timer::WorkSliceDone => {
                 if let Some(job) = self.request_processor.on_work_slice_done(context) {
                     self.on_request_processed(job, context);
                 }
-                None
             }
-            Timer::Attempt(call) => self.outbound_calls.on_attempt_timeout(call, context),
-            Timer::Hedge(call) => {
-                self.outbound_calls.on_hedge_timer(call, context);
-                None
-            }
-            Timer::Retry(call) => self.outbound_calls.on_backoff_elapsed(call, context),
-            Timer::Due(call) => self.outbound_calls.on_deadline(call, context),
-            Timer::Tick(_) | Timer::SurgeEnd => None,
-        };
+            Timer::Attempt(call) => done = self.outbound_calls.on_attempt_timeout(call, context),
+            Timer::Hedge(call) => self.outbound_calls.on_hedge_timer(call, context),
+            Timer::Retry(call) => done = self.outbound_calls.on_backoff_elapsed(call, context),
+            Timer::Due(call) => done = self.outbound_calls.on_deadline(call, context),
+            Timer::Tick(_) | Timer::SurgeEnd => {}
+        }
         self.on_call_finished(done, context);
         self.serve_next_request(context);
     }
 
     /// Handles the `flush` command by emptying a service's cache.
     pub fn flush_cache(&mut self, context: &mut Context<'_>) {
-        if self.tier == Tier::Service {
-            self.cache.flush();
-            context.report_fact(Fact::CacheEmptied);
-        } else {
-            context
-                .note_decision(|| "ignores the flush command because only services have a cache".to_owned());
+        if self.tier != Tier::Service {
+            let reason = "ignores the flush command because only services have a cache";
+            return context.note_decision(|| reason.to_owned());
         }
+        self.cache.flush();
+        context.report_fact(Fact::CacheEmptied);
     }
 
     /// Starts on the next queued request if idle, and reports changes in queue length and busy state.

@@ -202,26 +202,22 @@ impl CalleeOverloadGuard {
         if generation != Some(self.breaker_generation) && !settings.potholes.stragglers_close {
             return BreakerTransition::Unchanged;
         }
-        match (self.breaker_state, is_success) {
+        let open = BreakerState::Open(now + settings.open_for);
+        let (state, transition) = match (self.breaker_state, is_success) {
             (BreakerState::Closed, _) => {
                 let (failures, count) = self.window_after(is_success);
                 (self.recent_failure_bitmap, self.recent_outcome_count) = (failures, count);
                 if count < BREAKER_MIN_OUTCOMES || failures.count_ones() * 2 < count {
                     return BreakerTransition::Unchanged;
                 }
-                self.set_breaker_state(BreakerState::Open(now + settings.open_for));
-                BreakerTransition::Opened
+                (open, BreakerTransition::Opened)
             }
-            (BreakerState::Open(_) | BreakerState::Probing(_), true) => {
-                self.set_breaker_state(BreakerState::Closed);
-                BreakerTransition::Closed
-            }
-            (BreakerState::Probing(_), false) => {
-                self.set_breaker_state(BreakerState::Open(now + settings.open_for));
-                BreakerTransition::Unchanged
-            }
-            (BreakerState::Open(_), false) => BreakerTransition::Unchanged,
-        }
+            (_, true) => (BreakerState::Closed, BreakerTransition::Closed),
+            (BreakerState::Probing(_), false) => (open, BreakerTransition::Unchanged),
+            (BreakerState::Open(_), false) => return BreakerTransition::Unchanged,
+        };
+        self.set_breaker_state(state);
+        transition
     }
 }
 

@@ -29,17 +29,14 @@ fn node_violations(id: ActorId, node: &Node, settings: &Settings) -> Vec<(Invari
         let sentence = format!("{waiting} requests are waiting at {id}, which is more than its queue limit");
         violations.push((Invariant::QueueBounded, sentence));
     }
-    if node.tier() == Tier::Service {
-        let mut reads: Vec<_> = node.outbound_calls().open_call_keys().collect();
-        reads.sort_unstable();
-        if let Some(pair) = reads.windows(2).find(|pair| pair[0] == pair[1]) {
-            let sentence = format!("{id} has two reads of {} in flight", pair[0]);
-            violations.push((Invariant::SingleFlightPerKey, sentence));
-        }
-        if reads.len() as u64 > u64::from(node.bulkhead_limit()) {
-            let sentence = format!("{id} has {} reads in flight", reads.len());
-            violations.push((Invariant::BulkheadRespected, sentence));
-        }
+    let is_service = node.tier() == Tier::Service;
+    let mut reads: Vec<_> = node.outbound_calls().open_call_keys().filter(|_| is_service).collect();
+    reads.sort_unstable();
+    if let Some([key, _]) = reads.windows(2).find(|pair| pair[0] == pair[1]) {
+        violations.push((Invariant::SingleFlightPerKey, format!("{id} has two reads of {key} in flight")));
+    }
+    if reads.len() as u64 > u64::from(node.bulkhead_limit()) {
+        violations.push((Invariant::BulkheadRespected, format!("{id} has {} reads in flight", reads.len())));
     }
     violations
 }

@@ -104,10 +104,8 @@ impl RequestProcessor {
             });
             shed_request(&oldest, policy, context);
         }
-        let queueing_delay = match policy.order {
-            QueueDiscipline::Fifo => policy.work * u64::from(self.queue_len()),
-            QueueDiscipline::Lifo => Span::ZERO,
-        };
+        let ahead = if policy.order == QueueDiscipline::Fifo { self.queue_len() } else { 0 };
+        let queueing_delay = policy.work * u64::from(ahead);
         if !should_serve(&job, queueing_delay, policy, context) {
             context.rule("admit", || {
                 format!("sheds the request because it would miss its deadline after an expected queueing delay of \
@@ -125,10 +123,8 @@ impl RequestProcessor {
     /// Starts processing the next request if the node is idle, dropping requests that can no longer meet their deadline.
     pub fn serve_next_if_idle(&mut self, policy: &ServingConfig, context: &mut Context<'_>) {
         while self.request_in_service.is_none() {
-            let next = match policy.order {
-                QueueDiscipline::Fifo => self.queue.pop_front(),
-                QueueDiscipline::Lifo => self.queue.pop_back(),
-            };
+            let is_fifo = policy.order == QueueDiscipline::Fifo;
+            let next = if is_fifo { self.queue.pop_front() } else { self.queue.pop_back() };
             let Some(job) = next else { return };
             if !should_serve(&job, Span::ZERO, policy, context) {
                 context.report_fact(Fact::ExpiredRequestDropped);

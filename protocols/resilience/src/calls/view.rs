@@ -97,14 +97,13 @@ fn goodput_strip(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
 fn queues_strip(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
     let bars = cluster.nodes_with_disks(Actor::node).map(|(id, node, _)| {
         let part = Tier::of_node(id, cluster.settings);
-        let name =
-            format!("{id} {}", DisplayNames::new(NAMES).title(NameKind::Role, display_role(part).label));
+        let title = DisplayNames::new(NAMES).title(NameKind::Role, display_role(part).label);
         let backlog = |node: &Node| (node.request_processor().queue_len(), node.awaiting_callee_count());
         let (waiting, held) = node.map_or((0, 0), backlog);
         let parts = [(f64::from(waiting), Emphasis::Plain), (f64::from(held), Emphasis::InTransition)];
         let detail = format!("{waiting} queued, {held} waiting on downstream calls");
         let limit = (part == Tier::Service).then(|| f64::from(cluster.settings.queue));
-        Bar { limit, ..Bar::stacked(Some(id), &name, parts, &detail) }
+        Bar { limit, ..Bar::stacked(Some(id), &format!("{id} {title}"), parts, &detail) }
     });
     let legend = "The requests queued at each node. The coloured part is waiting on downstream calls.";
     StatePanel::bars("Waiting", legend, "requests", bars)
@@ -130,8 +129,7 @@ fn callers_strip(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
         });
         TableRow::for_actor(*id, [budget, breaker_states_entry(*id, caller, settings), cached])
     };
-    let calls = |id: ActorId| id.is_client() || Tier::of_node(id, settings) != Tier::Store;
-    let rows = cluster.actors.iter().filter(|(id, ..)| calls(*id)).map(row);
+    let rows = cluster.actors.iter().filter(|(id, ..)| *id != settings.store_node()).map(row);
     let legend = "Each caller's remaining retry budget, the state of its circuit breakers and how many keys it has cached.";
     StatePanel::table("Callers", legend, ["retries left", "breakers", "cached"], rows)
 }

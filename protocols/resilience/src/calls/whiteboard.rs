@@ -128,8 +128,8 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
             meter.value_label = DiagramItem::new(&format!("{waiting} queued"), style);
             if node.tier() == Tier::Service {
                 name += &format!("\n{} of {} cached", node.cache().cached_key_count(), settings.keys);
-                meter.capacity =
-                    settings.deadline.0.checked_div(work.0).map(|fit| fit.min(settings.queue.into()) as f64);
+                let fits_deadline = settings.deadline.0.checked_div(work.0);
+                meter.capacity = fits_deadline.map(|count| count.min(settings.queue.into()) as f64);
             }
         }
         meters.push(MeterBar { heading: DiagramItem::new(&name, ItemStyle::Plain).selecting(*id), ..meter });

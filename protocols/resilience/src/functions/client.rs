@@ -199,13 +199,11 @@ impl UserCommand {
             ("order", [_]) => error("an item's name must be 1 to 20 characters long"),
             ("order", _) => error("order needs one item, as in “order c1 milk”"),
             ("find", []) => Ok(Self::Find(None)),
-            ("find", [number]) => match number.parse() {
-                Ok(number) if number > 0 => Ok(Self::Find(Some(number))),
-                _ => Err(format!(
-                    "“{}” is not an order number. Use a positive number, as in “find c1 3”",
-                    excerpt(number)
-                )),
-            },
+            ("find", [word]) if let Ok(number @ 1..) = word.parse::<u32>() => Ok(Self::Find(Some(number))),
+            ("find", [word]) => Err(format!(
+                "“{}” is not an order number. Use a positive number, as in “find c1 3”",
+                excerpt(word)
+            )),
             ("find", _) => error("find takes a client and an optional order number, as in “find c1 3”"),
             ("count", []) => Ok(Self::CountOrders),
             ("count", _) => error("count takes only a client, as in “count c4”"),

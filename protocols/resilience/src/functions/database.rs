@@ -97,8 +97,8 @@ impl Database {
                 context.simulate_processing_time(context.settings().query_cpu_time());
                 self.complete_query(request_id, context);
             }
-            Event::Timer(Timer::Unheard(request_id)) => {
-                let instance = ActorId::node(request_id);
+            Event::Timer(Timer::Unheard(number)) => {
+                let instance = ActorId::node(number);
                 if let Some(held) = self.pool_size_by_instance.remove(&instance) {
                     context.rule("connect", || {
                         let connections = pluralize(held.into(), "connection");

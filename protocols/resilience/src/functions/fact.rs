@@ -36,13 +36,12 @@ impl InstanceState {
     }
 
     pub(super) fn display_role(self) -> Role {
-        let (rank, label) = match self {
-            InstanceState::NotRunning => (RoleCategory::Learner, "gone"),
-            InstanceState::ColdStarting => (RoleCategory::Candidate, "starting"),
+        match self {
+            Self::NotRunning => Role::new(RoleCategory::Learner, "gone", 0),
+            Self::ColdStarting => Role::new(RoleCategory::Candidate, "starting", 0),
             // Busy and frozen alternate too often to be separate roles.
-            InstanceState::Busy | InstanceState::IdleAndWarm => (RoleCategory::Follower, "instance"),
-        };
-        Role { rank, label, version: 0 }
+            Self::Busy | Self::IdleAndWarm => Role::new(RoleCategory::Follower, "instance", 0),
+        }
     }
 }
 

@@ -52,12 +52,12 @@ impl FunctionInstance {
     }
 
     fn set_state(&mut self, state: InstanceState, context: &mut Context<'_>) {
+        let busy = state == InstanceState::Busy;
         let is_running = |state| matches!(state, InstanceState::Busy | InstanceState::IdleAndWarm);
-        let before = std::mem::replace(&mut self.state, state);
-        if before != state {
-            let (stays_running, busy) =
-                (is_running(before) && is_running(state), state == InstanceState::Busy);
-            context.report_fact(if stays_running { Fact::Works { busy } } else { Fact::Is { life: state } });
+        match std::mem::replace(&mut self.state, state) {
+            before if before == state => {}
+            before if is_running(before) && is_running(state) => context.report_fact(Fact::Works { busy }),
+            _ => context.report_fact(Fact::Is { life: state }),
         }
     }
 

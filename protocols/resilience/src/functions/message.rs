@@ -55,10 +55,7 @@ impl InvocationTask {
 
 /// Labels a batch: the item's name for a single order, and otherwise the number of orders.
 fn batch_label(orders: &[Order]) -> String {
-    match orders {
-        [one] => one.word.to_string(),
-        all => format!("{} orders", all.len()),
-    }
+    if let [one] = orders { one.word.to_string() } else { format!("{} orders", orders.len()) }
 }
 
 /// The result of an invocation.

@@ -286,12 +286,10 @@ impl FaasPlatform {
         context.set_timer(Timer::Idle(slot), context.settings().idle);
         match (task, outcome) {
             (WarmUp, _) => {}
-            (Find { client, request, .. }, InvocationResult::Found { word }) => {
-                context.send(client, Message::Found { request, word });
-            }
-            (Find { client, request, .. }, _) => {
-                context.send(client, Message::Refused { request, full: false })
-            }
+            (Find { client, request, .. }, outcome) => match outcome {
+                InvocationResult::Found { word } => context.send(client, Message::Found { request, word }),
+                _ => context.send(client, Message::Refused { request, full: false }),
+            },
             (Orders(orders), outcome) => {
                 for &Order { id, .. } in orders.iter() {
                     match &outcome {

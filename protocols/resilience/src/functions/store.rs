@@ -47,22 +47,16 @@ pub enum OrderStoreDiskWrite {
 
 impl DurableOrderStore {
     pub fn apply(&mut self, write: &OrderStoreDiskWrite) {
+        use OrderStoreDiskWrite::*;
         match write {
-            OrderStoreDiskWrite::Accepts(order, word) => {
+            Accepts(order, word) => {
                 self.queue.insert(*order, QueuedOrder { word: word.clone(), runs: 0, aside: false });
             }
-            OrderStoreDiskWrite::Failed(order) => {
-                if let Some(queued) = self.queue.get_mut(order) {
-                    queued.runs += 1;
-                }
-            }
-            OrderStoreDiskWrite::SetsAside(order) => {
-                if let Some(queued) = self.queue.get_mut(order) {
-                    queued.aside = true;
-                }
-            }
-            OrderStoreDiskWrite::Handled(order) => _ = self.queue.remove(order),
-            OrderStoreDiskWrite::Done(order, word) => _ = self.done.insert(*order, word.clone()),
+            Failed(id) if let Some(queued) = self.queue.get_mut(id) => queued.runs += 1,
+            SetsAside(id) if let Some(queued) = self.queue.get_mut(id) => queued.aside = true,
+            Failed(_) | SetsAside(_) => {}
+            Handled(order) => _ = self.queue.remove(order),
+            Done(order, word) => _ = self.done.insert(*order, word.clone()),
         }
     }
 }

@@ -129,10 +129,8 @@ impl Requests for ClientState {
 
 /// Returns the command that a user would type to issue the same operation.
 pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
-    Some(match operation.function {
-        "append" => format!("order {}", operation.client),
-        _ => format!("books {} {}", operation.client, operation.key),
-    })
+    let OperationRecord { client, key, function, .. } = operation;
+    Some(if *function == "append" { format!("order {client}") } else { format!("books {client} {key}") })
 }
 
 /// Validates a user command for a client or for the workflow service.

@@ -47,10 +47,8 @@ sim::figures! {
 /// The final history length of one workflow that asks the model, pays and sends `part + 1` emails.
 fn history_length_points(part_index: u32) -> Vec<CurvePoint> {
     let mails = part_index + 1;
-    let trace = Experiment::new(&super::LAB)
-        .set(&format!("load=off later=0 mails={mails}"))
-        .command("100ms order c1")
-        .run(Span::secs(5));
+    let experiment = Experiment::new(&super::LAB).set(&format!("load=off later=0 mails={mails}"));
+    let trace = experiment.command("100ms order c1").run(Span::secs(5));
     let point = trace.facts_of_type().find_map(|(.., fact)| match fact {
         Fact::Ends { events, .. } => Some((0, f64::from(mails + 2), *events as f64)),
         _ => None,

@@ -103,7 +103,7 @@ impl DurableJobStore {
     }
 
     /// Appends events to a workflow's history and resets the delivery state of its task.
-    fn add_events(&mut self, job: JobId, entries: &[HistoryEvent]) {
+    fn append_history(&mut self, job: JobId, entries: &[HistoryEvent]) {
         self.update_job(job, |job| {
             job.history.extend(entries);
             (job.given, job.to, job.acknowledged) = (0, None, false);
@@ -112,7 +112,7 @@ impl DurableJobStore {
 
     /// Appends a completed workflow task and the event that it decided on.
     fn append_decision(&mut self, job: JobId, decision: HistoryEvent) {
-        self.add_events(job, &[WorkflowTaskStarted, WorkflowTaskCompleted, decision]);
+        self.append_history(job, &[WorkflowTaskStarted, WorkflowTaskCompleted, decision]);
     }
 
     /// Deletes the oldest ended workflow that no client will ask about again, if more than [`MAX_RETAINED_ENDED_JOBS`] of those exist.
@@ -153,10 +153,10 @@ impl DurableJobStore {
                 self.update_job(id, |job| job.due = due);
             }
             DiskWrite::Record(id, answer) => {
-                self.add_events(id, &[ActivityStarted, StepDone(answer), WorkflowTaskScheduled])
+                self.append_history(id, &[ActivityStarted, StepDone(answer), WorkflowTaskScheduled])
             }
-            DiskWrite::Fire(id) => self.add_events(id, &[TimerFired, WorkflowTaskScheduled]),
-            DiskWrite::End(id, end @ WorkflowOutcome::TaskTimedOut) => self.add_events(id, &[Ended(end)]),
+            DiskWrite::Fire(id) => self.append_history(id, &[TimerFired, WorkflowTaskScheduled]),
+            DiskWrite::End(id, end @ WorkflowOutcome::TaskTimedOut) => self.append_history(id, &[Ended(end)]),
             DiskWrite::End(id, end) => self.append_decision(id, Ended(end)),
             DiskWrite::Book(key, call) => {
                 let page = self.ledger.entry(key.job.ledger_page()).or_default();

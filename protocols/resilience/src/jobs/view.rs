@@ -125,11 +125,9 @@ fn jobs_strip(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
         };
         let sent = (0..cluster.settings.mails).map(|mail| execution_count(cluster, id, Activity::Mail(mail)));
         let tone = if sent.clone().any(|count| count > 1) { Emphasis::Divergent } else { Emphasis::Plain };
-        let mails = match sent.sum::<u32>() {
-            0 => TableEntry::default(),
-            sum => TableEntry::new(sum.to_string()).emphasised(tone),
-        };
-        TableRow::with_label(None, id, [history, status, payments, mails])
+        let total: u32 = sent.sum();
+        let mails = (total > 0).then(|| TableEntry::new(total.to_string()).emphasised(tone));
+        TableRow::with_label(None, id, [history, status, payments, mails.unwrap_or_default()])
     };
     let store = cluster.memory_or_disk(WORKFLOW_SERVICE_NODE, Actor::store);
     let rows = store.into_iter().flat_map(DurableJobStore::jobs).rev().take(MAX_SHOWN_JOBS).map(row);

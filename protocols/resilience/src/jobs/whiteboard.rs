@@ -77,28 +77,25 @@ impl WorkflowWhiteboard<'_> {
     /// Chooses the workflow to show in detail: one with a problem, or else the oldest open one, or else the newest.
     fn choose_focused_job(&mut self, past: &TraceSoFar<'_>) -> Option<()> {
         let violation = past.violation();
-        let is = |invariant: Invariant| violation.is_some_and(|violation| violation.id == invariant.name());
-        let is_duplicate = is(Invariant::NoDuplicateEmailIfNoFault);
-        let is_about_email = is_duplicate || is(Invariant::EmailedAtLeastOnce);
+        let is = |guarantee| violation.is_some_and(|violation| violation.id == guarantee);
+        let is_duplicate = is(Invariant::NoDuplicateEmailIfNoFault.name());
+        let is_unsent = is(Invariant::EmailedAtLeastOnce.name());
         let is_paid = |job| execution_count(self.cluster, job, Activity::Pay) > 0;
         let event = self.facts.iter().find_map(|&(at, _, fact)| {
             let (job, problem) = match *fact {
-                _ if at < violation?.at && is_about_email => return None,
+                _ if at < violation?.at && (is_duplicate || is_unsent) => return None,
                 Fact::Pays { job, times: 2.. } => (job, RepeatedActivity(Activity::Pay)),
                 Fact::Mails { job, whom, times: 2.. } if is_duplicate => (job, RepeatedActivity(whom)),
                 Fact::Stops { job, recorded, asks: called } => (job, ReplayMismatch { recorded, called }),
-                Fact::Ends { job, end, .. } if end != WorkflowOutcome::Completed && is_paid(job) => {
-                    (job, DeadLetteredAfterPayment)
-                }
+                Fact::Ends { end: WorkflowOutcome::Completed, .. } => return None,
+                Fact::Ends { job, .. } if is_paid(job) => (job, DeadLetteredAfterPayment),
                 _ => return None,
             };
             Some((job, Some(problem), at))
         });
         let limit = self.cluster.settings.deliveries;
         let poison = self.store.open_jobs().find(|(id, job)| id.is_poison() && job.given > limit);
-        let liveness =
-            [Invariant::EveryWorkflowEnds.name(), Invariant::EmailedAtLeastOnce.name(), "progress"];
-        let is_late = violation.is_some_and(|it| liveness.contains(&it.id));
+        let is_late = is(Invariant::EveryWorkflowEnds.name()) || is_unsent || is("progress");
         let is_later = |at: Time| violation.is_some_and(|it| at + TIMELINE_SPAN_BOUNDS[0] > it.at);
         let began_later =
             |job| self.facts.iter().any(|(at, _, fact)| **fact == Fact::Begins { job } && is_later(*at));

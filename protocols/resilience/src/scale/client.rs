@@ -64,13 +64,12 @@ impl ClientState {
 
     /// The node that this client sends its reads to.
     fn read_target(&self, context: &Context<'_>) -> ActorId {
+        let servers = self.servers_accepting_reads;
+        let spread = || servers.iter().nth((self.read_server_index % servers.count().max(1)) as usize);
         match (self.architecture, context.settings().reads) {
             (Architecture::Microservices, _) => Settings::service_node(OrderStep::RecordOrder),
-            (Architecture::Monolith, ReadPolicy::LeaderOnly) => Settings::ORDER_ENTRY_NODE,
-            (Architecture::Monolith, ReadPolicy::AnyServer) => {
-                let place = self.read_server_index % self.servers_accepting_reads.count().max(1);
-                self.servers_accepting_reads.iter().nth(place as usize).unwrap_or(Settings::ORDER_ENTRY_NODE)
-            }
+            (Architecture::Monolith, ReadPolicy::AnyServer) if let Some(server) = spread() => server,
+            (Architecture::Monolith, _) => Settings::ORDER_ENTRY_NODE,
         }
     }
 

@@ -174,10 +174,10 @@ impl FrontEnd {
         }
         if undoing {
             // Compensate in reverse order.
-            match step {
-                OrderStep::ChargeClient => call.step = OrderStep::ReserveItems,
-                _ => return self.finish_order(id.client, OrderStage::RolledBack, context),
+            if step != OrderStep::ChargeClient {
+                return self.finish_order(id.client, OrderStage::RolledBack, context);
             }
+            call.step = OrderStep::ReserveItems;
             return self.send_service_call(id.client, context);
         }
         call.unit_price = price;

@@ -30,8 +30,8 @@ fn partial_order_violations(cluster: &Cluster<'_, ScalingLab>) -> Vec<(Invariant
     for (client, case) in front.latest_orders().filter(|(_, case)| case.is_finished()) {
         let due = if case.stage == OrderStage::Completed { case.order.pieces } else { 0 };
         for step in [OrderStep::ReserveItems, OrderStep::ChargeClient, OrderStep::RecordOrder] {
-            let disk = cluster.actors.iter().find(|(node, ..)| *node == Settings::service_node(step));
-            let mark = disk.and_then(|(_, _, disk)| disk.books.progress_of(client, step));
+            let disk = cluster.disk(Settings::service_node(step));
+            let mark = disk.and_then(|disk| disk.books.progress_of(client, step));
             let applied = mark.filter(|mark| mark.number == case.number).map_or(0, |mark| mark.pieces);
             if applied != due {
                 let (step, applied) = (step.action_name(false), pluralize(applied.into(), "item"));

@@ -149,10 +149,8 @@ impl Server {
                 self.journal.on_synced(sync, context);
                 self.advance_commit_index(context);
             }
-            Event::Verb { words, .. } => {
-                if let Some(server) = words.first().and_then(|word| word.parse().ok()) {
-                    self.add_server(server, context);
-                }
+            Event::Verb { words, .. } if let Some(Ok(server)) = words.first().map(|word| word.parse()) => {
+                self.add_server(server, context)
             }
             _ => {}
         }
@@ -429,8 +427,8 @@ impl Server {
             return (first.unwrap_or(self.commit_index), false);
         }
         for (number, entry) in (prev_index + 1..).zip(entries) {
-            if number <= self.log.last_index() {
-                if self.log.leader_incarnation_at(number) == entry.life {
+            if let Some(existing) = self.log.get(number) {
+                if existing.life == entry.life {
                     continue;
                 }
                 let reason = || "the leader has lost committed entries".to_owned();

@@ -182,10 +182,8 @@ fn utilisation_panel(cluster: &Cluster<'_>, members: ServerSet) -> Panel {
             Some(_) => (format!("{} %", (own + others).min(100)), ItemStyle::Plain),
         };
         let value_label = DiagramItem::new(&text, style);
-        let segments = vec![
-            (own as f64, DiagramItem::new("work", ItemStyle::Plain)),
-            (others as f64, DiagramItem::new("coordination", ItemStyle::InTransition)),
-        ];
+        let work = (own as f64, DiagramItem::new("work", ItemStyle::Plain));
+        let segments = vec![work, (others as f64, DiagramItem::new("coordination", ItemStyle::InTransition))];
         MeterBar { heading: node_heading(node, settings), segments, capacity: Some(100.0), value_label }
     };
     let problem = format!(
