@@ -18,6 +18,11 @@ pub(crate) fn format_on_off(on: bool) -> &'static str {
     if on { "on" } else { "off" }
 }
 
+/// Like [`format_if_changed`], for a switch.
+pub(crate) fn format_switch_if_changed(id: &str, requested: bool, used: bool) -> Option<String> {
+    format_if_changed(id, format_on_off(requested), format_on_off(used))
+}
+
 /// A note that `cause` overrides other settings, or `None` if it changes none of them.
 pub(crate) fn overrides_note(
     cause: &str,

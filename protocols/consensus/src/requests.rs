@@ -150,14 +150,14 @@ pub fn parse_request(verb: &str, args: &[Arc<str>]) -> Result<StoreRequest, Stri
         ("get", []) => Operation::Get { key: DEFAULT_KEY.into() },
         ("get", [key]) => Operation::Get { key: require_non_empty(key)? },
         ("put" | "append" | "push", [pair]) => {
-let (key, value) = parse_key_value(pair, &format!("{verb} c1 list=milk"))?;
-match verb {
-"put" => Operation::Put { key, value },
-"append" => Operation::Append { key, value },
-_ => Operation::Append { key, value: format!("{LIST_ITEM_SEPARATOR}{value}").into() },
-}
-}
-("cas", [key, from, to]) => compare_and_set(require_non_empty(key)?, from, to)?,
+            let (key, value) = parse_key_value(pair, &format!("{verb} c1 list=milk"))?;
+            match verb {
+                "put" => Operation::Put { key, value },
+                "append" => Operation::Append { key, value },
+                _ => Operation::Append { key, value: format!("{LIST_ITEM_SEPARATOR}{value}").into() },
+            }
+        }
+        ("cas", [key, from, to]) => compare_and_set(require_non_empty(key)?, from, to)?,
         ("cas", [change]) => {
             let (key, change) = parse_key_value(change, "cas c1 list=milk→tea")?;
             let halves = change.split_once('→').or_else(|| change.split_once("->"));

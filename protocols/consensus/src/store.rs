@@ -38,8 +38,8 @@ pub enum Operation {
 impl Operation {
     pub fn key(&self) -> &Arc<str> {
         use Operation::*;
-let (Get { key } | Put { key, .. } | Cas { key, .. } | Append { key, .. }) = self;
-key
+        let (Get { key } | Put { key, .. } | Cas { key, .. } | Append { key, .. }) = self;
+        key
     }
 
     /// The operation's name in a history.

@@ -1,9 +1,7 @@
 //! Notes on settings that other settings override.
 
 use super::Settings;
-use crate::overrides::{
-    format_enabled_potholes, format_if_changed, format_on_off, format_span_if_changed, overrides_note,
-};
+use crate::overrides::*;
 use sim::Parameters;
 
 pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
@@ -15,8 +13,8 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let changes = [
         format_span_if_changed("backoff", set.patience, used.patience),
         format_span_if_changed("think_time", set.think, used.think),
-        format_if_changed("thrifty", format_on_off(set.thrifty), format_on_off(used.thrifty)),
-        format_if_changed("eager_announce", format_on_off(set.eager), format_on_off(used.eager)),
+        format_switch_if_changed("thrifty", set.thrifty, used.thrifty),
+        format_switch_if_changed("eager_announce", set.eager, used.eager),
         format_span_if_changed("heartbeat", set.heartbeat, used.heartbeat),
     ];
     let notes = [overrides_note(&potholes, changes), used.workload_mix().excess_share_warning()];

@@ -24,22 +24,23 @@ impl PaxosNode {
                 }
             }
             ProposerRole::Preparing(_) => {}
-            ProposerRole::Acceptor => {
-                match self.forwarding_target(context) {
-                    Some(leader) => {
-                        for command in self.take_unsent_requests() {
-                            let client = command.client;
-                            context.rule("request", || {
-                format!("forwards {client}'s request to {leader}, whose ballot it has seen recently")
-            });
-                            context.send(leader, Message::Pass(command));
-                        }
-                        self.start_backoff_timer(context);
+            ProposerRole::Acceptor => match self.forwarding_target(context) {
+                Some(leader) => {
+                    for command in self.take_unsent_requests() {
+                        let client = command.client;
+                        context.rule("request", || {
+                            format!(
+                                "forwards {client}'s request to {leader}, \
+                                 whose ballot it has seen recently"
+                            )
+                        });
+                        context.send(leader, Message::Pass(command));
                     }
-                    None if context.is_timer_set(Timer::ProposerBackoff) => {}
-                    None => self.start_ballot(context),
+                    self.start_backoff_timer(context);
                 }
-            }
+                None if context.is_timer_set(Timer::ProposerBackoff) => {}
+                None => self.start_ballot(context),
+            },
         }
     }
 

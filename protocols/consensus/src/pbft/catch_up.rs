@@ -114,7 +114,7 @@ impl Replica {
             if !self.is_within_watermarks(*number, context) {
                 continue;
             }
-            let digest = request.as_ref().and_then(|request| Self::verify_request(from, request, context));
+            let digest = request.as_ref().and_then(|request| Self::authenticate(from, request, context));
             if let Some(vote) = pre_prepare.as_ref().filter(|vote| vote.number == *number) {
                 self.on_pre_prepare(from, vote.clone(), request.as_ref(), context);
             }

@@ -112,8 +112,11 @@ impl Monitor {
                 let states = Arc::make_mut(&mut self.first_checkpoint_digests);
                 let (first, at) = *states.entry(*number).or_insert((*digest, actor));
                 report.violation_if(first != *digest, CheckpointStatesMatch, || {
-                format!("at sequence number {number}, {actor}'s state has digest {digest}, but {at}'s has digest {first}")
-            });
+                    format!(
+                        "at sequence number {number}, {actor}'s state has digest {digest}, \
+                         but {at}'s has digest {first}"
+                    )
+                });
                 keep_highest_keys(states, MAX_TRACKED_MAP_ENTRIES);
             }
             Fact::Answered { text, response, timestamp: Some(timestamp), .. } => {
@@ -130,7 +133,8 @@ impl Monitor {
                 if !self.stored_value_hashes.contains(&hash_read_result(text, value)) =>
             {
                 let sentence = format!(
-                    "{actor} accepted “{}” as the result of its request “{text}”, but no replica has stored that value",
+                    "{actor} accepted “{}” as the result of its request “{text}”, \
+                     but no replica has stored that value",
                     response.detail()
                 );
                 report.violation(AcceptedResultsWereExecuted, sentence);
@@ -192,14 +196,15 @@ impl Monitor {
             return;
         };
         report.violation_if(Some(first) != new.digest, Agreement, || {
-    let (label, earlier) = (&new.request_label, describe_request(&old.request_label, first));
-    let other = if old.request_label == *label { "a different " } else { "" };
-    let request = new.digest.map_or_else(|| quote_request(label), |it| describe_request(label, it));
-    format!(
-        "{} executed {request} at sequence number {number}, but {} had already executed {other}{earlier} there",
-        new.replica, old.replica
-    )
-    });
+            let (label, earlier) = (&new.request_label, describe_request(&old.request_label, first));
+            let other = if old.request_label == *label { "a different " } else { "" };
+            let request = new.digest.map_or_else(|| quote_request(label), |it| describe_request(label, it));
+            format!(
+                "{} executed {request} at sequence number {number}, \
+                 but {} had already executed {other}{earlier} there",
+                new.replica, old.replica
+            )
+        });
     }
 
     fn record_result(&mut self, done: &ExecutionResult) {

@@ -20,42 +20,39 @@ impl Replica {
 
     /// Handles a request that a client has sent or a backup has forwarded.
     pub(super) fn on_request(&mut self, from: ActorId, request: Arc<Request>, context: &mut Context<'_>) {
-        if Self::verify_request(from, &request, context).is_none() {
+        if Self::authenticate(from, &request, context).is_none() {
             return;
         }
         let Request { client, timestamp, direct, .. } = *request;
         if direct {
             return self.serve_direct_read(&request, context);
         }
-        match self.store.cached_response(client, timestamp) {
-            Some(Response::Superseded) => context.rule("request", || {
-                format!("ignores request {timestamp} from {client}, because it has already replied to a later request")
-            }),
-            Some(response) => {
-                context.rule("request", || format!("resends its reply to {client}'s request {timestamp}"));
-                context.report_fact(Fact::Repeated { client });
-                self.reply(&request, response, None, context);
+        if let Some(response) = self.store.cached_response(client, timestamp) {
+            if response == Response::Superseded {
+                return context.rule("request", || {
+                    format!(
+                        "ignores request {timestamp} from {client}, \
+                         because it has already replied to a later request"
+                    )
+                });
             }
-            None => {
-// Queue the request. The primary assigns it a sequence number. A backup forwards it to the primary and
-// starts the view-change timer.
-self.enqueue_request(&request);
-match &self.role {
-Role::Primary(_) => self.propose_pending_requests(context),
-Role::Backup if from == client => self.forward_to_primary(request, context),
-Role::Backup | Role::Changing => {}
-}
-self.arm_view_change_timer(context);
-}
+            context.rule("request", || format!("resends its reply to {client}'s request {timestamp}"));
+            context.report_fact(Fact::Repeated { client });
+            return self.reply(&request, response, None, context);
         }
+        // Queue the request. The primary assigns it a sequence number. A backup forwards it to the primary and
+        // starts the view-change timer.
+        self.enqueue_request(&request);
+        match &self.role {
+            Role::Primary(_) => self.propose_pending_requests(context),
+            Role::Backup if from == client => self.forward_to_primary(request, context),
+            Role::Backup | Role::Changing => {}
+        }
+        self.arm_view_change_timer(context);
     }
 
     /// Returns the request's digest if its client really signed it. Otherwise reports that `by` sent an invalid one.
-    pub(super) fn verify_request(
-        by: ActorId,
-        request: &Request,
-        context: &mut Context<'_>,
-    ) -> Option<Digest> {
+    pub(super) fn authenticate(by: ActorId, request: &Request, context: &mut Context<'_>) -> Option<Digest> {
         let Request { client, timestamp, direct, signature, .. } = request;
         let digest = request.digest();
         let statement = Request::statement_to_sign(*client, *timestamp, digest, *direct);
@@ -104,7 +101,7 @@ self.arm_view_change_timer(context);
             return context.rule("direct-read", || {
                 format!(
                     "cannot serve a direct read, because it had reached sequence number {reached} before it \
-                 restarted and has only caught up to {executed}"
+                     restarted and has only caught up to {executed}"
                 )
             });
         }
@@ -208,10 +205,13 @@ self.arm_view_change_timer(context);
         }
         // A pre-prepare needs its request attached. Null requests are allowed only in a NEW-VIEW.
         let Some(request) = request else { return };
-        if Self::verify_request(from, request, context) != Some(vote.digest) {
+        if Self::authenticate(from, request, context) != Some(vote.digest) {
             return context.rule("prepare", || {
-            format!("ignores a {vote}, because the attached request does not match or has an invalid signature")
-        });
+                format!(
+                    "ignores a {vote}, because the attached request \
+                     does not match or has an invalid signature"
+                )
+            });
         }
         context.rule("prepare", || {
             format!(

@@ -126,8 +126,11 @@ impl Replica {
         let count = later().count();
         if let Some(smallest) = later().min().filter(|_| count >= weak) {
             context.rule("join", || {
-        format!("joins view {smallest}, because {count} replicas want a view above {view}, and f+1 is {weak}")
-        });
+                format!(
+                    "joins view {smallest}, because {count} replicas want a view above {view}, \
+                     and f+1 is {weak}"
+                )
+            });
             return self.start_view_change(smallest, JoinedOtherReplicas, context);
         }
         if !self.durable_state.changing {

@@ -154,8 +154,11 @@ impl RaftNode {
             return self.deny_vote(from, term, context);
         }
         context.rule("vote", || {
-    let log = explain_up_to_date(from, last, own_last);
-            format!("grants its vote to {from}, because it has voted for no other candidate in term {term} and {log}")
+            let log = explain_up_to_date(from, last, own_last);
+            format!(
+                "grants its vote to {from}, because it has voted for no other candidate \
+                 in term {term} and {log}"
+            )
         });
         if self.durable_state.vote.is_none() {
             self.persist(DiskRecord::Vote(from), context);

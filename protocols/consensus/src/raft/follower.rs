@@ -34,8 +34,10 @@ impl RaftNode {
             context.rule("append", || {
                 let when = if skips_wait { "without waiting for fsync" } else { "after fsync" };
                 let matched = previous.index;
-format!("accepts the entries up to index {upto}, because its log matches the leader's at index {matched}, and \
-                         acknowledges them {when}")
+                format!(
+                    "accepts the entries up to index {upto}, because its log matches the leader's \
+                     at index {matched}, and acknowledges them {when}"
+                )
             });
         }
         // Figure 2: adopt the leader's commit index, but only as far as this message shows that the logs match.
@@ -63,7 +65,7 @@ format!("accepts the entries up to index {upto}, because its log matches the lea
         let Some((offset, _)) = (1..).zip(entries).find(is_replaced) else { return true };
         // Only that pothole deletes an entry that matches the leader's.
         let matches_leader = entries.first().is_some_and(|entry| prefix_truncates && !differs(&(1, entry)));
-        let (from, new) = (after.plus(offset), &entries[offset as usize - 1..]);
+        let (from, new) = (after.plus(offset), &entries[usize::try_from(offset - 1).unwrap_or_default()..]);
         if from <= self.last_entry_id().index && !self.truncate_log(from, matches_leader, context) {
             return false;
         }

@@ -4,8 +4,8 @@ use super::node::ReplicationMode::{self, Pipelining, Probe};
 use super::node::{ClockReadings, FollowerProgress, Role, WaitingClient};
 use super::phrases::describe_entry;
 use super::{
-    ClientResponse, Context, DiskRecord, Durable, Entry, EntryId, EntryPayload, Fact, FollowerReason,
-    LogIndex, Message, MessageBody, RaftNode, ReadMode, Snapshot, Term, Timer,
+    ClientResponse, Context, DiskRecord, Entry, EntryId, EntryPayload, Fact, FollowerReason, LogIndex,
+    Message, MessageBody, RaftNode, ReadMode, Snapshot, Term, Timer,
 };
 use crate::store::{ClientCommand, Operation, Response};
 use sim::prelude::*;
@@ -78,8 +78,7 @@ impl RaftNode {
 
     /// Appends an entry to the leader's log, sends it to the followers that are ready for it, and returns its index.
     pub(super) fn propose(&mut self, payload: EntryPayload, context: &mut Context<'_>) -> LogIndex {
-        let entry = Entry { term: self.term(), payload };
-        self.append_to_log(Arc::from([entry]), context);
+        self.append_to_log(Arc::from([Entry { term: self.term(), payload }]), context);
         self.sync_pending_writes(context);
         if context.settings().eager {
             for peer in self.replication_targets() {
@@ -100,9 +99,8 @@ impl RaftNode {
         let last = self.last_entry_id().index;
         let Role::Leader(leader) = &self.role else { return };
         let Some(progress) = leader.progress.get(&to) else { return };
-        if progress.flow == (Probe { waiting: false })
-            || (progress.flow == Pipelining && progress.next <= last)
-        {
+        let may_probe = matches!(progress.flow, Probe { waiting: false });
+        if may_probe || (progress.flow == Pipelining && progress.next <= last) {
             self.send_append(to, true, context);
         }
     }
@@ -111,21 +109,16 @@ impl RaftNode {
     /// otherwise.
     fn send_append(&mut self, to: ActorId, with_entries: bool, context: &mut Context<'_>) {
         let (batch, committed) = (context.settings().batch, self.commit_index);
-        let Self { role: Role::Leader(leader), durable_state: Durable { log, .. }, .. } = self else {
-            return;
-        };
-        let round = leader.round;
+        let Role::Leader(leader) = &mut self.role else { return };
+        let (log, round) = (&self.durable_state.log, leader.round);
         let Some(progress) = leader.progress.get_mut(&to) else { return };
         let Some(previous) = log.id_at(progress.next.previous()) else {
             return self.send_snapshot(to, context);
         };
         let in_flight = progress.next.0.saturating_sub(progress.matched.0 + 1);
         let window_is_open = progress.flow != Pipelining || in_flight < MAX_BATCHES_IN_FLIGHT * batch;
-        let entries = if with_entries && window_is_open {
-            log.entries_from(progress.next, batch)
-        } else {
-            Arc::default()
-        };
+        let entries = (with_entries && window_is_open).then(|| log.entries_from(progress.next, batch));
+        let entries = entries.unwrap_or_default();
         match &mut progress.flow {
             Probe { waiting } => *waiting = true,
             Pipelining => progress.next = progress.next.plus(entries.len() as u64),
@@ -142,8 +135,11 @@ impl RaftNode {
         let Some(snapshot) = self.durable_state.snapshot.clone() else { return };
         progress.flow = ReplicationMode::Snapshot { since: now };
         context.rule("snapshot", || {
-        let index = snapshot.last.index;
-        format!("sends {to} a snapshot up to index {index}, because the entries that {to} needs have been compacted")
+            let index = snapshot.last.index;
+            format!(
+                "sends {to} a snapshot up to index {index}, \
+                 because the entries that {to} needs have been compacted"
+            )
         });
         self.send(to, MessageBody::Snapshot { snapshot, round }, context);
     }
@@ -232,7 +228,8 @@ impl RaftNode {
         let has_match = index.0 > 0 || progress.next == LogIndex(1);
         match progress.flow {
             Probe { .. } if has_match => {
-                (progress.flow, progress.next) = (Pipelining, progress.matched.next())
+                progress.flow = Pipelining;
+                progress.next = progress.matched.next();
             }
             ReplicationMode::Snapshot { .. } if grown => progress.flow = Probe { waiting: false },
             _ => {}
@@ -284,17 +281,16 @@ impl RaftNode {
     /// Finds the latest round that a majority has answered. It confirms the reads waiting for that round, and extends the lease
     /// from the time at which the round was sent.
     fn confirm_acked_round(&mut self, context: &mut Context<'_>) {
-        let lease = context.settings().lease_duration();
-        let leases = context.settings().reads == ReadMode::LeaderLease;
         let Role::Leader(leader) = &self.role else { return };
         let Some(confirmed) = self.majority_value(leader.round, |it| it.round) else { return };
         let Role::Leader(leader) = &mut self.role else { return };
         leader.rounds.drain(..leader.rounds.partition_point(|(round, _)| *round < confirmed));
         if let Some((round, sent)) = leader.rounds.front().copied()
-            && leases
+            && context.settings().reads == ReadMode::LeaderLease
             && round == confirmed
             && !leader.lease_given_away
         {
+            let lease = context.settings().lease_duration();
             let old = leader.lease.unwrap_or(ClockReadings { monotonic: Time::ZERO, wall: Time::ZERO });
             let monotonic = old.monotonic.max(sent.monotonic + lease);
             leader.lease = Some(ClockReadings { monotonic, wall: old.wall.max(sent.wall + lease) });
@@ -328,18 +324,18 @@ impl RaftNode {
         assert!(index <= last, "a majority at {index}, the log ends at {last}");
         let Some(id) = self.durable_state.log.id_at(index) else { return };
         let term = self.term();
-        if id.term != term && !context.settings().potholes.commit_old_terms {
-            return context.rule("commit", || {
+        if id.term == term || context.settings().potholes.commit_old_terms {
+            context.rule("commit", || {
+                let of_term = if id.term == term { "and it is from" } else { "although it is older than" };
                 let entry = describe_entry(id);
-                format!("cannot commit {entry} by counting replicas, because the current term is {term}")
+                format!("commits {entry}, because a majority has it, {of_term} the current term, {term}")
             });
+            return self.commit_to(index, true, context);
         }
         context.rule("commit", || {
-            let of_term = if id.term == term { "and it is from" } else { "although it is older than" };
             let entry = describe_entry(id);
-            format!("commits {entry}, because a majority has it, {of_term} the current term, {term}")
+            format!("cannot commit {entry} by counting replicas, because the current term is {term}")
         });
-        self.commit_to(index, true, context);
     }
 
     /// Sets the commit index, applies the newly committed entries, and responds to the clients waiting for them.
@@ -378,9 +374,8 @@ impl RaftNode {
         }
         let response = cached.unwrap_or_else(|| self.store.apply(command));
         let Role::Leader(leader) = &mut self.role else { return };
-        let Some(waiting @ WaitingClient { client, .. }) = leader.waiting.remove(&entry.index) else {
-            return;
-        };
+        let Some(waiting) = leader.waiting.remove(&entry.index) else { return };
+        let client = waiting.client;
         leader.acknowledged = leader.acknowledged.max(entry.index);
         context.rule("apply", || format!("applies {} and responds to {client}", describe_entry(entry)));
         if response == Response::Done {

@@ -260,7 +260,8 @@ impl Monitor {
             let (id, other_term) = (other.describe(index), other.previous_term);
             let sentence = if other.entry == *entry {
                 format!(
-                    "{id} follows an entry of term {previous_term} in {node}'s log, but an entry of term {other_term} in another log"
+                    "{id} follows an entry of term {previous_term} in {node}'s log, \
+                     but an entry of term {other_term} in another log"
                 )
             } else {
                 let (here, there) = (entry.payload.short_label(), other.entry.payload.short_label());

@@ -277,7 +277,10 @@ impl RaftNode {
         use MessageBody::*;
         let (mine, theirs) = (self.term(), message.term);
         context.rule("term", || {
-        format!("rejects a message from {from}, because its term, {theirs}, is older than the current term, {mine}")
+            format!(
+                "rejects a message from {from}, \
+                 because its term, {theirs}, is older than the current term, {mine}"
+            )
         });
         let first = self.last_entry_id().index.next();
         let rejection = match message.body {
@@ -295,8 +298,8 @@ impl RaftNode {
     fn accept_leader(&mut self, from: ActorId, context: &mut Context<'_>) -> bool {
         let term = self.term();
         if self.is_leader() {
-            return context
-                .assert_or_abort(false, || format!("{from} also claims to be the leader of term {term}"));
+            let reason = || format!("{from} also claims to be the leader of term {term}");
+            return context.assert_or_abort(false, reason);
         }
         if let Role::PreCandidate(_) | Role::Candidate(_) = self.role {
             self.become_follower(term, FollowerReason::HeardLeader(from), context);

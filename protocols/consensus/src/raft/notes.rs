@@ -1,9 +1,7 @@
 //! Notes on settings that other settings override.
 
 use super::{ReadMode, Settings};
-use crate::overrides::{
-    format_enabled_potholes, format_if_changed, format_on_off, format_span_if_changed, overrides_note,
-};
+use crate::overrides::*;
 use sim::Parameters;
 
 pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
@@ -17,7 +15,7 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
         format_span_if_changed("election_max", parameters.get_span("election_max"), used.election_max);
     let for_drifting_lease = [
         (set.reads != used.reads).then(|| "reads=lease".to_owned()),
-        format_if_changed("check_quorum", format_on_off(set.check_quorum), format_on_off(used.check_quorum)),
+        format_switch_if_changed("check_quorum", set.check_quorum, used.check_quorum),
         format_span_if_changed("think_time", set.think, used.think),
         format_span_if_changed("timeout", set.timeout, used.timeout),
         format_if_changed("reads_share", set.reads_share, used.reads_share),
@@ -25,12 +23,12 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let for_slow_entries = [
         format_if_changed("batch", set.batch, used.batch),
         format_span_if_changed("membership_churn", set.churn, used.churn),
-        format_if_changed("eager_replication", format_on_off(set.eager), format_on_off(used.eager)),
+        format_switch_if_changed("eager_replication", set.eager, used.eager),
     ];
     let notes = [
         overrides_note("the increased election_min setting", [election_max]),
         overrides_note("lease_under_drift=on", for_drifting_lease),
-        overrides_note(lease, [format_if_changed("leader_stickiness", format_on_off(set.sticky), format_on_off(used.sticky))]),
+        overrides_note(lease, [format_switch_if_changed("leader_stickiness", set.sticky, used.sticky)]),
         overrides_note(&slow_entries, for_slow_entries),
         (set.trailing > 0 && set.snapshot_every == 0)
             .then(|| "trailing_logs has no effect with snapshot_every=0, because the run keeps the whole log.".to_owned()),
