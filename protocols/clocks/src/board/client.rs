@@ -23,7 +23,8 @@ pub struct TargetedRequest {
     pub target_server: Option<ActorId>,
 }
 
-type OpenBoardRequest = OpenRequest<TargetedRequest>;
+/// A request that awaits its response.
+type OpenCall = OpenRequest<TargetedRequest>;
 
 /// A client's state.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -42,10 +43,8 @@ impl BoardClient {
 
     /// Merges the timestamps of a post that the client has seen, which also cover its causal past.
     fn merge_timestamps(&mut self, stamps: &Timestamps) {
-        match &mut self.seen_timestamps {
-            Some(seen_timestamps) => Arc::make_mut(seen_timestamps).merge(stamps),
-            None => self.seen_timestamps = Some(Arc::new(MaxSeenTimestamps::from_timestamps(stamps))),
-        }
+        let first = || Arc::new(MaxSeenTimestamps::from_timestamps(stamps));
+        Arc::make_mut(self.seen_timestamps.get_or_insert_with(first)).merge(stamps);
     }
 }
 
@@ -83,8 +82,8 @@ impl Requests for BoardClient {
         let word = SAMPLE_POST_WORDS[word as usize];
         let text = || format!("{word} {}.{}", context.me().number(), client.last_request_number() + 1).into();
         let request = match kind {
-            kind if kind < reads => ClientRequest::Read,
-            kind if kind < reads + pins => ClientRequest::Pin(text()),
+            _ if kind < reads => ClientRequest::Read,
+            _ if kind < reads + pins => ClientRequest::Pin(text()),
             _ => ClientRequest::Post(text()),
         };
         Some(TargetedRequest { request, target_server: None })
@@ -105,16 +104,11 @@ impl Requests for BoardClient {
     }
 
     /// Sends the open request. A post is retried at the same server, and any other request at the next one.
-    fn send(
-        &mut self,
-        open: &mut OpenBoardRequest,
-        is_retry: bool,
-        context: &mut Context<'_>,
-    ) -> Option<Span> {
+    fn send(&mut self, open: &mut OpenCall, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let (ask, number) = (open.request.request.clone(), open.number);
         let posts = matches!(ask, ClientRequest::Post(_));
         if is_retry && !posts {
-            open.node = next_server_to_try(open.node, context);
+            open.node = server_after(open.node, 1, context.settings());
         }
         let (text, node) = (ask.label().into(), open.node);
         let sent = if is_retry { Fact::Retried { text, node } } else { Fact::Asked { number, text, node } };
@@ -133,7 +127,7 @@ impl Requests for BoardClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenBoardRequest, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OpenCall, context: &mut Context<'_>) {
         self.known_leaseholder = None;
         context.report_fact(Fact::GaveUp { text: open.request.request.label().into() });
     }
@@ -179,18 +173,17 @@ fn parse_server(word: &str) -> Result<ActorId, String> {
     server.ok_or_else(|| format!("“{}” is not a server. Use a server's ID, such as n2", excerpt(word)))
 }
 
-/// The next server after `node`, wrapping around.
-fn next_server_to_try(node: ActorId, context: &Context<'_>) -> ActorId {
-    Settings::server_id((Settings::server_index(node) + 1) % context.settings().servers.max(1))
+/// The server `steps` places after `node`, wrapping around.
+fn server_after(node: ActorId, steps: u16, settings: &Settings) -> ActorId {
+    Settings::server_id((Settings::server_index(node) + steps) % settings.servers.max(1))
 }
 
 /// Handles a response from a server that does not hold the lease, by retrying shortly at the server that it
 /// names.
-fn redirect(open: &mut OpenBoardRequest, holder: Option<ActorId>, context: &mut Context<'_>) {
+fn redirect(open: &mut OpenCall, holder: Option<ActorId>, context: &mut Context<'_>) {
     if let Some(holder) = holder {
         // Select the server before the holder, because the retry advances to the next one.
-        let servers = context.settings().servers.max(1);
-        open.node = Settings::server_id((Settings::server_index(holder) + servers - 1) % servers);
+        open.node = server_after(holder, context.settings().servers.max(1) - 1, context.settings());
     }
     context.set_timer(Timer::Retry, Span(context.settings().timeout.0 / 8 + 1));
 }

@@ -22,13 +22,12 @@ pub enum ClockCorrection {
 
 impl ClockCorrection {
     fn id_and_description(self) -> (&'static str, &'static str) {
+        use ClockCorrection::{FrozenUntilCaughtUp, Slewed, Stepped, SteppedBackwards};
         match self {
-            ClockCorrection::Slewed => ("slewed", "slews the clock gradually"),
-            ClockCorrection::Stepped => ("stepped", "steps the clock forward"),
-            ClockCorrection::FrozenUntilCaughtUp => {
-                ("stands", "holds the clock still until real time catches up")
-            }
-            ClockCorrection::SteppedBackwards => ("set-back", "sets the clock back"),
+            Slewed => ("slewed", "slews the clock gradually"),
+            Stepped => ("stepped", "steps the clock forward"),
+            FrozenUntilCaughtUp => ("stands", "holds the clock still until real time catches up"),
+            SteppedBackwards => ("set-back", "sets the clock back"),
         }
     }
 }

@@ -33,14 +33,13 @@ impl LeaseState {
     /// Starts without a lease. Request numbers are unique across restarts, so a response to an earlier
     /// incarnation is ignored.
     pub fn start(recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
-        let state = Self {
+        Self::schedule_lease_request(false, context);
+        Self {
             last_lease_request_number: recovery.first_request_number(),
             lease_requested_at: Time::ZERO,
             held_lease: None,
             known_leaseholder: None,
-        };
-        state.schedule_lease_request(context);
-        state
+        }
     }
 
     /// The lease that this server holds. It may have expired without the server noticing yet.
@@ -55,23 +54,22 @@ impl LeaseState {
 
     /// The lease's epoch, if this server holds it and it has not expired.
     pub fn unexpired_lease_epoch(&self, wall: Time, context: &Context<'_>) -> Option<u64> {
-        let is_unexpired = |held: &&HeldLease| {
-            if context.settings().potholes.lease_on_wall {
-                wall < held.until_wall
-            } else {
-                context.monotonic_time() < held.until
-            }
-        };
-        self.held_lease.as_ref().filter(is_unexpired).map(|held| held.epoch)
+        let HeldLease { epoch, until, until_wall } = self.held_lease?;
+        if context.settings().potholes.lease_on_wall {
+            (wall < until_wall).then_some(epoch)
+        } else {
+            (context.monotonic_time() < until).then_some(epoch)
+        }
     }
 
     /// Schedules the next request: after a third of the lease duration for a renewal, or otherwise at random
     /// within about half of it.
-    fn schedule_lease_request(&self, context: &mut Context<'_>) {
+    fn schedule_lease_request(is_renewal: bool, context: &mut Context<'_>) {
         let duration = context.settings().lease.0;
-        let span = match self.held_lease {
-            Some(_) => duration / 3,
-            None => duration / 20 + context.new_rng().random_below(duration / 2),
+        let span = if is_renewal {
+            duration / 3
+        } else {
+            duration / 20 + context.new_rng().random_below(duration / 2)
         };
         context.set_timer(Timer::RequestLease, Span(span.max(1)));
     }
@@ -81,7 +79,7 @@ impl LeaseState {
         self.last_lease_request_number += 1;
         self.lease_requested_at = context.monotonic_time();
         context.send(Settings::TIME_SERVER, Message::AskLease { number: self.last_lease_request_number });
-        self.schedule_lease_request(context);
+        Self::schedule_lease_request(self.held_lease.is_some(), context);
     }
 
     /// Handles a grant from the time server.

@@ -54,7 +54,7 @@ impl CausalPast {
 
     /// The highest sort key under `order`.
     fn max_sort_key(&self, order: PostSortOrder) -> Option<SortKey> {
-        self.max_sort_keys.iter().zip(ALL_SORT_ORDERS).find(|(_, by)| *by == order).and_then(|(key, _)| *key)
+        self.max_sort_keys[ALL_SORT_ORDERS.iter().position(|by| *by == order)?]
     }
 
     /// Adds another causal past. `None` stands for one that the monitor has discarded.
@@ -125,8 +125,8 @@ pub struct Monitor {
 
 impl sim::Monitor<MessageBoard> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
-        let node = || TrackedServer { past: CausalPast::new(settings.servers), ..TrackedServer::default() };
-        let servers = settings.server_ids().map(|id| (id, node())).collect();
+        let node = TrackedServer { past: CausalPast::new(settings.servers), ..TrackedServer::default() };
+        let servers = settings.server_ids().map(|id| (id, node.clone())).collect();
         Self { server_count: settings.servers, max_hybrid_lead: settings.ahead, servers, ..Self::default() }
     }
 
@@ -135,13 +135,13 @@ impl sim::Monitor<MessageBoard> for Monitor {
         match fact {
             Fact::Posted { post, order } => self.on_posted(at, post, *order, report),
             Fact::Released { id, text, commit, .. } => {
-                self.on_published(me, *commit, format!("post {id} “{text}”"))
+                self.on_publish(me, *commit, format!("post {id} “{text}”"))
             }
             Fact::Heard { post, hybrid, wall } => {
                 let past = self.causal_past_of(post.id);
                 let Some(node) = self.servers.get_mut(&me) else { return };
                 node.past.merge(past.as_deref());
-                self.check_hybrid_lead(me, *hybrid, *wall, report);
+                self.check_lead(me, *hybrid, *wall, report);
             }
             Fact::Asked { number, .. } => self.on_request(me, *number),
             Fact::Answered { post: Some(post), .. } => self.on_response(me, *post),
@@ -238,31 +238,24 @@ impl Monitor {
             format!("post {id} has vector timestamp [{vector}], but its causal history is [{history}]")
         });
         report.goal_reached_if(past.max_wall_time > Some(stamps.wall), WallClockInversionObserved);
-        if let Some(earlier) =
-            node.recent_posts.back().filter(|earlier| earlier.post.stamps.wall > stamps.wall)
-        {
+        let last = node.recent_posts.back().map(|seen| &seen.post);
+        if let Some(last) = last.filter(|last| last.stamps.wall > stamps.wall) {
             let sentence = format!(
-                "{}'s wall clock went backwards, from {} for post {} to {} for post {}",
-                post.id.origin, earlier.post.stamps.wall, earlier.post.id, stamps.wall, post.id
+                "{}'s wall clock went backwards, from {} for post {} to {} for post {id}",
+                id.origin, last.stamps.wall, last.id, stamps.wall
             );
             report.violation(WallClockMonotonic, sentence);
         }
         node.past.include_timestamps(post);
         let tracked = TrackedPost { post: Arc::clone(post), past: Arc::new(node.past.clone()) };
         push_bounded(&mut node.recent_posts, tracked, MAX_TRACKED_POSTS);
-        self.check_hybrid_lead(post.id.origin, stamps.hybrid, stamps.wall, report);
+        self.check_lead(post.id.origin, stamps.hybrid, stamps.wall, report);
     }
 
     /// Adds a received post, and that post's causal past, to a server's past.
 
     /// Checks that a hybrid clock is not too far ahead of the highest reading of its server's wall clock.
-    fn check_hybrid_lead(
-        &mut self,
-        id: ActorId,
-        hybrid: HybridClock,
-        wall: Time,
-        report: &mut MonitorReport,
-    ) {
+    fn check_lead(&mut self, id: ActorId, hybrid: HybridClock, wall: Time, report: &mut MonitorReport) {
         let Some(node) = self.servers.get_mut(&id) else { return };
         node.max_wall_reading = node.max_wall_reading.max(wall);
         report.goal_reached_if(hybrid.count > 0, HybridCounterTickObserved);
@@ -278,16 +271,13 @@ impl Monitor {
     fn check_truetime_interval(at: Time, post: &Post, report: &mut MonitorReport) {
         let (id, interval) = (post.id, post.stamps.interval);
         let Some(time) = report.reference_clock_time() else { return };
-        report.violation_if(
-            interval.earliest > time || interval.latest < time,
-            TrueTimeBoundsRealTime,
-            || {
-                format!(
-"post {id} was timestamped at {at}, when the time server's clock read {time}, outside the \
+        let is_outside = interval.earliest > time || interval.latest < time;
+        report.violation_if(is_outside, TrueTimeBoundsRealTime, || {
+            format!(
+                "post {id} was timestamped at {at}, when the time server's clock read {time}, outside the \
                  post's TrueTime interval of {interval}"
-)
-            },
-        );
+            )
+        });
     }
 
     /// Checks external consistency: every post already published must have a smaller commit timestamp.
@@ -307,23 +297,19 @@ impl Monitor {
 
     /// Reports coverage goals on how the clocks order concurrent posts.
     fn check_against_recent_posts(&mut self, post: &Arc<Post>, report: &mut MonitorReport) {
-        for other in &self.recent_posts {
-            let (a, b) = (&other.stamps, &post.stamps);
-            if a.vector.partial_cmp(&b.vector).is_some() {
-                continue;
-            }
+        let (earlier, b) = (self.recent_posts.iter().map(|other| &other.stamps), &post.stamps);
+        for a in earlier.filter(|a| a.vector.partial_cmp(&b.vector).is_none()) {
             report.goal_reached(ConcurrentPostsObserved);
             report.goal_reached_if(a.lamport != b.lamport, ArbitraryLamportOrderObserved);
-            if a.interval.ends_before(&b.interval) {
-                report.goal_reached(DisjointTrueTimesObserved);
-            } else if !b.interval.ends_before(&a.interval) {
-                report.goal_reached(TrueTimeOverlapObserved);
-            }
+            let is_before = a.interval.ends_before(&b.interval);
+            report.goal_reached_if(is_before, DisjointTrueTimesObserved);
+            report
+                .goal_reached_if(!is_before && !b.interval.ends_before(&a.interval), TrueTimeOverlapObserved);
         }
         push_bounded(&mut self.recent_posts, Arc::clone(post), MAX_COMPARED_POSTS);
     }
 
-    fn on_published(&mut self, server: ActorId, commit: Time, name: String) {
+    fn on_publish(&mut self, server: ActorId, commit: Time, name: String) {
         if self.newest_published.as_ref().is_none_or(|(latest, _)| *latest < commit) {
             self.newest_published = Some((commit, name));
         }

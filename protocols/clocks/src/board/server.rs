@@ -73,11 +73,8 @@ impl Server {
         let newest = log.posts.iter().next_back();
         let stamps = newest.map(|post| &post.stamps);
         let mut posts_by_origin = vec![PostBuffer::default(); usize::from(servers)];
-        let (seen, unpublished): (Vec<_>, Vec<_>) =
-            log.posts.iter().partition(|post| post.id.number <= log.told);
-        if let Some(shelf) = posts_by_origin.get_mut(usize::from(server_index)) {
-            seen.into_iter().for_each(|post| shelf.push(Arc::clone(post)));
-        }
+        let (seen, unpublished): (Vec<_>, _) = log.posts.iter().partition(|it| it.id.number <= log.told);
+        seen.into_iter().for_each(|post| posts_by_origin[usize::from(server_index)].push(Arc::clone(post)));
         context.report_fact(Fact::Serves { posts: log.posts.last_post_number() });
         context.set_timer(Timer::PollTimeServer, Span(1));
         context.set_timer(Timer::Gossip, context.settings().gossip);
@@ -152,9 +149,21 @@ impl Server {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
-            Event::Timer(timer) => self.on_timer(timer, context),
-            Event::Synced(sync) => self.on_synced(sync, context),
-            Event::Verb { .. } | Event::DiskFailed { .. } => {}
+            Event::Timer(Timer::PollTimeServer) => self.poll_time_server(context),
+            Event::Timer(Timer::CommitWaitEnd) => self.publish_ready_posts(context),
+            Event::Timer(Timer::Gossip) => self.send_gossip_request(context),
+            Event::Timer(Timer::RequestLease) => self.lease_state.request_lease(context),
+            Event::Timer(Timer::LeaseExpiry) => {
+                let wall = self.read_wall_clock(context);
+                self.lease_state.on_expiry_timer(wall, context);
+            }
+            Event::Synced(sync) => {
+                for pending in &mut self.unpublished_posts {
+                    pending.sync.take_if(|awaited| *awaited <= sync);
+                }
+                self.publish_ready_posts(context);
+            }
+            _ => {}
         }
     }
 
@@ -170,68 +179,38 @@ impl Server {
                 self.lease_state.on_lease_granted(number, epoch, until, context)
             }
             Message::Taken { holder } => self.lease_state.on_lease_refused(holder),
-            Message::Request { number, ask, told } => {
-                self.on_request(from, number, ask, told.as_deref(), context)
-            }
+            Message::Request { number, ask, told } => match ask {
+                ClientRequest::Post(text) => self.on_post(from, number, text, told.as_deref(), context),
+                ClientRequest::Read => self.on_read(from, number, context),
+                ClientRequest::Pin(text) => self.on_pin(from, number, text, context),
+            },
             _ => {}
         }
     }
 
-    fn on_timer(&mut self, timer: Timer, context: &mut Context<'_>) {
-        match timer {
-            Timer::PollTimeServer => self.poll_time_server(context),
-            Timer::CommitWaitEnd => self.publish_ready_posts(context),
-            Timer::Gossip => self.send_gossip_request(context),
-            Timer::RequestLease => self.lease_state.request_lease(context),
-            Timer::LeaseExpiry => {
-                let wall = self.read_wall_clock(context);
-                self.lease_state.on_expiry_timer(wall, context);
-            }
-            _ => {}
-        }
+    fn on_read(&self, client: ActorId, number: u64, context: &mut Context<'_>) {
+        let newest = self.last_post_in_sort_order(context.settings()).cloned();
+        context.rule("read", || match &newest {
+            Some(post) => format!("returns “{}”, which sorts last", post.text),
+            None => "returns nothing, because the board is empty".to_owned(),
+        });
+        context.send(client, Message::Reply { number, answer: Response::Last(newest) });
     }
 
-    fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
-        for pending in &mut self.unpublished_posts {
-            pending.sync.take_if(|awaited| *awaited <= sync);
-        }
-        self.publish_ready_posts(context);
-    }
-
-    /// Handles a client request. `seen` holds the timestamps that the client has seen.
-    fn on_request(
-        &mut self,
-        client: ActorId,
-        number: u64,
-        request: ClientRequest,
-        seen: Option<&MaxSeenTimestamps>,
-        context: &mut Context<'_>,
-    ) {
-        let answer = match request {
-            ClientRequest::Post(text) => return self.on_post(client, number, text, seen, context),
-            ClientRequest::Read => {
-                let newest = self.last_post_in_sort_order(context.settings()).cloned();
-                context.rule("read", || match &newest {
-                    Some(post) => format!("returns “{}”, which sorts last", post.text),
-                    None => "returns nothing, because the board is empty".to_owned(),
-                });
-                Response::Last(newest)
-            }
-            ClientRequest::Pin(text) => {
-                let wall = self.read_wall_clock(context);
-                let lease = self.lease_state.unexpired_lease_epoch(wall, context);
-                context.rule("pin", || match lease {
-                    Some(epoch) => format!("pins the post, because lease {epoch} is valid by its own clock"),
-                    None => "redirects the client, because it holds no valid lease".to_owned(),
-                });
-                lease.map_or(Response::NotMine(self.lease_state.known_leaseholder()), |epoch| {
-                    context.report_fact(Fact::Pinned { epoch, text: Arc::clone(&text) });
-                    self.pinned_post_epoch_and_text = Some((epoch, text));
-                    Response::Pinned(epoch)
-                })
-            }
+    fn on_pin(&mut self, client: ActorId, number: u64, text: Arc<str>, context: &mut Context<'_>) {
+        let wall = self.read_wall_clock(context);
+        let lease = self.lease_state.unexpired_lease_epoch(wall, context);
+        context.rule("pin", || match lease {
+            Some(epoch) => format!("pins the post, because lease {epoch} is valid by its own clock"),
+            None => "redirects the client, because it holds no valid lease".to_owned(),
+        });
+        let Some(epoch) = lease else {
+            let answer = Response::NotMine(self.lease_state.known_leaseholder());
+            return context.send(client, Message::Reply { number, answer });
         };
-        context.send(client, Message::Reply { number, answer });
+        context.report_fact(Fact::Pinned { epoch, text: Arc::clone(&text) });
+        self.pinned_post_epoch_and_text = Some((epoch, text));
+        context.send(client, Message::Reply { number, answer: Response::Pinned(epoch) });
     }
 
     /// The post that sorts last on the board.
@@ -265,6 +244,7 @@ impl Server {
         self.hybrid_clock.merge(seen.hybrid, wall);
     }
 
+    /// Timestamps a post. `seen` holds the timestamps that the client has seen.
     fn on_post(
         &mut self,
         client: ActorId,
@@ -371,17 +351,14 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
             context.send(post.client, Message::Reply { number: post.request, answer });
             let news = Message::News { posts: [Arc::clone(&post)].into(), skip: false };
             context.broadcast(self.other_servers(context), &news);
-            if let Some(shelf) = self.posts_by_origin.get_mut(usize::from(self.server_index)) {
-                shelf.push(post);
-            }
+            self.posts_by_origin[usize::from(self.server_index)].push(post);
         }
     }
 
     // --- receiving ---
 
     fn other_servers(&self, context: &Context<'_>) -> Vec<ActorId> {
-        let me = context.me();
-        context.settings().server_ids().filter(|node| *node != me).collect()
+        context.settings().server_ids().filter(|node| *node != context.me()).collect()
     }
 
     fn on_replicated_posts(&mut self, posts: &[Arc<Post>], may_skip_gap: bool, context: &mut Context<'_>) {
@@ -430,8 +407,8 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         let others = self.other_servers(context);
         let pick = context.new_rng().random_below(others.len() as u64);
         let Some(other) = others.get(pick as usize) else { return };
-        let version_vector = self.posts_by_origin.iter().map(PostBuffer::last_post_number).collect();
-        context.send(*other, Message::Have { counts: version_vector });
+        let counts = self.posts_by_origin.iter().map(PostBuffer::last_post_number).collect();
+        context.send(*other, Message::Have { counts });
     }
 
     /// Sends another server the posts that are missing from its version vector.
@@ -488,8 +465,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         }
         if behind.unsigned_abs() >= MIN_REPORTED_OFFSET_NANOS {
             context.rule("synchronise", || {
-                let (offset, delay) =
-                    (fact::format_nanos(behind), fact::format_nanos(exchange.round_trip_nanos()));
+                let [offset, delay] = [behind, exchange.round_trip_nanos()].map(fact::format_nanos);
                 format!("measures a clock offset of {offset} and a round-trip delay of {delay}")
             });
             context.report_fact(Fact::Adjusted { behind, how });

@@ -1,7 +1,8 @@
 //! The lab's settings, its injectable bugs, and the bounds derived from them.
 
+use super::Invariant::*;
+use super::Post;
 use super::post::SortKey;
-use super::{Invariant, Post};
 use crate::sync::{max_relative_drift_ppb, scale_by_ppb};
 use sim::clock::InherentClockError;
 use sim::random::KeyedRng;
@@ -103,32 +104,32 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// The message board is sorted by wall-clock timestamps, which can contradict causality.
-    #[breaks("Order posts by wall clock", Invariant::CausalOrderRespected)]
+    #[breaks("Order posts by wall clock", CausalOrderRespected)]
     pub order_by_wall: bool,
     /// A server sets its wall clock back when the clock is ahead, or when the machine's clock is set back.
-    #[breaks("Let clocks go backwards", Invariant::WallClockMonotonic)]
+    #[breaks("Let clocks go backwards", WallClockMonotonic)]
     pub set_back: bool,
     /// The leaseholder and the time server each check the lease's expiry against their own wall clock instead of a
     /// monotonic clock.
-    #[breaks("Time leases by wall clock", Invariant::AtMostOneLeaseholder)]
+    #[breaks("Time leases by wall clock", AtMostOneLeaseholder)]
     pub lease_on_wall: bool,
     /// A hybrid clock adopts every timestamp that it receives, however far ahead it is.
-    #[breaks("No limit on clock offset", Invariant::HybridClockLeadIsBounded)]
+    #[breaks("No limit on clock offset", HybridClockLeadIsBounded)]
     pub follow_any_clock: bool,
     /// A server acknowledges and publishes a post without waiting for its commit timestamp to pass.
-    #[breaks("Skip commit wait", Invariant::ExternalConsistency)]
+    #[breaks("Skip commit wait", ExternalConsistency)]
     pub no_commit_wait: bool,
     /// Clients do not pass on the timestamps that they have seen, so causality is tracked only between servers.
     #[breaks(
         "Clients drop timestamps",
-        Invariant::CausalOrderRespected,
-        Invariant::LamportRespectsCausality,
-        Invariant::VectorMatchesCausalPast,
-        Invariant::HybridRespectsCausality
+        CausalOrderRespected,
+        LamportRespectsCausality,
+        VectorMatchesCausalPast,
+        HybridRespectsCausality
     )]
     pub clients_unstamped: bool,
     /// A server does not widen its TrueTime interval between synchronisations, as if its clock could not drift.
-    #[breaks("Uncertainty never grows", Invariant::ExternalConsistency, Invariant::TrueTimeBoundsRealTime)]
+    #[breaks("Uncertainty never grows", ExternalConsistency, TrueTimeBoundsRealTime)]
     pub doubt_stands_still: bool,
 }
 
@@ -175,9 +176,7 @@ impl Settings {
         if !self.is_board_server(actor) {
             return InherentClockError::default();
         }
-        let mut either = |max: u64| {
-            i64::try_from(draw.random_below(2 * max + 1)).unwrap_or(0) - i64::try_from(max).unwrap_or(0)
-        };
+        let mut either = |max: u64| draw.random_below(2 * max + 1) as i64 - max as i64;
         InherentClockError { skew: either(self.skew.0), drift: either(self.drift.unsigned_abs()) }
     }
 
@@ -188,11 +187,12 @@ impl Settings {
 
     /// A post's sort key under `order`.
     pub fn sort_key_for_order(order: PostSortOrder, post: &Post) -> SortKey {
+        use PostSortOrder::{CommitTimestamp, HybridTimestamp, LamportTimestamp, WallClockTime};
         let (major, minor) = match order {
-            PostSortOrder::HybridTimestamp => (post.stamps.hybrid.latest.0, post.stamps.hybrid.count),
-            PostSortOrder::LamportTimestamp => (post.stamps.lamport.0, 0),
-            PostSortOrder::CommitTimestamp => (post.stamps.commit.0, 0),
-            PostSortOrder::WallClockTime => (post.stamps.wall.0, 0),
+            HybridTimestamp => (post.stamps.hybrid.latest.0, post.stamps.hybrid.count),
+            LamportTimestamp => (post.stamps.lamport.0, 0),
+            CommitTimestamp => (post.stamps.commit.0, 0),
+            WallClockTime => (post.stamps.wall.0, 0),
         };
         SortKey { major, minor, id: post.id }
     }

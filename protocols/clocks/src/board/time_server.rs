@@ -56,9 +56,8 @@ impl TimeServer {
     }
 
     pub(super) fn handle(&mut self, event: Event, context: &mut Context<'_>) {
-        if let Event::Message { from, message } = event {
-            self.on_message(from, &message, context);
-        }
+        let Event::Message { from, message } = event else { return };
+        self.on_message(from, &message, context);
     }
 
     /// Handles a time request or a lease request.

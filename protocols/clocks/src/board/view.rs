@@ -13,15 +13,10 @@ use std::sync::Arc;
 /// The maximum number of posts shown.
 const MAX_SHOWN_POSTS: usize = 10;
 
-pub(super) fn describe_actor(
-    _: ActorId,
-    state: Option<&Actor>,
-    durable: &DurableState,
-    view: &mut ActorView,
-) {
+pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, log: &DurableState, view: &mut ActorView) {
     match state {
         Some(Actor::Master(master)) => describe_time_server(master, view),
-        Some(Actor::Server(server)) => describe_server(server, durable, view),
+        Some(Actor::Server(server)) => describe_server(server, log, view),
         Some(Actor::Client(client)) => describe_client(client, view),
         None => {}
     }
@@ -62,9 +57,8 @@ fn describe_server(server: &Server, durable: &DurableState, view: &mut ActorView
         view.add_field("lease", "lease", held.epoch, "holds");
         view.add_field("until", "lease expiry (monotonic clock)", held.until, "holds");
     }
-    if let Some((epoch, text)) = server.pinned_post_epoch_and_text() {
-        view.add_field("pinned", "pinned post", format!("{text} (lease {epoch})"), "pinned");
-    }
+    let pinned = server.pinned_post_epoch_and_text().map(|(epoch, text)| format!("{text} (lease {epoch})"));
+    view.add_field_if_some("pinned", "pinned post", pinned, "pinned");
 }
 
 fn describe_client(client: &Client<BoardClient>, view: &mut ActorView) {
@@ -128,23 +122,16 @@ pub(super) fn describe_offset(nanos: i64) -> String {
 fn clock_readings_strip(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
     let rows = running_server_clocks(cluster).map(|(actor, server, reading, time)| {
         let (lamport, vector, hybrid) = server.logical_clocks();
-        let doubt = match time {
-            Some(time) => {
-                TableEntry::new(format!("± {}", format_nanos(fact::to_signed_nanos(time.uncertainty()))))
-                    .with_tooltip(time.to_string())
-            }
-            None => TableEntry::new("not synced").emphasised(Emphasis::Faint),
-        };
+        let doubt = time.map_or(TableEntry::new("not synced").emphasised(Emphasis::Faint), |time| {
+            let doubt = format_nanos(fact::to_signed_nanos(time.uncertainty()));
+            TableEntry::new(format!("± {doubt}")).with_tooltip(time.to_string())
+        });
         let offset = describe_offset(signed_nanos_between(reading, cluster.now));
-        let entries = vec![
-            TableEntry::new(reading.to_string()).with_tooltip(offset),
-            TableEntry::new(lamport.to_string()),
-            TableEntry::new(vector.to_string())
-                .with_tooltip("the number of posts that this server has seen from each server"),
-            TableEntry::new(hybrid.to_string()),
-            doubt,
-        ];
-        TableRow::for_actor(actor, entries)
+        let entry = |clock: &dyn ToString| TableEntry::new(clock.to_string());
+        let wall = entry(&reading).with_tooltip(offset);
+        let vector =
+            entry(vector).with_tooltip("the number of posts that this server has seen from each server");
+        TableRow::for_actor(actor, [wall, entry(&lamport), vector, entry(&hybrid), doubt])
     });
     let legend =
         "Each server's current clock readings. A vector clock has one post count per server, in node order.";
@@ -176,15 +163,14 @@ fn message_board_strip(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
 /// The table cells for a post's five timestamps, each checked against the posts that happened before it.
 fn timestamp_entries(post: &Post, others: &[Arc<Post>]) -> Vec<TableEntry> {
     let mine = &post.stamps;
-    let before = || others.iter().map(|other| &other.stamps).filter(|other| other.vector < mine.vector);
+    let earlier = || others.iter().filter(|other| other.stamps.vector < mine.vector);
+    let before = || earlier().map(|other| &other.stamps);
     let entry = |text: String, inverted: bool| {
         TableEntry::new(text).emphasised(if inverted { Emphasis::Divergent } else { Emphasis::Plain })
     };
-    let known: Vec<&str> =
-        others.iter().filter(|other| other.stamps.vector < mine.vector).map(|other| &*other.text).collect();
-    let knew = match &known[..] {
-        [] => "none of the posts shown happened before this post".to_owned(),
-        known => format!("happened after {}", known.join(", ")),
+    let knew = match earlier().next() {
+        None => "none of the posts shown happened before this post".to_owned(),
+        Some(_) => format!("happened after {}", join_with(earlier().map(|other| &other.text), ", ")),
     };
     vec![
         entry(mine.wall.to_string(), before().any(|other| other.wall > mine.wall)),

@@ -1,6 +1,7 @@
 //! The whiteboard: posts in a space-time diagram, beside the message board in timestamp order and each
 //! server's clock error.
 
+use super::Invariant::*;
 use sim::whiteboard::ItemStyle::{Faint, Violation};
 
 use super::settings::PostSortOrder;
@@ -38,11 +39,11 @@ fn describe_violation<'a>(
 ) -> Option<(Option<&'a Post>, String)> {
     let violation = past.shown_violation()?;
     let is = |invariant: Invariant| violation.id == invariant.name();
-    if is(Invariant::AtMostOneLeaseholder) {
+    if is(AtMostOneLeaseholder) {
         let note = "A server pinned a post under a lease that had already passed to another server.";
         return Some((None, note.to_owned()));
     }
-    if is(Invariant::HybridClockLeadIsBounded) {
+    if is(HybridClockLeadIsBounded) {
         return Some((None, "A hybrid clock followed a timestamp from far in the future.".to_owned()));
     }
     let ((_, post), earlier) = posts.split_last()?;
@@ -51,16 +52,16 @@ fn describe_violation<'a>(
         let other = earlier.iter().rfind(|(_, other)| is_later(other));
         other.map_or("an earlier post".to_owned(), |(_, other)| format!("“{}”", other.text))
     };
-    let note = if is(Invariant::WallClockMonotonic) {
+    let note = if is(WallClockMonotonic) {
         format!(
             "{server}'s clock went backwards, so “{text}” has an earlier wall-clock time than its previous post."
         )
-    } else if is(Invariant::TrueTimeBoundsRealTime) {
+    } else if is(TrueTimeBoundsRealTime) {
         format!("The true time was outside {server}'s TrueTime interval when it timestamped “{text}”.")
-    } else if is(Invariant::ExternalConsistency) {
+    } else if is(ExternalConsistency) {
         let other = overtaken(&|other| other.stamps.commit >= post.stamps.commit);
         format!("“{text}” was posted after {other} was published, but has the smaller commit timestamp.")
-    } else if is(Invariant::CausalOrderRespected) {
+    } else if is(CausalOrderRespected) {
         let other = overtaken(&|other| settings.sort_key(other) > settings.sort_key(post));
         format!("“{text}” was written after seeing {other}, but its timestamp sorts it first.")
     } else {

@@ -17,7 +17,7 @@ use super::{
 };
 use sim::client::{UniqueValues, excerpt};
 use sim::prelude::*;
-use sim::timeline_data::ToValue;
+
 use std::fmt;
 use std::sync::Arc;
 
@@ -34,6 +34,8 @@ pub struct ListOperation {
     pub put: Option<Arc<str>>,
 }
 
+/// A client that edits the shopping list.
+type Editor = Client<LockClient>;
 type OpenOperation = OpenRequest<ListOperation>;
 
 impl fmt::Display for ListOperation {
@@ -116,9 +118,8 @@ impl LockClient {
 
     /// Releases the lock, or withdraws the request for it.
     fn release_lock(&mut self, context: &mut Context<'_>) {
-        let mut requested_at = self.last_lock_requested_at;
-        if let Some(lease) = self.lease.take() {
-            requested_at = lease.requested_at;
+        let requested_at = self.lease.as_ref().map_or(self.last_lock_requested_at, |it| it.requested_at);
+        if self.lease.take().is_some() {
             context.report_fact(Fact::LockReleased);
         }
         context.broadcast(context.settings().lock_nodes(), &Message::Done { asked: requested_at });
@@ -141,8 +142,27 @@ impl LockClient {
     fn back_off(&mut self, reason: &str, context: &mut Context<'_>) -> Span {
         context.report_fact(Fact::StartsOver { why: reason.to_owned() });
         self.release_lock(context);
-        let max_backoff = context.settings().timeout.0;
-        Span(1_000 + context.new_rng().random_below(max_backoff))
+        Span(1_000 + context.new_rng().random_below(context.settings().timeout.0))
+    }
+
+    /// Starts editing the list that was read, or starts over if too little of the lease is left.
+    fn start_editing(&mut self, list: ShoppingList, context: &mut Context<'_>) {
+        let need = context.settings().edit + context.settings().max_store_request_delay();
+        if !self.lease_outlasts(need, context) {
+            context.rule("check", || {
+                format!("starts over, because its lease has less than the {} that it needs", need.rounded())
+            });
+            return self.retry_after_backoff("too little time is left", context);
+        }
+        let left = self.lease.as_ref().map_or(Time::ZERO, |it| it.until).since(context.monotonic_time());
+        context.rule("check", || {
+            let (left, need) = (left.rounded(), need.rounded());
+            format!("starts editing, because its lease has {left} left and it needs {need}")
+        });
+        context.report_fact(Fact::Checked { left });
+        (self.list, self.step) = (list, EditingList);
+        context.cancel_timer(Timer::Retry);
+        context.set_timer(Timer::EditFinished, context.settings().edit);
     }
 }
 
@@ -183,7 +203,7 @@ impl Requests for LockClient {
 
     fn begin(&mut self, operation: &ListOperation, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let function = if operation.put.is_some() { "put" } else { "get" };
-        let input = operation.put.as_ref().map(ToValue::to_value);
+        let input = operation.put.as_ref().map(|value| value.to_value());
         let text = operation.to_string();
         context.report_fact(Fact::Asked { text: text.as_str().into() });
         let label = modernize_wording(&text).into_owned();
@@ -199,9 +219,7 @@ impl Requests for LockClient {
                 && !self.lease_outlasts(settings.max_store_request_delay(), context)
         };
         let ask = match self.step {
-            AcquiringLock if is_redlock => {
-                return Some(self.back_off("too few have answered", context));
-            }
+            AcquiringLock if is_redlock => return Some(self.back_off("too few have answered", context)),
             Idle | AcquiringLock => {
                 open.node = ActorId::node(2);
                 return Some(self.request_lock(context));
@@ -243,7 +261,7 @@ impl Requests for LockClient {
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
-            Message::Granted { asked, pass } => on_lock_granted(client, from, asked, pass, context),
+            Message::Granted { asked, pass } => on_grant(client, from, asked, pass, context),
             Message::Taken { asked } => {
                 let (memory, settings) = (&mut client.memory, context.settings());
                 let max_refusals = settings.lock_nodes().count() - settings.lock_quorum_size();
@@ -255,15 +273,15 @@ impl Requests for LockClient {
                 }
             }
             Message::Reply { number, answer } if number == client.memory.store_request_number => {
-                on_reply(client, from, answer, context);
+                on_reply(client, from, answer, context)
             }
             _ => context.note_decision(|| "ignores a late response to an earlier request".to_owned()),
         }
     }
 }
 
-fn on_lock_granted(
-    client: &mut Client<LockClient>,
+fn on_grant(
+    client: &mut Editor,
     from: ActorId,
     asked: Time,
     pass: LockCredential,
@@ -299,62 +317,26 @@ fn on_lock_granted(
     client.send_open_request(false, context);
 }
 
-fn on_reply(
-    client: &mut Client<LockClient>,
-    from: ActorId,
-    answer: StoreResponse,
-    context: &mut Context<'_>,
-) {
+fn on_reply(client: &mut Editor, from: ActorId, answer: StoreResponse, context: &mut Context<'_>) {
     use StoreResponse::{Refused, Shown, Stored};
     let Some(OpenRequest { request, .. }) = client.open_request() else { return };
     let (day, writes) = (request.day, request.put.is_some());
     let memory = &mut client.memory;
-    match (memory.step, answer) {
-        (ReadingList, Shown(list)) if writes => {
-            let need = context.settings().edit + context.settings().max_store_request_delay();
-            if !memory.lease_outlasts(need, context) {
-                context.rule("check", || {
-                    let need = need.rounded();
-                    format!("starts over, because its lease has less than the {need} that it needs")
-                });
-                return memory.retry_after_backoff("too little time is left", context);
-            }
-            let until = memory.lease.as_ref().map_or(Time::ZERO, |lease| lease.until);
-            let left = until.since(context.monotonic_time());
-            context.rule("check", || {
-                let (left, need) = (left.rounded(), need.rounded());
-                format!("starts editing, because its lease has {left} left and it needs {need}")
-            });
-            context.report_fact(Fact::Checked { left });
-            (memory.list, memory.step) = (list, EditingList);
-            context.cancel_timer(Timer::Retry);
-            context.set_timer(Timer::EditFinished, context.settings().edit);
-        }
+    let (outcome, output, result) = match (memory.step, answer) {
+        (ReadingList, Shown(list)) if writes => return memory.start_editing(list, context),
         (ReadingList, Shown(list)) => {
             let line = list.get(day).cloned();
-            let result = line.as_deref().unwrap_or("nothing").to_owned();
-            finish(client, from, OperationOutcome::Ok, Some(line.to_value()), &result, context);
+            (OperationOutcome::Ok, Some(line.to_value()), line.as_deref().unwrap_or("nothing").to_owned())
         }
-        (WritingList, Stored) => finish(client, from, OperationOutcome::Ok, None, "ok", context),
+        (WritingList, Stored) => (OperationOutcome::Ok, None, "ok".to_owned()),
         (ReadingList | WritingList, Refused(refusal @ RejectionReason::Newer(_))) => {
-            memory.retry_after_backoff(&refusal.to_string(), context);
+            return memory.retry_after_backoff(&refusal.to_string(), context);
         }
         (ReadingList | WritingList, Refused(refusal)) => {
-            let result = refusal.to_string();
-            finish(client, from, OperationOutcome::Failed, Some(result.to_value()), &result, context);
+            (OperationOutcome::Failed, Some(refusal.to_string().to_value()), refusal.to_string())
         }
-        _ => {}
-    }
-}
-
-fn finish(
-    client: &mut Client<LockClient>,
-    from: ActorId,
-    outcome: OperationOutcome,
-    output: Option<Value>,
-    result: &str,
-    context: &mut Context<'_>,
-) {
+        _ => return,
+    };
     let Some(open) = client.take_open_request() else { return };
     context.report_fact(Fact::Answered { text: open.request.to_string().into(), answer: result.into() });
     client.memory.release_lock(context);
@@ -362,7 +344,7 @@ fn finish(
 }
 
 /// Sends the write once editing has finished, without checking the lease again.
-pub(super) fn on_edit_finished(client: &mut Client<LockClient>, context: &mut Context<'_>) {
+pub(super) fn on_edit_finished(client: &mut Editor, context: &mut Context<'_>) {
     let Some(open) = client.open_request() else { return };
     let ListOperation { day, put: Some(value) } = &open.request else { return };
     if client.memory.step == EditingList {
@@ -376,7 +358,7 @@ pub(super) fn on_edit_finished(client: &mut Client<LockClient>, context: &mut Co
 
 /// Handles the expiry of the client's lease. A request that was already sent is left for the store to accept
 /// or reject.
-pub(super) fn on_lease_expired(client: &mut Client<LockClient>, context: &mut Context<'_>) {
+pub(super) fn on_lease_expired(client: &mut Editor, context: &mut Context<'_>) {
     context.report_fact(Fact::LeaseExpiryNoticed);
     if client.memory.step == EditingList {
         client.memory.retry_after_backoff("it cannot write any more", context);

@@ -1,6 +1,7 @@
 //! The lab's metadata: its description, commands, fault model and guarantees.
 
 use super::{Invariant, LockAlgorithm, Settings, StoreTokenCheck};
+use sim::lab::FaultClass::*;
 use sim::prelude::*;
 
 /// The ID of this lab's Byzantine behaviour, in which a client forges a token that it was not granted.
@@ -37,23 +38,23 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
 
 /// The faults that the lab can tolerate, ordered so that weaker configurations tolerate a prefix.
 const TOLERATED_FAULTS: &[FaultClass] = &[
-    FaultClass::Crash,
-    FaultClass::Partition,
-    FaultClass::OneWayPartition,
-    FaultClass::Loss,
-    FaultClass::Duplication,
-    FaultClass::ClockDrift { limit_ppb: 10_000_000 },
-    FaultClass::SlowDisk,
-    FaultClass::FailingDisk,
-    FaultClass::FullDisk,
+    Crash,
+    Partition,
+    OneWayPartition,
+    Loss,
+    Duplication,
+    ClockDrift { limit_ppb: 10_000_000 },
+    SlowDisk,
+    FailingDisk,
+    FullDisk,
     // Faults that break timing assumptions.
-    FaultClass::Reordering,
-    FaultClass::Delay,
-    FaultClass::Pause,
-    FaultClass::SlowNode,
-    FaultClass::ClockStep,
+    Reordering,
+    Delay,
+    Pause,
+    SlowNode,
+    ClockStep,
     // Clients that forge tokens. Chaos mode only makes nodes lie, which has no effect here.
-    FaultClass::Lies { limit: 12 },
+    Lies { limit: 12 },
 ];
 
 /// The length of the prefix of `TOLERATED_FAULTS` that preserves timing assumptions. `NON_BYZANTINE_FAULT_COUNT` is the
@@ -69,8 +70,8 @@ pub(super) fn fault_model(settings: &Settings) -> &'static [FaultClass] {
 /// The guarantees that the lab claims. Without fencing, only timing keeps two holders apart, so nothing is
 /// guaranteed under pauses, message delays or clock steps.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
-    let tolerated =
-        if settings.store == StoreTokenCheck::SignedToken { TOLERATED_FAULTS } else { fault_model(settings) };
+    let is_signed = settings.store == StoreTokenCheck::SignedToken;
+    let tolerated = if is_signed { TOLERATED_FAULTS } else { fault_model(settings) };
     let mut claims =
         ["linearizable", "no-lost-write"].map(|id| GuaranteeClaim::always(id, tolerated)).to_vec();
     let always = |invariant: Invariant, tolerated| GuaranteeClaim::always(invariant.name(), tolerated);
@@ -82,7 +83,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     claims.push(always(Invariant::MutualExclusion, lasts));
     claims.push(always(Invariant::NoExpiredLeaseGranted, TOLERATED_FAULTS));
     claims.push(always(Invariant::OnlyHolderReleases, TOLERATED_FAULTS));
-    if settings.store == StoreTokenCheck::SignedToken {
+    if is_signed {
         claims.push(always(Invariant::TokenPermissionsEnforced, TOLERATED_FAULTS));
     }
     if settings.clients_wait_long_enough() {

@@ -117,10 +117,8 @@ impl Protocol for DistributedLock {
     fn handle(actor: &mut Actor, event: Event, context: &mut Context<'_>) {
         use Timer::{ClientLeaseExpiry, EditFinished};
         match (actor, event) {
-            (Actor::Client(client), Event::Timer(EditFinished)) => client::on_edit_finished(client, context),
-            (Actor::Client(client), Event::Timer(ClientLeaseExpiry)) => {
-                client::on_lease_expired(client, context)
-            }
+            (Actor::Client(it), Event::Timer(EditFinished)) => client::on_edit_finished(it, context),
+            (Actor::Client(it), Event::Timer(ClientLeaseExpiry)) => client::on_lease_expired(it, context),
             (actor, event) => actor.handle(event, context),
         }
     }
@@ -147,7 +145,7 @@ impl Protocol for DistributedLock {
 
     /// Places the clients between the lock nodes and the store, so that no messages cross.
     fn arrangement(settings: &Settings) -> ClusterLayout {
-        let clients = (1..=settings.clients).map(ActorId::client).collect();
+        let clients = client_ids(settings.clients);
         ClusterLayout::Columns(vec![settings.lock_nodes().collect(), clients, vec![Settings::STORE_NODE]])
     }
 }

@@ -34,25 +34,22 @@ impl sim::Monitor<DistributedLock> for Monitor {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Heard { client } => {
-                self.last_request_times.insert(*client, report.actor_monotonic_time());
+                _ = self.last_request_times.insert(*client, report.actor_monotonic_time())
             }
             Fact::Gives { client, lock } => self.on_grant(id, *client, *lock, report),
             Fact::Votes { client } | Fact::LockRecovered { client, .. } => {
-                self.holders.insert(id, *client);
+                _ = self.holders.insert(id, *client)
             }
-            Fact::Expired { .. } => {
-                self.holders.remove(&id);
-            }
+            Fact::Expired { .. } => _ = self.holders.remove(&id),
             Fact::Freed { by, .. } => {
-                if let Some(holder) = self.holders.remove(&id).filter(|holder| holder != by) {
-                    let sentence =
-                        format!("{id} released {holder}'s lock at the request of another client, {by}");
-                    report.violation(OnlyHolderReleases, sentence);
-                }
+                let Some(holder) = self.holders.remove(&id).filter(|holder| holder != by) else { return };
+                let sentence =
+                    format!("{id} released {holder}'s lock at the request of another client, {by}");
+                report.violation(OnlyHolderReleases, sentence);
             }
             Fact::Holds { left, .. } => self.on_acquired(at, id, *left, report),
             Fact::LockReleased | Fact::LeaseExpiryNoticed | Fact::GaveUp { .. } => {
-                self.leases.remove(&id);
+                _ = self.leases.remove(&id)
             }
             Fact::Shown { client, lock } => self.check_served_token(*client, *lock, report),
             Fact::Took { client, lock, .. } => {
@@ -94,20 +91,19 @@ format!(
 
     /// Checks mutual exclusion when a client acquires the lock. Clocks may drift by 1%, so only leases that
     /// are certainly still valid count.
-    fn on_acquired(&mut self, at: Time, actor: ActorId, left: Span, report: &mut MonitorReport) {
-        self.leases.remove(&actor);
+    fn on_acquired(&mut self, at: Time, id: ActorId, left: Span, report: &mut MonitorReport) {
+        self.leases.remove(&id);
         for (other, &(since, left)) in &self.leases {
             let is_certainly_valid = since + (left - Span(left.0 / 64)) > at;
             if is_certainly_valid {
                 let left = (since + left).since(at).rounded();
-                let sentence =
-                    format!("{actor} acquired the lock while {other}'s lease still had {left} left");
+                let sentence = format!("{id} acquired the lock while {other}'s lease still had {left} left");
                 report.violation(MutualExclusion, sentence);
             } else {
                 report.goal_reached(OverlappingHoldersObserved);
             }
         }
-        self.leases.insert(actor, (at, left));
+        self.leases.insert(id, (at, left));
     }
 
     fn check_served_token(&mut self, client: ActorId, lock: u64, report: &mut MonitorReport) {

@@ -6,10 +6,9 @@
 //! a restarted service does not know who holds the lock, and waits until any lease must have expired. With
 //! `durable_leases` it recovers the holder from its log and renews the lease, as etcd does.
 
+use super::Message::{Done, Granted, Lock};
 use super::token::Macaroon;
-use super::{
-    Caveat, Context, DiskRecord, Durable, Event, Fact, LockCredential, Message, StoreTokenCheck, Timer,
-};
+use super::{Caveat, Context, DiskRecord, Durable, Event, Fact, LockCredential, StoreTokenCheck, Timer};
 use sim::prelude::*;
 use std::collections::VecDeque;
 
@@ -26,7 +25,7 @@ pub struct LockGrant {
 }
 
 #[derive(Clone, Copy, Debug, Serialize)]
-struct QueuedLockRequest {
+struct QueuedRequest {
     client: ActorId,
     requested_at: Time,
     /// When the latest request arrived, on the service's monotonic clock.
@@ -39,7 +38,7 @@ pub struct LockService {
     last_fencing_token: u64,
     unsynced_writes: UnsyncedWrites,
     current_grant: Option<LockGrant>,
-    wait_queue: VecDeque<QueuedLockRequest>,
+    wait_queue: VecDeque<QueuedRequest>,
     /// The service grants no lock before this time.
     grants_blocked_until: Time,
 }
@@ -94,12 +93,8 @@ impl LockService {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Message::Lock { asked } } => {
-                self.on_acquire(from, asked, context)
-            }
-            Event::Message { from, message: Message::Done { asked } } => {
-                self.on_release(from, asked, context)
-            }
+            Event::Message { from, message: Lock { asked } } => self.on_acquire(from, asked, context),
+            Event::Message { from, message: Done { asked } } => self.on_release(from, asked, context),
             Event::Timer(Timer::ServiceLeaseExpiry) => self.expire_lease_and_regrant(context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
             _ => {}
@@ -131,7 +126,7 @@ impl LockService {
             Some(waiting) if waiting.requested_at >= requested_at => {}
             Some(waiting) => (waiting.requested_at, waiting.received_at) = (requested_at, received_at),
             None => {
-                self.wait_queue.push_back(QueuedLockRequest { client, requested_at, received_at });
+                self.wait_queue.push_back(QueuedRequest { client, requested_at, received_at });
                 if let Some(LockGrant { client: holder, .. }) = self.current_grant {
                     context.report_fact(Fact::Waits { client, holder });
                 }
@@ -170,10 +165,9 @@ impl LockService {
         if self.grants_blocked_until > now {
             return context.set_timer(Timer::ServiceLeaseExpiry, self.grants_blocked_until.since(now));
         }
-        let (ttl, ignores_request_age) =
-            (context.settings().ttl, context.settings().potholes.grant_after_expiry);
-        while let Some(QueuedLockRequest { client, requested_at, received_at }) = self.wait_queue.pop_front()
-        {
+        let ttl = context.settings().ttl;
+        let ignores_request_age = context.settings().potholes.grant_after_expiry;
+        while let Some(QueuedRequest { client, requested_at, received_at }) = self.wait_queue.pop_front() {
             let (age, token) = (context.monotonic_time().since(received_at), self.last_fencing_token + 1);
             let is_live = age < ttl || ignores_request_age;
             context.rule("grant", || {
@@ -209,7 +203,7 @@ impl LockService {
         } else {
             LockCredential::Number(lock)
         };
-        self.unsynced_writes.send_after_sync(client, Message::Granted { asked: requested_at, pass }, context);
+        self.unsynced_writes.send_after_sync(client, Granted { asked: requested_at, pass }, context);
     }
 }
 

@@ -1,6 +1,6 @@
 //! The lab's settings, its injectable bugs, and the time bounds derived from them.
 
-use super::Invariant;
+use super::Invariant::*;
 use sim::{ActorId, Parameters, Span};
 
 /// The lock algorithm.
@@ -81,26 +81,26 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// The store accepts every request without checking its fencing token.
-    #[breaks("No fencing tokens", Invariant::StaleHolderAlwaysFenced, "linearizable", "no-lost-write")]
+    #[breaks("No fencing tokens", StaleHolderAlwaysFenced, "linearizable", "no-lost-write")]
     pub no_numbers: bool,
     /// The store checks the fencing token on writes, but not on reads.
-    #[breaks("Fence only writes", Invariant::StaleHolderAlwaysFenced, "linearizable", "no-lost-write")]
+    #[breaks("Fence only writes", StaleHolderAlwaysFenced, "linearizable", "no-lost-write")]
     pub reads_unchecked: bool,
     /// The lock service grants the lock to a queued client even if the request is so old that the lease has already
     /// expired.
-    #[breaks("Grant an expired lease", Invariant::NoExpiredLeaseGranted)]
+    #[breaks("Grant an expired lease", NoExpiredLeaseGranted)]
     pub grant_after_expiry: bool,
     /// A release from any client frees the lock, even if another client holds it.
-    #[breaks("Any client can unlock", Invariant::OnlyHolderReleases, Invariant::MutualExclusion)]
+    #[breaks("Any client can unlock", OnlyHolderReleases, MutualExclusion)]
     pub release_any: bool,
     /// The lock service times leases with its wall clock, which can jump, instead of a monotonic clock.
-    #[breaks("Expire leases by wall clock", Invariant::MutualExclusion)]
+    #[breaks("Expire leases by wall clock", MutualExclusion)]
     pub expire_by_wall_clock: bool,
     /// The store trusts every client that can reach it and does not verify signed tokens.
     #[breaks(
         "Signed tokens not verified",
-        Invariant::TokenPermissionsEnforced,
-        Invariant::StaleHolderAlwaysFenced,
+        TokenPermissionsEnforced,
+        StaleHolderAlwaysFenced,
         "linearizable",
         "no-lost-write"
     )]
@@ -108,8 +108,8 @@ pub struct Potholes {
     /// The store verifies a token's signature but ignores its caveats, such as read-only access.
     #[breaks(
         "Ignore token caveats",
-        Invariant::TokenPermissionsEnforced,
-        Invariant::StaleHolderAlwaysFenced,
+        TokenPermissionsEnforced,
+        StaleHolderAlwaysFenced,
         "linearizable",
         "no-lost-write"
     )]
@@ -124,11 +124,10 @@ impl Settings {
     /// breaks, and Redlock forces an unchecked store because it has no tokens.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
-        let Potholes { no_numbers, reads_unchecked, grant_after_expiry, expire_by_wall_clock, .. } =
-            settings.potholes;
-        let of_tokens = settings.potholes.trust_the_network || settings.potholes.caveats_unread;
-        let of_numbers = no_numbers || reads_unchecked;
-        if of_tokens || of_numbers || grant_after_expiry || expire_by_wall_clock {
+        let potholes = settings.potholes;
+        let of_tokens = potholes.trust_the_network || potholes.caveats_unread;
+        let of_numbers = potholes.no_numbers || potholes.reads_unchecked;
+        if of_tokens || of_numbers || potholes.grant_after_expiry || potholes.expire_by_wall_clock {
             settings.lock = LockAlgorithm::LockService;
         }
         if of_tokens {
@@ -184,12 +183,10 @@ impl Settings {
     /// Whether the timeouts allow progress: a lease outlasts an operation, and clients wait long enough for
     /// the whole queue. Redlock has no queue, so an unlucky client can starve.
     pub fn clients_wait_long_enough(&self) -> bool {
-        self.lock == LockAlgorithm::LockService
-            && self.client_lease_duration() > self.max_lock_hold_time() + self.timeout
-            && self.give_up
-                > self.max_lock_hold_time() * (u64::from(self.clients) + 1)
-                    + self.max_lock_downtime()
-                    + self.timeout * 2
+        let turn = self.max_lock_hold_time();
+        let max_wait = turn * (u64::from(self.clients) + 1) + self.max_lock_downtime() + self.timeout * 2;
+        let fits_lease = self.client_lease_duration() > turn + self.timeout;
+        self.lock == LockAlgorithm::LockService && fits_lease && self.give_up > max_wait
     }
 
     /// Whether leases expire by the wall clock, as Redis keys do.

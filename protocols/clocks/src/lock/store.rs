@@ -99,16 +99,12 @@ impl StoreState {
     ) -> Option<RejectionReason> {
         let is_write = matches!(ask, StoreRequest::Write { .. });
         let newer = |lock: u64| (lock < self.newest).then_some(RejectionReason::Newer(self.newest));
-        if !settings.store_checks_token(is_write) {
-            return None;
-        }
-        if settings.store == StoreTokenCheck::FencingToken {
-            return newer(pass.fencing_token());
-        }
-        let LockCredential::Token(token) = pass else { return Some(RejectionReason::ForgedToken) };
-        if !token.has_valid_signature() {
-            return Some(RejectionReason::ForgedToken);
-        }
+        let token = match pass {
+            _ if !settings.store_checks_token(is_write) => return None,
+            _ if settings.store == StoreTokenCheck::FencingToken => return newer(pass.fencing_token()),
+            LockCredential::Token(token) if token.has_valid_signature() => token,
+            _ => return Some(RejectionReason::ForgedToken),
+        };
         let mut caveats = token.caveats().iter().filter(|_| !settings.potholes.caveats_unread);
         caveats.find_map(|caveat| match caveat {
             Caveat::Lock(lock) => newer(*lock),
@@ -134,12 +130,11 @@ impl StoreState {
 impl Settings {
     /// Whether the store checks the token on a write (`is_write` is true) or on a read.
     fn store_checks_token(&self, is_write: bool) -> bool {
+        use StoreTokenCheck::{FencingToken, SignedToken, Unchecked};
         match self.store {
-            StoreTokenCheck::FencingToken => {
-                !self.potholes.no_numbers && (is_write || !self.potholes.reads_unchecked)
-            }
-            StoreTokenCheck::SignedToken => !self.potholes.trust_the_network,
-            StoreTokenCheck::Unchecked => false,
+            FencingToken => !self.potholes.no_numbers && (is_write || !self.potholes.reads_unchecked),
+            SignedToken => !self.potholes.trust_the_network,
+            Unchecked => false,
         }
     }
 }
@@ -162,9 +157,7 @@ impl Store {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Message::Request { number, pass, ask } } => {
-                self.on_request(from, number, &pass, &ask, context);
-            }
+            Event::Message { from, message } => self.on_message(from, &message, context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
             _ => {}
         }
@@ -172,14 +165,9 @@ impl Store {
 
     /// Handles a request. Every response, even a rejection, waits until the state behind it is durable,
     /// because a rejected client starts over and relies on its old token never being accepted again.
-    fn on_request(
-        &mut self,
-        client: ActorId,
-        number: u64,
-        pass: &LockCredential,
-        ask: &StoreRequest,
-        context: &mut Context<'_>,
-    ) {
+    fn on_message(&mut self, client: ActorId, message: &Message, context: &mut Context<'_>) {
+        let Message::Request { number, ref pass, ref ask } = *message else { return };
+        let lock = pass.fencing_token();
         let answer = match self.state().fencing_decision(client, number, pass, ask, context.settings()) {
             FencingDecision::SupersededRequest => {
                 return context.rule("fence", || {
@@ -196,34 +184,36 @@ impl Store {
             FencingDecision::Refuse(refusal) => {
                 context.rule("fence", || {
                     let reason = super::names::modernize_wording(&refusal.to_string()).into_owned();
-                    format!(
-                        "rejects {client}'s request with token {}, because {reason}",
-                        pass.fencing_token()
-                    )
+                    format!("rejects {client}'s request with token {lock}, because {reason}")
                 });
                 context.report_fact(Fact::Refused { client, why: refusal });
                 StoreResponse::Refused(refusal)
             }
-            FencingDecision::Serve => self.serve_request(client, number, pass, ask, context),
+            FencingDecision::Serve => {
+                let answer = self.serve(client, lock, ask, context);
+                let write = self.state().disk_record_for(client, number, pass, ask, context.settings());
+                self.state_including_unsynced.apply(&write);
+                self.unsynced_writes.write_and_sync(write, context);
+                answer
+            }
         };
         self.unsynced_writes.send_after_sync(client, Message::Reply { number, answer }, context);
     }
 
-    fn serve_request(
-        &mut self,
+    fn serve(
+        &self,
         client: ActorId,
-        number: u64,
-        pass: &LockCredential,
+        lock: u64,
         ask: &StoreRequest,
         context: &mut Context<'_>,
     ) -> StoreResponse {
-        let (lock, newest) = (pass.fencing_token(), self.state().newest);
+        let newest = self.state().newest;
         let is_checked = context.settings().store_checks_token(matches!(ask, StoreRequest::Write { .. }));
         context.rule("fence", || match is_checked {
             true => format!("serves {client}, whose token is {lock}; the highest token seen is {newest}"),
             false => format!("serves {client} without checking a fencing token"),
         });
-        let answer = match ask {
+        match ask {
             StoreRequest::Read => {
                 context.report_fact(Fact::Shown { client, lock });
                 StoreResponse::Shown(self.state().list.clone())
@@ -236,11 +226,7 @@ impl Store {
                 }
                 StoreResponse::Stored
             }
-        };
-        let write = self.state().disk_record_for(client, number, pass, ask, context.settings());
-        self.state_including_unsynced.apply(&write);
-        self.unsynced_writes.write_and_sync(write, context);
-        answer
+        }
     }
 }
 

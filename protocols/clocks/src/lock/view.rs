@@ -5,7 +5,7 @@ use super::client::ClientPhase;
 use super::client::ClientPhase::{AcquiringLock, EditingList, Idle, ReadingList, WritingList};
 use super::store::StoreState;
 use super::{
-    Actor, DistributedLock, Durable, LockClient, LockCredential, LockService, SHOPPING_LIST_DAYS, Settings,
+    Actor, DistributedLock, Durable, LockClient, LockCredential, LockService, SHOPPING_LIST_DAYS,
     ShoppingList, fact,
 };
 use sim::kit::inspector::*;
@@ -38,17 +38,17 @@ fn describe_store(book: &StoreState, view: &mut ActorView) {
 }
 
 fn describe_lock_service(service: &LockService, view: &mut ActorView) {
-    view.role = Some(Role::new(RoleCategory::Follower, "lock service", 0));
+    let role = Role::new(RoleCategory::Follower, "lock service", 0);
     match service.current_grant() {
         Some(given) => {
-            view.headline = format!("Granted the lock to {1} (token {0})", given.lock, given.client);
+            view.introduce(role, &format!("Granted the lock to {1} (token {0})", given.lock, given.client));
             view.badge = format!("{}: token {}", given.client, given.lock);
             view.add_field("holder", "lock holder", given.client, "gives");
             view.add_field("lock", "fencing token", given.lock, "gives");
         }
         // The lock may still be blocked, to let the last holder's requests drain.
         None => {
-            view.headline = "No client holds the lock".to_owned();
+            view.introduce(role, "No client holds the lock");
             view.badge = "no holder".to_owned();
         }
     }
@@ -104,11 +104,11 @@ fn format_time_left(until: Time, now: Time) -> Option<String> {
 /// A table of the lock holder according to each lock node, and of the clients that believe they hold the
 /// lock.
 fn lock_holders_strip(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
-    let settings: &Settings = cluster.settings;
+    let free = || [TableEntry::new("free").emphasised(Faint), TableEntry::default()];
     let newest = cluster.running(Actor::service).find_map(|(_, service)| service.current_grant());
     let rows = cluster.actors.iter().filter_map(|(id, actor, _)| {
         let (monotonic, wall) = cluster.monotonic_and_wall_time(*id)?;
-        let clock = if settings.leases_use_wall_clock() { wall } else { monotonic };
+        let clock = if cluster.settings.leases_use_wall_clock() { wall } else { monotonic };
         let of = |lock: u64, whose: ActorId, until: Time, now: Time| {
             let entry = TableEntry::new(whose.to_string());
             let entry = if lock > 0 { entry.with_version(lock) } else { entry };
@@ -117,46 +117,37 @@ fn lock_holders_strip(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
                 None => [entry.emphasised(Divergent), TableEntry::new("expired").emphasised(Divergent)],
             }
         };
-        let [lock, left, status] = match actor.as_ref()? {
+        let ([lock, left], status) = match actor.as_ref()? {
             Actor::Store(_) => return None,
             Actor::Service(service) => {
-                let blocked_for = format_time_left(service.grants_blocked_until(), clock);
-                let [lock, left] = match (service.current_grant(), blocked_for) {
-                    (Some(given), _) => of(given.lock, given.client, given.until, clock),
-                    (None, Some(left)) => [
-                        TableEntry::new("blocked").with_tooltip("no client can acquire the lock yet"),
-                        TableEntry::new(left),
-                    ],
-                    (None, None) => unheld_lock_cells(),
-                };
-                [lock, left, TableEntry::new(describe_wait_queue(service))]
+                let granted = service.current_grant().map(|it| of(it.lock, it.client, it.until, clock));
+                let blocked = format_time_left(service.grants_blocked_until(), clock).map(|left| {
+                    let blocked =
+                        TableEntry::new("blocked").with_tooltip("no client can acquire the lock yet");
+                    [blocked, TableEntry::new(left)]
+                });
+                (granted.or(blocked).unwrap_or_else(free), TableEntry::new(describe_wait_queue(service)))
             }
             Actor::Voter(voter) => {
                 let held = voter.held_lock().map(|key| of(0, key.client, key.until, clock));
-                let [lock, left] = held.unwrap_or_else(unheld_lock_cells);
-                [lock, left, TableEntry::default()]
+                (held.unwrap_or_else(free), TableEntry::default())
             }
             Actor::Client(client) => {
-                let status =
-                    TableEntry::new(client.open_request().map_or("", |_| phase_label(client.memory.step)));
+                let phase = client.open_request().map_or("", |_| phase_label(client.memory.step));
                 let Some(lease) = &client.memory.lease else {
-                    let entries = [TableEntry::default(), TableEntry::default(), status.emphasised(Faint)];
-                    return Some(TableRow::for_actor(*id, entries));
+                    let (empty, status) = (TableEntry::default, TableEntry::new(phase).emphasised(Faint));
+                    return Some(TableRow::for_actor(*id, [empty(), empty(), status]));
                 };
                 let number = lease.pass.fencing_token();
                 let [lock, left] = of(number, *id, lease.until, monotonic);
                 let is_over = newest.is_some_and(|given| given.lock > number);
-                [if is_over { lock.emphasised(Divergent) } else { lock }, left, status]
+                ([if is_over { lock.emphasised(Divergent) } else { lock }, left], TableEntry::new(phase))
             }
         };
         Some(TableRow::for_actor(*id, [lock, left, status]))
     });
     let legend = "The lock holder according to each lock node and client. Expired leases are outlined.";
     StatePanel::table("Who has the lock", legend, ["holder", "time left", "status"], rows)
-}
-
-fn unheld_lock_cells() -> [TableEntry; 2] {
-    [TableEntry::new("free").emphasised(Faint), TableEntry::default()]
 }
 
 /// A table of the stored list and the copies that are about to replace it.

@@ -16,8 +16,7 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedLock>, past: &TraceSoFar<'_>
     let settings = cluster.settings;
     let mut period = past.time_window(Span(settings.ttl.0 / 4 * 11).max(Span::secs(1)));
     // A busy run shows only its latest leases, unless there is a violation, whose cause may be a whole lease earlier.
-    let mut acquired =
-        past.facts::<Fact>(period).rev().filter(|(.., fact)| matches!(fact, Fact::Holds { .. }));
+    let mut acquired = past.facts(period).rev().filter(|(.., fact)| matches!(fact, Fact::Holds { .. }));
     if let Some((at, ..)) = acquired.nth(MAX_SHOWN_LEASES).filter(|_| past.violation().is_none()) {
         period = past.time_window(past.now().since(at).max(Span::millis(100)));
     }
@@ -202,8 +201,8 @@ fn draw_lease(lane: &mut Lane, actor: ActorId, lease: LeaseInterval, end: Time) 
     let holder = if actor == client { "lease".to_owned() } else { format!("{client}'s lease") };
     let token = if token > 0 { format!(", token {token}") } else { String::new() };
     let expired = if actor != client && end >= expires_at { ", expired" } else { "" };
-    let (label, style) =
-        (format!("{holder}{token}{expired}"), ItemStyle::series_colour_for(client.number().into()));
+    let label = format!("{holder}{token}{expired}");
+    let style = ItemStyle::series_colour_for(client.number().into());
     // In a busy run there is no room for labels, and the colour tells the holders apart.
     let is_brief = end.since(started_at).0 * 4 < expires_at.since(started_at).0 && actor != client;
     let item = DiagramItem::new(if is_brief { "" } else { &label }, style).tooltip(&label);
@@ -225,9 +224,8 @@ fn store_panel(cluster: &Cluster<'_, DistributedLock>, erased: &str) -> Panel {
                 (None, _) => DiagramItem::new(&format!("{name}: empty"), Faint),
             });
         }
-        let is_fenced = settings.store != StoreTokenCheck::Unchecked
-            && settings.lock == LockAlgorithm::LockService
-            && !settings.potholes.no_numbers;
+        let has_tokens = settings.lock == LockAlgorithm::LockService && !settings.potholes.no_numbers;
+        let is_fenced = has_tokens && settings.store != StoreTokenCheck::Unchecked;
         let check = format!("needs token ≥ {}", store.state().newest);
         card.lines.push(DiagramItem::new(if is_fenced { &check } else { "no fencing check" }, Pending));
     } else {

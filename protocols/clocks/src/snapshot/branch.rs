@@ -1,7 +1,7 @@
 //! A bank branch: a node with an account, channels to all other nodes, and its share of each snapshot.
 //!
 //! It follows the two rules of Chandy and Lamport (1985, section 3.2). *Marker sending*: record the local
-//! state, and then send a marker on every channel before any other message ([`BankBranch::record_local_state`]). *Marker
+//! state, and then send a marker on every channel before any other message ([`BankBranch::record_state`]). *Marker
 //! receiving*: on a snapshot's first marker, record the local state and record that channel as empty. On a
 //! later marker, the channel's state is whatever arrived on it since the local state was recorded
 //! ([`BankBranch::on_marker`]).
@@ -81,17 +81,15 @@ impl BankBranch {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Message::Packet { number, cargo } } => {
-                self.on_packet(from, number, cargo, context)
-            }
-            Event::Message { from, message: Message::Arrived { number } } => {
-                if let Some(out) = self.outgoing_channels.get_mut(&from) {
+            Event::Message { from, message } => match message {
+                Message::Packet { number, cargo } => self.on_packet(from, number, cargo, context),
+                Message::Arrived { number } => {
+                    let Some(out) = self.outgoing_channels.get_mut(&from) else { return };
                     out.acknowledge_up_to(number);
                 }
-            }
-            Event::Message { from, message: Message::Request { number, ask } } => {
-                self.on_request(from, number, &ask, context);
-            }
+                Message::Request { number, ask } => self.on_request(from, number, &ask, context),
+                Message::Reply { .. } => {}
+            },
             Event::Timer(Timer::Retransmit) => self.resend_unacknowledged(context),
             Event::Timer(Timer::SendPostponedMarkers) => {
                 for snapshot in std::mem::take(&mut self.postponed_markers) {
@@ -161,14 +159,12 @@ impl BankBranch {
     }
 
     fn resend_unacknowledged(&mut self, context: &mut Context<'_>) {
-        let mut has_unacknowledged = false;
         for (to, out) in &self.outgoing_channels {
             for (number, payload) in out.messages_to_retransmit() {
                 context.send(*to, Message::Packet { number: *number, cargo: payload.clone() });
-                has_unacknowledged = true;
             }
         }
-        if has_unacknowledged {
+        if self.outgoing_channels.values().any(|out| out.messages_to_retransmit().next().is_some()) {
             context.rule("retransmit", || "resends the messages that have not been acknowledged".to_owned());
             context.set_timer(Timer::Retransmit, context.settings().resend);
         }
@@ -226,8 +222,7 @@ impl BankBranch {
             format!("credits {} from {from}{in_flight}", pluralize(coins, "coin"))
         });
         // Money sent before the sender recorded its state and received after this node did was in flight.
-        let recording = self.recordings.values_mut().filter(|recording| recording.open.contains(&from));
-        for recording in recording.filter(|_| !forgets) {
+        for recording in self.recordings.values_mut().filter(|it| !forgets && it.open.contains(&from)) {
             *recording.channels.entry(from).or_default() += coins;
         }
     }
@@ -266,22 +261,17 @@ impl BankBranch {
             self.report_balance(snapshot, context);
             return self.on_part(context.me(), snapshot, (self.account, 0), context);
         }
-        self.record_local_state(snapshot, None, context);
+        self.record_state(snapshot, None, context);
     }
 
-    /// Records the local state and sends the markers. `marker_from` is the channel whose marker triggered this, if
+    /// Records the local state and sends the markers. `sender` is the channel whose marker triggered this, if
     /// any.
-    fn record_local_state(
-        &mut self,
-        snapshot: SnapshotId,
-        marker_from: Option<ActorId>,
-        context: &mut Context<'_>,
-    ) {
-        let open = self.incoming_channels.keys().copied().filter(|from| Some(*from) != marker_from).collect();
+    fn record_state(&mut self, snapshot: SnapshotId, sender: Option<ActorId>, context: &mut Context<'_>) {
+        let open = self.incoming_channels.keys().copied().filter(|from| Some(*from) != sender).collect();
         let recording = LocalSnapshotRecording { account: self.account, channels: SortedMap::new(), open };
         self.recordings.insert(snapshot, recording);
         self.report_balance(snapshot, context);
-        if let Some(from) = marker_from {
+        if let Some(from) = sender {
             context.report_fact(Fact::Closes { snapshot, from, coins: 0, waits: self.is_awaiting_markers() });
         }
         let is_late = context.settings().potholes.late_markers;
@@ -314,7 +304,7 @@ impl BankBranch {
             context.rule("marker", || {
                 format!("gets its first marker from {from}, so that channel's state is empty")
             });
-            return self.record_local_state(snapshot, Some(from), context);
+            return self.record_state(snapshot, Some(from), context);
         };
         if recording.open.remove(&from) {
             let coins = recording.channels.get(&from).copied().unwrap_or(0);

@@ -25,9 +25,9 @@ impl ChannelSender {
         self.last_sequence_number
     }
 
-    /// Handles a cumulative acknowledgement of all messages up to `sequence_number`.
-    pub fn acknowledge_up_to(&mut self, sequence_number: u64) {
-        while self.unacknowledged_messages.front().is_some_and(|(first, _)| *first <= sequence_number) {
+    /// Handles a cumulative acknowledgement of all messages up to `number`.
+    pub fn acknowledge_up_to(&mut self, number: u64) {
+        while self.unacknowledged_messages.front().is_some_and(|(first, _)| *first <= number) {
             self.unacknowledged_messages.pop_front();
         }
     }
@@ -55,16 +55,15 @@ pub struct ChannelReceiver {
 impl ChannelReceiver {
     /// Returns whether to deliver an arriving message. Duplicates are rejected, and so are out-of-order
     /// messages unless `unordered` is set.
-    pub fn accept_for_delivery(&mut self, sequence_number: u64, unordered: bool) -> bool {
-        if sequence_number <= self.delivered_up_to || self.delivered_out_of_order.contains(&sequence_number) {
+    pub fn accept_for_delivery(&mut self, number: u64, unordered: bool) -> bool {
+        if number <= self.delivered_up_to || self.delivered_out_of_order.contains(&number) {
             return false;
         }
-        if sequence_number > self.delivered_up_to + 1 {
-            return unordered
-                && self.delivered_out_of_order.len() < 1_000
-                && self.delivered_out_of_order.insert(sequence_number);
+        if number > self.delivered_up_to + 1 {
+            let early = &mut self.delivered_out_of_order;
+            return unordered && early.len() < 1_000 && early.insert(number);
         }
-        self.delivered_up_to = sequence_number;
+        self.delivered_up_to = number;
         while self.delivered_out_of_order.remove(&(self.delivered_up_to + 1)) {
             self.delivered_up_to += 1;
         }

@@ -20,7 +20,8 @@ pub struct TargetedRequest {
 #[derive(Clone, Debug, Serialize)]
 pub struct BankClient;
 
-type OpenBankRequest = OpenRequest<TargetedRequest>;
+/// A request that awaits its response.
+type OpenCall = OpenRequest<TargetedRequest>;
 
 impl Requests for BankClient {
     type Protocol = ChandyLamport;
@@ -54,12 +55,7 @@ impl Requests for BankClient {
         (context.invoke_operation(ask.kind(), "", input, ask.label()), node)
     }
 
-    fn send(
-        &mut self,
-        open: &mut OpenBankRequest,
-        is_retry: bool,
-        context: &mut Context<'_>,
-    ) -> Option<Span> {
+    fn send(&mut self, open: &mut OpenCall, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let ask = open.request.request.clone();
         let (text, node) = (ask.label().into(), open.node);
         context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
@@ -67,7 +63,7 @@ impl Requests for BankClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenBankRequest, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OpenCall, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: open.request.request.label().into() });
     }
 
@@ -78,9 +74,7 @@ impl Requests for BankClient {
         let response = answer.label();
         let (outcome, output) = match answer {
             MoneySent => (OperationOutcome::Ok, None),
-            InsufficientBalance | UnknownRecipient => {
-                (OperationOutcome::Failed, Some(Value::from(&*response)))
-            }
+            InsufficientBalance | UnknownRecipient => (OperationOutcome::Failed, Some((&*response).into())),
             Total(coins) => (OperationOutcome::Ok, Some(Value::from(coins))),
         };
         let text = open.request.request.label().into();
@@ -97,8 +91,7 @@ fn random_node(context: &mut Context<'_>, except: Option<ActorId>) -> ActorId {
 
 /// Parses `20 from n1 to n2` or `20 n1 n2` for a transfer, or `at n1` for a snapshot.
 fn parse_user_command(verb: &str, args: &[Arc<str>]) -> Result<TargetedRequest, String> {
-    let args: Vec<&str> =
-        args.iter().map(|word| &**word).filter(|word| !matches!(*word, "→" | "at")).collect();
+    let args: Vec<&str> = args.iter().map(|it| &**it).filter(|it| !matches!(*it, "→" | "at")).collect();
     if verb == "snapshot" {
         if args.len() > 1 {
             return Err("snapshot takes a client and an optional node, as in “snapshot c1 at n1”".to_owned());

@@ -50,8 +50,7 @@ const MAX_OPEN_SNAPSHOTS: usize = 32;
 
 impl sim::Monitor<ChandyLamport> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
-        let balances: SortedMap<ActorId, u64> =
-            settings.node_ids().map(|node| (node, settings.opening)).collect();
+        let balances: SortedMap<_, _> = settings.node_ids().map(|node| (node, settings.opening)).collect();
         let past_balances = VecDeque::from([Arc::new(balances.clone())]);
         let (nodes, total_money) = (settings.node_ids().collect(), settings.total_money());
         Self { nodes, total_money, past_balances, balances, ..Self::default() }
@@ -74,12 +73,11 @@ impl sim::Monitor<ChandyLamport> for Monitor {
             }
             Fact::Records { snapshot, coins, .. } => self.on_state_recorded(id, *snapshot, *coins),
             Fact::Closes { snapshot, from, coins, .. } => {
-                if let Some(tracked) = Arc::make_mut(&mut self.open_snapshots).get_mut(snapshot) {
-                    tracked.in_flight.insert((*from, id), *coins);
-                }
+                let Some(tracked) = Arc::make_mut(&mut self.open_snapshots).get_mut(snapshot) else { return };
+                tracked.in_flight.insert((*from, id), *coins);
             }
             Fact::Taken { snapshot, accounts, channels } => {
-                self.check_completed_snapshot(*snapshot, accounts + channels, report)
+                self.check_snapshot(*snapshot, accounts + channels, report)
             }
             _ => {}
         }
@@ -115,7 +113,7 @@ impl Monitor {
         }
     }
 
-    fn check_completed_snapshot(&mut self, snapshot: SnapshotId, total: u64, report: &mut MonitorReport) {
+    fn check_snapshot(&mut self, snapshot: SnapshotId, total: u64, report: &mut MonitorReport) {
         let Some(tracked) = Arc::make_mut(&mut self.open_snapshots).remove(&snapshot) else { return };
         report.goal_reached(SnapshotCompletionObserved);
         report.goal_reached_if(tracked.in_flight.values().any(|coins| *coins > 0), InFlightMoneyObserved);
@@ -125,10 +123,10 @@ impl Monitor {
                 let got = money_on(&tracked.received_before_cut, *from, *to);
                 let recorded = money_on(&tracked.in_flight, *from, *to);
                 if sent < got {
+                    let got = pluralize(got, "coin");
+                    let sent = if sent == 0 { "none".to_owned() } else { format!("only {sent}") };
                     let sentence = format!(
-                        "snapshot {snapshot} shows that {to} received {} from {from}, but that {from} sent {}",
-                        pluralize(got, "coin"),
-                        if sent == 0 { "none".to_owned() } else { format!("only {sent}") }
+                        "snapshot {snapshot} shows that {to} received {got} from {from}, but that {from} sent {sent}"
                     );
                     report.violation(ConsistentCut, sentence);
                 } else if sent - got != recorded {

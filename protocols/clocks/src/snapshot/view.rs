@@ -1,11 +1,9 @@
 //! The inspector fields of each actor, and two strips: the latest snapshots beside the current balances, and
 //! the total money.
 
-use super::branch::GlobalSnapshot;
 use super::{Actor, BankBranch, ChandyLamport, fact};
 use sim::kit::inspector::*;
 use sim::view::Gauge;
-use std::fmt::Write;
 
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &(), view: &mut ActorView) {
     match state {
@@ -20,7 +18,7 @@ fn describe_branch(branch: &BankBranch, view: &mut ActorView) {
     view.role = Some(if recording.is_empty() { fact::BANK_BRANCH_ROLE } else { fact::RECORDING_BRANCH_ROLE });
     view.headline = format!("Holds {}", pluralize(branch.account, "coin"));
     if !recording.is_empty() {
-        let _ = write!(view.headline, ", recording snapshot {}", recording.join(", "));
+        view.headline += &format!(", recording snapshot {}", recording.join(", "));
     }
     // Omit the unit, because with it only some balances would fit in the node's disc.
     view.badge = branch.account.to_string();
@@ -49,10 +47,9 @@ pub(super) fn state_strips(cluster: &Cluster<'_, ChandyLamport>) -> Vec<StatePan
 
 /// A table of the current balances, with a further column for each snapshot.
 fn balances_strip(cluster: &Cluster<'_, ChandyLamport>) -> StatePanel {
-    let taken: Vec<&GlobalSnapshot> =
-        cluster.running(Actor::branch).filter_map(|(_, branch)| branch.taken.as_ref()).collect();
-    let running: Vec<_> =
-        cluster.running(Actor::branch).filter_map(|(_, branch)| branch.running.as_ref()).collect();
+    let branches = || cluster.running(Actor::branch).map(|(_, branch)| branch);
+    let taken: Vec<_> = branches().filter_map(|branch| branch.taken.as_ref()).collect();
+    let running: Vec<_> = branches().filter_map(|branch| branch.running.as_ref()).collect();
     let mut columns = vec!["now".to_owned()];
     columns.extend(running.iter().map(|running| format!("recording {}", running.id)));
     columns.extend(taken.iter().map(|taken| format!("snapshot {}", taken.id)));

@@ -27,7 +27,7 @@ struct SnapshotCut {
     records: Vec<Option<(Time, u64)>>,
     /// The money that each branch recorded as in flight to it.
     in_flight: Vec<u64>,
-    completion: Option<(Time, u64)>,
+    total: Option<u64>,
     transfers: Vec<Transfer>,
 }
 
@@ -52,7 +52,7 @@ pub(super) fn draw(cluster: &Cluster<'_, ChandyLamport>, past: &TraceSoFar<'_>) 
     let start = shown.map_or(past.time_window(margin * 6).0, |(at, _)| Time(at.0.saturating_sub(margin.0)));
     let earlier = Time(start.0.saturating_sub(Span::secs(2).0));
     let id = shown.map(|(_, id)| id);
-    let cut = SnapshotCut::from_facts(past, (earlier, focus + margin), id, settings.nodes.into());
+    let cut = SnapshotCut::new(past, (earlier, focus + margin), id, settings.nodes.into());
     let last = cut.records.iter().flatten().map(|(at, _)| *at).max();
     let period = (start, last.map_or(start + margin * 6, |at| at + margin));
     let totals = cut.recorded_state_panel(settings.total_money());
@@ -60,12 +60,7 @@ pub(super) fn draw(cluster: &Cluster<'_, ChandyLamport>, past: &TraceSoFar<'_>) 
 }
 
 impl SnapshotCut {
-    fn from_facts(
-        past: &TraceSoFar<'_>,
-        period: (Time, Time),
-        id: Option<SnapshotId>,
-        branches: usize,
-    ) -> Self {
+    fn new(past: &TraceSoFar<'_>, period: (Time, Time), id: Option<SnapshotId>, branches: usize) -> Self {
         let (records, in_flight) = (vec![None; branches], vec![0; branches]);
         let mut cut = SnapshotCut { id, records, in_flight, ..SnapshotCut::default() };
         // The transfers before this index have all arrived.
@@ -79,7 +74,7 @@ impl SnapshotCut {
                 }
                 Fact::Closes { snapshot, coins, .. } if Some(snapshot) == id => cut.in_flight[me] += coins,
                 Fact::Taken { snapshot, accounts, channels } if Some(snapshot) == id => {
-                    cut.completion = Some((at, accounts + channels))
+                    cut.total = Some(accounts + channels)
                 }
                 Fact::Paid { coins, to } => {
                     let (sender, receiver, had_recorded) = (me, branch_index(to), [has_recorded, true]);
@@ -111,7 +106,7 @@ impl SnapshotCut {
     /// How a transfer relates to the cut: what the snapshot does with its coins, and the style for that.
     fn verdict(&self, transfer: &Transfer) -> (&'static str, ItemStyle) {
         match transfer.had_recorded {
-            _ if self.completion.is_none() => ("", Plain),
+            _ if self.total.is_none() => ("", Plain),
             [true, false] => (" counted twice", Violation),
             [false, true] if self.in_flight[transfer.receiver] < transfer.coins => {
                 (" not counted", Violation)
@@ -130,14 +125,13 @@ impl SnapshotCut {
             lane.points.extend(balance.map(point));
             lanes.lanes.push(lane);
         }
-        let recorded =
-            (0..).zip(&self.records).filter_map(|(lane, balance)| Some((lane, balance.as_ref()?.0)));
+        let recorded = (0..).zip(&self.records).filter_map(|(lane, it)| Some((lane, it.as_ref()?.0)));
         for (from, to) in recorded.clone().zip(recorded.skip(1)) {
             lanes.arrows.push(LaneArrow { from, to, item: DiagramItem::new("", Leader).tooltip("The cut") });
         }
         for transfer in &self.transfers {
-            let ((verdict, style), end) =
-                (self.verdict(transfer), transfer.received_at.unwrap_or(past.now()));
+            let (verdict, style) = self.verdict(transfer);
+            let end = transfer.received_at.unwrap_or(past.now());
             if style == Violation || end >= period.0 && transfer.sent_at <= period.1 {
                 let item =
                     DiagramItem::new(&format!("{}{verdict}", pluralize(transfer.coins, "coin")), style);
@@ -160,11 +154,9 @@ impl SnapshotCut {
             let cells = balance.iter().flat_map(|(_, coins)| [cell(*coins, Leader), cell(*channel, style)]);
             grid.push_row(DiagramItem::new(&branch.to_string(), Plain).selecting(branch), cells);
         }
-        let (note, style) = match self.completion {
-            Some((_, total)) if total == expected => {
-                (format!("The total is {total}, as it should be."), Plain)
-            }
-            Some((_, total)) => {
+        let (note, style) = match self.total {
+            Some(total) if total == expected => (format!("The total is {total}, as it should be."), Plain),
+            Some(total) => {
                 (format!("The snapshot adds up to {total} coins, but the bank has {expected}."), Violation)
             }
             None => (format!("The bank has {} in all.", pluralize(expected, "coin")), Faint),
