@@ -61,10 +61,7 @@ impl Requests for StatelessClient {
 }
 
 /// Picks one of `servers` uniformly at random.
-pub(super) fn random_server(
-    mut servers: impl ExactSizeIterator<Item = ActorId>,
-    context: &mut Context<'_>,
-) -> ActorId {
-    let pick = context.new_rng().random_range(0..servers.len() as u64);
-    servers.nth(pick as usize).unwrap_or(Settings::CONSOLE_NODE)
+pub(super) fn random_server(servers: impl Iterator<Item = ActorId>, context: &mut Context<'_>) -> ActorId {
+    let servers: Vec<ActorId> = servers.collect();
+    servers[context.new_rng().random_range(0..servers.len() as u64) as usize]
 }

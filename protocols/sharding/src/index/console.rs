@@ -4,7 +4,8 @@
 //! restarted only when all the others have reported serving since the last restart command. Each command has a sequence number,
 //! persisted before it is sent, that distinguishes stale reports from new ones.
 
-use super::{Context, DurableRestartState, Event, Fact, Message, RestartCommand, Settings, Timer};
+use super::Message::{Report, Restart};
+use super::{Context, DurableRestartState, Event, Fact, RestartCommand, Settings, Timer};
 use sim::prelude::*;
 use std::collections::VecDeque;
 
@@ -44,8 +45,8 @@ impl OperatorConsole {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Message::Report { serving, order } } => {
-                self.on_status(from, serving, order, context);
+            Event::Message { from, message: Report { serving, order } } => {
+                self.on_status(from, serving, order, context)
             }
             Event::Timer(_) => self.on_status_timer(context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
@@ -114,8 +115,7 @@ impl OperatorConsole {
         let max_age = STATUS_REPORT_INTERVAL * 4 + context.settings().latency_max;
         let is_recent = |at: &Time| context.monotonic_time().since(*at) <= max_age;
         let serves = |index: &ActorId| self.last_serving_report_at.get(index).is_some_and(is_recent);
-        let missing = context.settings().index_server_ids().find(|index| *index != next && !serves(index));
-        if let Some(missing) = missing {
+        if let Some(missing) = context.settings().index_server_ids().find(|id| *id != next && !serves(id)) {
             return context.rule("plan", || {
                 format!(
                     "delays the restart of {next} because index server {missing} has not reported that it \
@@ -133,8 +133,7 @@ impl OperatorConsole {
     fn issue_restart(&mut self, target_server: ActorId, context: &mut Context<'_>) {
         let command_number = self.last_command.map_or(0, |command| command.command_number) + 1;
         let command = RestartCommand { command_number, target_server };
-        self.last_command = Some(command);
-        self.is_last_restart_done = false;
+        (self.last_command, self.is_last_restart_done) = (Some(command), false);
         // Only reports received after this command count.
         self.last_serving_report_at.clear();
         self.unsynced_writes.write_and_sync(command, context);
@@ -143,7 +142,7 @@ impl OperatorConsole {
     }
 
     fn send_restart_command(&self, command: RestartCommand, context: &mut Context<'_>) {
-        let restart = Message::Restart { order: command.command_number };
+        let restart = Restart { order: command.command_number };
         self.unsynced_writes.send_after_sync(command.target_server, restart, context);
     }
 }

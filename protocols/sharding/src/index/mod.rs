@@ -126,13 +126,10 @@ impl Protocol for MetadataOutageLab {
     }
 
     fn handle(actor: &mut Actor, event: Event, context: &mut Context<'_>) {
-        if let Event::DiskFailed { .. } = event {
-            context.assert_or_abort(false, || {
-                "the disk failed, so the last restart command may not be durable".to_owned()
-            });
-        } else {
-            actor.handle(event, context);
-        }
+        let Event::DiskFailed { .. } = event else { return actor.handle(event, context) };
+        context.assert_or_abort(false, || {
+            "the disk failed, so the last restart command may not be durable".to_owned()
+        });
     }
 
     /// Routes a planned restart to the console, whichever server it names.
@@ -154,7 +151,7 @@ impl Protocol for MetadataOutageLab {
 
     /// One column per tier, in request order: clients, storage servers, index servers, console.
     fn arrangement(settings: &Settings) -> ClusterLayout {
-        let clients = (1..=settings.clients).map(ActorId::client).collect();
+        let clients = client_ids(settings.clients);
         let storage = settings.storage_server_ids().collect();
         let index = settings.index_server_ids().collect();
         ClusterLayout::Columns(vec![clients, storage, index, vec![Settings::CONSOLE_NODE]])

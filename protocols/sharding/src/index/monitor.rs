@@ -32,22 +32,21 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
     fn on_fact(&mut self, _: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         self.check_lease(id, fact, report);
+        if matches!(fact, Fact::Loads { .. } | Fact::IndexLoaded) {
+            self.restarting.retain(|server| *server != id);
+        }
         match fact {
             Fact::Loads { ordered: true } => {
-                self.restarting.retain(|server| *server != id);
                 report.goal_reached(PlannedRestartObserved);
                 if let Some(other) = self.restarting.first() {
                     let sentence = format!(
-                        "index server {id} began a planned restart while index server {other} \
-                             was still restarting"
+                        "index server {id} began a planned restart while index server {other} was still restarting"
                     );
                     report.violation(OneRestartAtATime, sentence);
                 }
                 self.restarting.push(id);
             }
-            Fact::Loads { ordered: false } | Fact::IndexLoaded => {
-                self.restarting.retain(|server| *server != id)
-            }
+
             Fact::InService => self.in_service.push(id),
             Fact::Leased { back: true, .. } => {
                 report.goal_reached(StorageRecoveryObserved);
@@ -71,9 +70,9 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
 
 impl Monitor {
     /// Tracks leases and checks that a storage server serves only under a valid one. A lease runs from when its lookup was sent.
-    fn check_lease(&mut self, actor: ActorId, fact: &Fact, report: &mut MonitorReport) {
+    fn check_lease(&mut self, id: ActorId, fact: &Fact, report: &mut MonitorReport) {
         let (Some(duration), now) = (self.lease_duration, report.actor_monotonic_time()) else { return };
-        let lease = self.leases.entry(actor).or_default();
+        let lease = self.leases.entry(id).or_default();
         match fact {
             Fact::InService => lease.expires_at = now + duration,
             Fact::Asks { number, .. } => (lease.lookup_id, lease.asked_at) = (*number, now),
@@ -83,8 +82,7 @@ impl Monitor {
             Fact::Served { client } if now >= lease.expires_at => {
                 let over = now.since(lease.expires_at).rounded();
                 let sentence = format!(
-                    "storage server {actor} served client {client} although its lease had expired \
-                         {over} earlier"
+                    "storage server {id} served client {client} although its lease had expired {over} earlier"
                 );
                 report.violation(ServesOnlyWithValidLease, sentence);
             }

@@ -11,13 +11,11 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let Settings { cost, timeout, backoff, .. } = settings;
     let mut notes = Vec::new();
     if settings.on_path {
-        for assignment in parameters.non_default_assignments() {
-            if let Some(("lease" | "backoff" | "no_backoff" | "timer_trusted", _)) =
-                assignment.split_once('=')
-            {
+        for change in parameters.non_default_assignments() {
+            if let Some(("lease" | "backoff" | "no_backoff" | "timer_trusted", _)) = change.split_once('=') {
+                let set = DisplayNames::new(NAMES).assignment_with_aliases(&change);
                 notes.push(format!(
-                    "{} has no effect with on_path=on, because storage servers have no lease to renew.",
-                    DisplayNames::new(NAMES).assignment_with_aliases(&assignment)
+                    "{set} has no effect with on_path=on, because storage servers have no lease to renew."
                 ));
             }
         }

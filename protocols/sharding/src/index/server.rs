@@ -6,8 +6,9 @@
 //! A restart command is persisted before it is executed. Otherwise the server could execute it again after a crash, when the
 //! console has already moved on to the next server.
 
+use super::Message::{Answer, Ask, Report, Restart};
 use super::console::STATUS_REPORT_INTERVAL;
-use super::{Context, DurableRestartState, Event, Fact, Message, RestartCommand, Settings, Timer};
+use super::{Context, DurableRestartState, Event, Fact, RestartCommand, Settings, Timer};
 use sim::prelude::*;
 use std::collections::VecDeque;
 
@@ -64,12 +65,8 @@ impl IndexServer {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Message::Ask { number } } => {
-                self.on_lookup(from, number, context)
-            }
-            Event::Message { message: Message::Restart { order }, .. } => {
-                self.on_restart_command(order, context)
-            }
+            Event::Message { from, message: Ask { number } } => self.on_lookup(from, number, context),
+            Event::Message { message: Restart { order }, .. } => self.on_restart_command(order, context),
             Event::Synced(sync) => self.on_synced(sync, context),
             Event::Timer(Timer::IndexLoaded) => {
                 self.is_index_loaded = true;
@@ -110,7 +107,7 @@ impl IndexServer {
 
     /// Executes the restart command once it is durable.
     fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
-        let Some((_, number)) = self.pending_restart_sync.take_if(|(pending, _)| *pending == sync) else {
+        let Some((_, number)) = self.pending_restart_sync.take_if(|(id, _)| *id == sync) else {
             return;
         };
         self.last_command_number = number;
@@ -119,8 +116,8 @@ impl IndexServer {
     }
 
     fn send_status_report(&self, context: &mut Context<'_>) {
-        let status = Message::Report { serving: self.is_index_loaded, order: self.last_command_number };
-        context.send(Settings::CONSOLE_NODE, status);
+        let (serving, order) = (self.is_index_loaded, self.last_command_number);
+        context.send(Settings::CONSOLE_NODE, Report { serving, order });
     }
 
     /// Queues a lookup, or drops it if the index is loading or the queue is full.
@@ -153,10 +150,10 @@ impl IndexServer {
         if let Some(QueuedLookup { requester, lookup_id, arrived_at }) = self.lookup_queue.pop_front() {
             let (age, timeout) = (context.monotonic_time().since(arrived_at), context.settings().timeout);
             context.rule("respond", || {
-                let age = age.rounded();
-format!("responds to {requester}'s lookup {age} after it arrived (the lookup timeout is {timeout})")
+                let (id, age) = (requester, age.rounded());
+                format!("responds to {id}'s lookup {age} after it arrived (the lookup timeout is {timeout})")
             });
-            context.send(requester, Message::Answer { number: lookup_id });
+            context.send(requester, Answer { number: lookup_id });
         }
         if context.settings().shed {
             self.shed_expired_lookups(context);
@@ -169,19 +166,19 @@ format!("responds to {requester}'s lookup {age} after it arrived (the lookup tim
 
     /// Drops queued lookups whose responses would arrive after their timeout.
     fn shed_expired_lookups(&mut self, context: &mut Context<'_>) {
-        let now = context.monotonic_time();
-        let (cost, timeout) = (context.settings().cost, context.settings().timeout);
-        while let Some(first) = self.lookup_queue.front()
-            && now.since(first.arrived_at) + cost + context.settings().latency_max * 2 > timeout
-        {
-            context.report_fact(Fact::Sheds { node: first.requester });
-            context.rule("shed", || {
-                let (from, age) = (first.requester, now.since(first.arrived_at).rounded());
-                format!(
-                    "drops {from}'s lookup, which has waited {age} and would miss its timeout of {timeout}"
-                )
-            });
+        let (now, timeout) = (context.monotonic_time(), context.settings().timeout);
+        let remaining_time = context.settings().cost + context.settings().latency_max * 2;
+
+        while let Some(&QueuedLookup { requester: id, arrived_at, .. }) = self.lookup_queue.front() {
+            if now.since(arrived_at) + remaining_time <= timeout {
+                break;
+            }
             self.lookup_queue.pop_front();
+            context.report_fact(Fact::Sheds { node: id });
+            context.rule("shed", || {
+                let age = now.since(arrived_at).rounded();
+                format!("drops {id}'s lookup, which has waited {age} and would miss its timeout of {timeout}")
+            });
         }
     }
 }

@@ -124,12 +124,8 @@ impl Settings {
     /// The time within which a client must get a response after all faults heal. It covers loading the index, draining its queue,
     /// two lookups per storage server and the client's next request.
     pub fn max_recovery_time(&self) -> Span {
-        self.load
-            + self.backoff * 2
-            + self.cost * u64::from(self.queue)
-            + self.timeout * 2
-            + self.give_up
-            + self.think * 2
+        let queue_delay = self.cost * u64::from(self.queue);
+        self.load + self.backoff * 2 + queue_delay + self.timeout * 2 + self.give_up + self.think * 2
     }
 }
 

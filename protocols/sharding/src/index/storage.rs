@@ -10,8 +10,9 @@
 //! “Exponential Backoff and Jitter”, AWS Architecture Blog, 2015), servers that lost their leases together come back one by one.
 //! If they retry immediately and at every index server, they form a thundering herd.
 
+use super::Message::{Answer, Ask, Get, Here, OutOfService};
 use super::client::random_server;
-use super::{Context, Event, Fact, Message, Timer};
+use super::{Context, Event, Fact, Settings, Timer};
 use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
 use std::collections::VecDeque;
@@ -50,12 +51,11 @@ pub struct StorageServer {
 impl StorageServer {
     /// Starts the server. At the start of a run it holds a lease and first renews it at a random time. After a crash it has none.
     pub fn start(incarnation: u32, context: &mut Context<'_>) -> Self {
-        let looks_up_per_request = context.settings().on_path;
-        let mut storage = Self { looks_up_per_request, ..Self::default() };
-        if looks_up_per_request {
+        let Settings { on_path, lease, .. } = *context.settings();
+        let mut storage = Self { looks_up_per_request: on_path, ..Self::default() };
+        if on_path {
             context.report_fact(Fact::InService);
         } else if incarnation == 0 {
-            let lease = context.settings().lease;
             storage.lease_expires_at = Some(context.monotonic_time() + lease);
             let first = Span(context.new_rng().random_range(0..lease.0 / 2));
             context.set_timer(Timer::RenewLease, first);
@@ -73,10 +73,10 @@ impl StorageServer {
         self.looks_up_per_request || self.lease_expires_at.is_some()
     }
 
-    /// Returns true if the lease is valid by the clock. The `timer_trusted` pothole relies on the expiry timer alone.
-    fn has_valid_lease(&self, context: &Context<'_>) -> bool {
+    /// When the lease expires, if it is valid by the clock. The `timer_trusted` pothole relies on the expiry timer alone.
+    fn valid_lease_expiry(&self, context: &Context<'_>) -> Option<Time> {
         let trusts = context.settings().potholes.timer_trusted;
-        self.lease_expires_at.is_some_and(|until| trusts || context.monotonic_time() < until)
+        self.lease_expires_at.filter(|until| trusts || context.monotonic_time() < *until)
     }
 
     /// The number of consecutive lookup timeouts.
@@ -86,10 +86,8 @@ impl StorageServer {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Message::Answer { number } } => {
-                self.on_answer(from, number, context)
-            }
-            Event::Message { from, message: Message::Get { number } } => self.on_get(from, number, context),
+            Event::Message { from, message: Answer { number } } => self.on_answer(from, number, context),
+            Event::Message { from, message: Get { number } } => self.on_get(from, number, context),
             Event::Timer(Timer::RenewLease) => self.request_lease(context),
             Event::Timer(Timer::LookupTimeout) => self.on_lookup_timeout(context),
             Event::Timer(Timer::LeaseExpiry) => {
@@ -117,7 +115,7 @@ impl StorageServer {
         }
         for node in context.settings().index_server_ids().filter(|node| broadcast || *node == chosen) {
             context.report_fact(Fact::Asks { node, number, tries });
-            context.send(node, Message::Ask { number });
+            context.send(node, Ask { number });
         }
         context.set_timer(Timer::LookupTimeout, context.settings().timeout);
     }
@@ -133,8 +131,8 @@ impl StorageServer {
             });
             return self.request_lease(context);
         }
-        let limit = context.settings().timeout * (1 << self.consecutive_timeouts.min(20));
-        let limit = limit.min(context.settings().backoff);
+        let Settings { timeout, backoff, .. } = *context.settings();
+        let limit = (timeout * (1 << self.consecutive_timeouts.min(20))).min(backoff);
         let pause = Span(context.new_rng().random_below(limit.0));
         context.rule("retry", || {
             let millis = pause.0 / 1_000_000;
@@ -148,9 +146,8 @@ impl StorageServer {
         if self.looks_up_per_request {
             return self.serve_held_request(from, number, context);
         }
-        let lease = context.settings().lease;
-        let is_current =
-            |asked: &Time| number == self.last_lookup_id && context.monotonic_time() < *asked + lease;
+        let (now, lease) = (context.monotonic_time(), context.settings().lease);
+        let is_current = |asked: &Time| number == self.last_lookup_id && now < *asked + lease;
         let Some(asked) = self.pending_lookup_sent_at.filter(is_current) else {
             if self.last_successful_lookup_id == number {
                 return context
@@ -162,7 +159,7 @@ impl StorageServer {
             return context.report_fact(Fact::Late { node: from, number });
         };
         self.last_successful_lookup_id = number;
-        let left = (asked + lease).since(context.monotonic_time());
+        let left = (asked + lease).since(now);
         context.report_fact(Fact::Leased { number, back: self.lease_expires_at.is_none() });
         context
             .rule("lease", || format!("renews its lease, which now has {} of {lease} left", left.rounded()));
@@ -179,23 +176,20 @@ impl StorageServer {
     fn on_get(&mut self, from: ActorId, request_id: u64, context: &mut Context<'_>) {
         if self.looks_up_per_request {
             self.hold_request_and_look_up(from, request_id, context);
-        } else if self.has_valid_lease(context) {
+        } else if let Some(until) = self.valid_lease_expiry(context) {
             let now = context.monotonic_time();
             context.rule("serve", || {
-                let until = self.lease_expires_at.unwrap_or(now);
                 let (left, over) = (until.since(now).rounded(), now.since(until).rounded());
-                match now < until {
-                    true => format!("serves {from}, because its lease has {left} left"),
-                    false => format!(
-                        "serves {from} without checking the clock, although its lease expired {over} ago"
-                    ),
+                if now < until {
+                    return format!("serves {from}, because its lease has {left} left");
                 }
+                format!("serves {from} without checking the clock, although its lease expired {over} ago")
             });
             context.report_fact(Fact::Served { client: from });
-            context.send(from, Message::Here { number: request_id });
+            context.send(from, Here { number: request_id });
         } else {
             context.rule("serve", || format!("rejects {from}'s request, because it has no valid lease"));
-            context.send(from, Message::OutOfService { number: request_id });
+            context.send(from, OutOfService { number: request_id });
         }
     }
 
@@ -207,7 +201,7 @@ impl StorageServer {
         context.rule("serve", || {
             format!("holds {client}'s request until index server {node} responds to a lookup")
         });
-        context.send(node, Message::Ask { number: self.last_lookup_id });
+        context.send(node, Ask { number: self.last_lookup_id });
         let held = HeldRequest { lookup_id: self.last_lookup_id, client, request_id };
         push_bounded(&mut self.held_requests, held, MAX_HELD_REQUESTS);
     }
@@ -215,13 +209,11 @@ impl StorageServer {
     /// Serves the request that was waiting for this lookup. The server cannot tell whether the client is still waiting.
     fn serve_held_request(&mut self, from: ActorId, lookup_id: u64, context: &mut Context<'_>) {
         let index = self.held_requests.iter().position(|held| held.lookup_id == lookup_id);
-        match index.and_then(|index| self.held_requests.remove(index)) {
-            Some(HeldRequest { client, request_id, .. }) => {
-                context.report_fact(Fact::Served { client });
-                context.send(client, Message::Here { number: request_id });
-            }
-            None => context.report_fact(Fact::Late { node: from, number: lookup_id }),
-        }
+        let Some(held) = index.and_then(|index| self.held_requests.remove(index)) else {
+            return context.report_fact(Fact::Late { node: from, number: lookup_id });
+        };
+        context.report_fact(Fact::Served { client: held.client });
+        context.send(held.client, Here { number: held.request_id });
     }
 }
 

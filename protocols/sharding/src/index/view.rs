@@ -4,19 +4,13 @@
 //! A storage server has `is_in_service` (1 or 0) and `consecutive_timeouts`. A client has `waits`.
 
 use super::{
-    Actor, DurableRestartState, IndexServer, MetadataOutageLab, OperatorConsole, Settings, StatelessClient,
-    StorageServer, fact,
+    Actor, DurableRestartState as Durable, IndexServer, MetadataOutageLab, OperatorConsole, Settings,
+    StatelessClient, StorageServer, fact,
 };
 use sim::kit::inspector::*;
 use sim::view::{Bar, BarChart, Gauge};
-use smallvec::SmallVec;
 
-pub(super) fn describe_actor(
-    _: ActorId,
-    state: Option<&Actor>,
-    _: &DurableRestartState,
-    view: &mut ActorView,
-) {
+pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &Durable, view: &mut ActorView) {
     match state {
         Some(Actor::Console(console)) => fill_console_view(console, view),
         Some(Actor::Index(server)) => fill_index_server_view(server, view),
@@ -41,11 +35,11 @@ fn fill_console_view(console: &OperatorConsole, view: &mut ActorView) {
 
 fn fill_index_server_view(server: &IndexServer, view: &mut ActorView) {
     let waiting = server.queue_length();
-    let (role, headline, badge) = match server.is_loaded() {
-        true => (fact::INDEX_SERVER_ROLE, "Index server", format!("{waiting} queued")),
-        false => (fact::LOADING_ROLE, "Index server, loading", "loading".to_owned()),
-    };
-    (view.role, view.headline, view.badge) = (Some(role), headline.to_owned(), badge);
+    match server.is_loaded() {
+        true => view.introduce(fact::INDEX_SERVER_ROLE, "Index server"),
+        false => view.introduce(fact::LOADING_ROLE, "Index server, loading"),
+    }
+    view.badge = if server.is_loaded() { format!("{waiting} queued") } else { "loading".to_owned() };
     view.subline = format!("{} queued", pluralize(waiting, "lookup"));
     view.add_field("serving", "serving", u8::from(server.is_loaded()), "serves");
     view.add_field("line", "queued lookups", waiting, "queue");
@@ -55,12 +49,12 @@ fn fill_storage_server_view(storage: &StorageServer, view: &mut ActorView) {
     let role = if storage.is_in_service() { fact::IN_SERVICE_ROLE } else { fact::OUT_OF_SERVICE_ROLE };
     view.introduce(role, &format!("Storage server, {}", role.label));
     view.badge = if storage.is_in_service() { "" } else { "no lease" }.to_owned();
-    view.subline = match storage.consecutive_timeouts() {
-        0 => String::new(),
-        tries => format!("{lookups} timed out", lookups = pluralize(tries.into(), "lookup")),
-    };
+    let tries = storage.consecutive_timeouts();
+    if tries > 0 {
+        view.subline = format!("{} timed out", pluralize(tries.into(), "lookup"));
+    }
     view.add_field("in_service", "in service", u8::from(storage.is_in_service()), "leased");
-    view.add_field("tries", "consecutive timeouts", storage.consecutive_timeouts(), "asks");
+    view.add_field("tries", "consecutive timeouts", tries, "asks");
 }
 
 fn fill_client_view(client: &Client<StatelessClient>, view: &mut ActorView) {
@@ -100,9 +94,9 @@ fn queue_bars(cluster: &Cluster<'_, MetadataOutageLab>) -> BarChart {
             Some(server) => format!("{} queued", pluralize(server.queue_length(), "lookup")),
         };
         let (in_time, too_late) = (waiting.min(useful), (waiting - useful).max(0.0));
-        let parts = SmallVec::from_slice(&[(in_time, Emphasis::Leader), (too_late, Emphasis::InTransition)]);
-        let limit = Some(f64::from(cluster.settings.queue));
-        Bar { actor: Some(id), name: id.to_string().into(), parts, limit, detail: detail.into() }
+        let parts = [(in_time, Emphasis::Leader), (too_late, Emphasis::InTransition)];
+        let bar = Bar::stacked(Some(id), &id.to_string(), parts, &detail);
+        Bar { limit: Some(cluster.settings.queue.into()), ..bar }
     };
     let bars = cluster.settings.index_server_ids().map(bar).collect();
     BarChart { unit: "lookups", bars, line: Some((useful, "timeout")) }

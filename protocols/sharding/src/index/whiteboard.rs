@@ -25,16 +25,14 @@ fn load_panel(settings: &Settings, past: &TraceSoFar<'_>, (from, to): (Time, Tim
     let capacity = f64::from(settings.index) / settings.cost.seconds();
     let (mut sent, mut useful, mut latest) = (Vec::new(), Vec::new(), (0, 0));
     let second = Span::secs(1).0;
+    let is_useful = |fact: &&Fact| {
+        matches!((fact, settings.on_path), (Fact::Leased { .. }, _) | (Fact::Served { .. }, true))
+    };
     for end in from.0 / second + 1..=to.min(past.now()).0 / second {
-        let mut counts = (0_u32, 0_u32);
-        for (.., fact) in past.facts::<Fact>((Time((end - 1) * second + 1), Time(end * second))) {
-            match fact {
-                Fact::Asks { .. } => counts.0 += 1,
-                Fact::Leased { .. } => counts.1 += 1,
-                Fact::Served { .. } if settings.on_path => counts.1 += 1,
-                _ => {}
-            }
-        }
+        let facts =
+            past.facts::<Fact>((Time((end - 1) * second + 1), Time(end * second))).map(|(.., fact)| fact);
+        let asked = facts.clone().filter(|fact| matches!(fact, Fact::Asks { .. }));
+        let counts = (asked.count() as u32, facts.filter(is_useful).count() as u32);
         sent.push((end as f64, counts.0.into()));
         useful.push((end as f64, counts.1.into()));
         if Time(end * second) <= past.focus_time() {
@@ -92,10 +90,8 @@ fn servers_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> Panel {
     }
     let mut counts = [0_u16; 3];
     for id in settings.storage_server_ids() {
-        match cluster.actor_state(id) {
-            Some(Actor::Storage(storage)) => counts[usize::from(!storage.is_in_service())] += 1,
-            _ => counts[2] += 1,
-        }
+        let storage = cluster.actor_state(id).and_then(Actor::storage);
+        counts[storage.map_or(2, |storage| usize::from(!storage.is_in_service()))] += 1;
     }
     let healthy = if settings.on_path { "running" } else { "serving" };
     let states = [(healthy, HEALTHY_STYLE), ("no lease", InTransition), ("down", Down)];
@@ -104,29 +100,26 @@ fn servers_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> Panel {
         counts.map(share).into_iter().zip(states.map(|(text, style)| DiagramItem::new(text, style)));
     let heading = DiagramItem::new("storage servers", Plain);
     meters.push(meter(heading, segments.collect(), &format!("{} of {}", counts[0], settings.storage)));
-    let dependency = if settings.on_path {
-        "A storage server needs a lookup at an index server for every client request."
-    } else {
-        "A storage server needs a lease, which it renews with a lookup at an index server."
+    let dependency = match settings.on_path {
+        true => "A storage server needs a lookup at an index server for every client request.",
+        false => "A storage server needs a lease, which it renews with a lookup at an index server.",
     };
     Panel::new("Servers now", Diagram::Meters(meters)).with_note(dependency, Faint)
 }
 
 /// Restarts of the index servers, the lease of one storage server, and what the clients experience.
 fn outages_panel(settings: &Settings, past: &TraceSoFar<'_>, period: (Time, Time), violated: &str) -> Panel {
-    let focus = past.focus_time();
+    let (focus, loading) = (past.focus_time(), TimelineState::Role(fact::LOADING_ROLE));
     let mut lanes = Swimlanes::new(period);
     let (mut restarting, mut note) = (Vec::new(), None);
     for id in settings.index_server_ids() {
         let mut lane = past.lane_with_downtime(&format!("index server {id}"), id, period);
-        for (from, to, state) in past.actor_states(id, period) {
-            if state == TimelineState::Role(fact::LOADING_ROLE) {
-                let is_at_focus = from <= focus + Span::millis(50) && focus <= to;
-                let overlaps = violated == Invariant::OneRestartAtATime.name() && is_at_focus;
-                restarting.extend(overlaps.then_some(id));
-                let style = if overlaps { Violation } else { InTransition };
-                lane.add_bar(from, to, DiagramItem::new("restarting", style));
-            }
+        for (from, to, _) in past.actor_states(id, period).into_iter().filter(|it| it.2 == loading) {
+            let is_at_focus = from <= focus + Span::millis(50) && focus <= to;
+            let overlaps = violated == Invariant::OneRestartAtATime.name() && is_at_focus;
+            restarting.extend(overlaps.then_some(id));
+            let style = if overlaps { Violation } else { InTransition };
+            lane.add_bar(from, to, DiagramItem::new("restarting", style));
         }
         lanes.lanes.push(lane);
     }
@@ -190,13 +183,13 @@ fn client_lane(past: &TraceSoFar<'_>, (from, to): (Time, Time), is_violation: bo
     let failing = if is_violation { Violation } else { InTransition };
     for slot in from.0 / step..=to.min(past.now()).0 / step {
         let (start, end) = (Time(slot * step), Time((slot + 1) * step).min(past.now()));
-        let outcomes = past.facts::<Fact>((start, end)).filter_map(|(.., fact)| match fact {
-            Fact::Answered { .. } => Some(1),
-            Fact::ClientGaveUp => Some(-1),
-            _ => None,
-        });
-        let Some(balance) = outcomes.reduce(|sum: i32, outcome| sum + outcome) else { continue };
-        let (text, style) = if balance > 0 { ("served", HEALTHY_STYLE) } else { ("failing", failing) };
+        let facts = past.facts::<Fact>((start, end)).map(|(.., fact)| fact);
+        let served = facts.clone().filter(|fact| matches!(fact, Fact::Answered { .. })).count();
+        let failed = facts.filter(|fact| matches!(fact, Fact::ClientGaveUp)).count();
+        if served + failed == 0 {
+            continue;
+        }
+        let (text, style) = if served > failed { ("served", HEALTHY_STYLE) } else { ("failing", failing) };
         let item = DiagramItem::new(text, style);
         match lane.bars.last_mut() {
             Some(bar) if bar.item == item => bar.to = end,
