@@ -164,9 +164,8 @@ impl BlockTree {
     /// branch.
     pub fn is_valid_block(&self, block: &Block, interval: Option<Span>) -> bool {
         let before = self.get(block.parent).map_or(0, |parent| parent.total);
-        if block.work != self.difficulty_for_child_of(block.parent, interval)
-            || block.total != before + block.work
-        {
+        let difficulty = self.difficulty_for_child_of(block.parent, interval);
+        if block.work != difficulty || block.total != before + block.work {
             return false;
         }
         let branch = self.side_branch_to(block.parent);
@@ -203,9 +202,7 @@ impl BlockTree {
         self.main.truncate(from);
         let spent = Arc::make_mut(&mut self.spends_by_coin);
         for block in &dropped {
-            for payment in block.payments.iter() {
-                spent.remove(&payment.coin);
-            }
+            block.payments.iter().for_each(|payment| _ = spent.remove(&payment.coin));
             self.side_branches.insert(block.id, Arc::clone(block));
         }
         for block in &added {

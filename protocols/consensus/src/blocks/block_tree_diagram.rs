@@ -71,10 +71,8 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, PaymentLedger>, past: &Trac
     let (Some(shop), Some(delivered_coins)) = (chains.last(), delivered_coins) else {
         return Panel::new("Block tree", Diagram::Graph(Graph::default()));
     };
-    let is_shown =
-        |(.., fact): &(Time, ActorId, &Fact)| matches!(fact, Fact::Drops { .. } | Fact::Refuses { .. });
-    let recent_facts =
-        past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED).filter(is_shown).collect();
+    let facts = past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED);
+    let recent_facts = facts.filter(|it| matches!(it.2, Fact::Drops { .. } | Fact::Refuses { .. })).collect();
     let mut scene = BlockTreeDiagram {
         settings: cluster.settings,
         chains: &chains,
@@ -85,9 +83,7 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, PaymentLedger>, past: &Trac
         dropped_payments: &[],
     };
     let fork_height = chains.iter().filter_map(|chain| chain.fork_height_with(shop)).min();
-    let fork = past
-        .shown_violation()
-        .and_then(|_| scene.load_reorg_and_fork_height(past.focus_time()).or(fork_height));
+    let fork = past.shown_violation().and_then(|_| scene.load_reorg(past.focus_time()).or(fork_height));
     let top = chains.iter().map(|chain| chain.main.len()).max().unwrap_or(0);
     let heights = fork.map_or(top.saturating_sub(SHOWN_BLOCK_HEIGHT_COUNT - 1)..=top, |fork| {
         fork..=top.min(fork + HEIGHTS_SHOWN_AFTER_FORK - 1)
@@ -112,7 +108,7 @@ impl<'a> BlockTreeDiagram<'a> {
     }
 
     /// Returns the fork height of the reorganisation at `time`, if there was one, and stores its payments in `dropped_payments`.
-    fn load_reorg_and_fork_height(&mut self, time: Time) -> Option<u64> {
+    fn load_reorg(&mut self, time: Time) -> Option<u64> {
         let (fork, payments) = self.recent_facts.iter().find_map(|(at, _, fact)| match *fact {
             Fact::Drops { height, payments, .. } if *at == time => Some((height - 1, payments)),
             _ => None,
@@ -152,10 +148,10 @@ impl<'a> BlockTreeDiagram<'a> {
     }
 
     fn build_graph(&self, lowest: u64) -> Graph {
-        let mut graph = Graph::default();
-        for (block, row) in &self.block_rows {
-            graph.cards.push(self.block_card(block).placed_at((block.id.height - lowest) as u16, *row));
-        }
+        let card = |&(block, row): &(&Block, u16)| {
+            self.block_card(block).placed_at((block.id.height - lowest) as u16, row)
+        };
+        let mut graph = Graph { cards: self.block_rows.iter().map(card).collect(), ..Graph::default() };
         if lowest == 0 {
             graph.cards.push(GraphCard::new(DiagramItem::new("genesis block", Plain)));
         }
@@ -169,7 +165,7 @@ impl<'a> BlockTreeDiagram<'a> {
     }
 
     fn block_card(&self, block: &Block) -> GraphCard {
-        let (id, miner) = (block.id, block.miner);
+        let Block { id, miner, total, .. } = *block;
         let colour = ItemStyle::series_colour_for(miner.number().into());
         let (style, status) = if self.shop.contains(id) {
             (colour, pluralize(self.shop.main.len() + 1 - id.height, "confirmation"))
@@ -180,11 +176,11 @@ impl<'a> BlockTreeDiagram<'a> {
         } else {
             (Down, "orphaned".to_owned())
         };
-        let detail =
-            format!("Miner {miner} mined this block. Its chain has a total work of {}.", block.total);
+        let detail = format!("Miner {miner} mined this block. Its chain has a total work of {total}.");
         let heading = DiagramItem::new(&format!("block {} by {miner}", id.height), style);
         let mut card = GraphCard::new(heading.tooltip(&detail).selecting(miner));
         self.add_payment_lines(block, &mut card.lines);
+        let mut add_line = |text: &str, style| card.lines.push(DiagramItem::new(text, style));
         let mut rejecters = Vec::new();
         let rejection = Fact::Refuses { height: id.height, miner };
         for (_, actor, fact) in &self.recent_facts {
@@ -193,15 +189,14 @@ impl<'a> BlockTreeDiagram<'a> {
             }
         }
         if !rejecters.is_empty() {
-            card.lines
-                .push(DiagramItem::new(&format!("rejected by {}", join_with(&rejecters, ", ")), Violation));
+            add_line(&format!("rejected by {}", join_with(&rejecters, ", ")), Violation);
         }
-        card.lines.push(DiagramItem::new(&status, Plain));
+        add_line(&status, Plain);
         if self.is_on_double_spend_branch(block) {
-            card.lines.push(DiagramItem::new("mined in secret", InTransition));
+            add_line("mined in secret", InTransition);
         }
         if self.settings.retarget {
-            card.lines.push(DiagramItem::new(&format!("total work {}", block.total), Faint));
+            add_line(&format!("total work {}", block.total), Faint);
         }
         let tips = self.chains.iter().filter(|chain| chain.main.len() == id.height && chain.contains(id));
         let tips: Vec<ActorId> = tips.map(|chain| chain.id).collect();
@@ -282,8 +277,7 @@ impl<'a> BlockTreeDiagram<'a> {
             None => whiteboard_helpers::explain_violation(panel, past),
         }
         let latest = self.recent_facts.iter().find(|(.., fact)| matches!(fact, Fact::Drops { .. }));
-        if let Some((at, node, Fact::Drops { count, height, .. })) = latest.filter(|_| panel.notes.is_empty())
-        {
+        if let (Some((at, node, Fact::Drops { count, height, .. })), []) = (latest, &panel.notes[..]) {
             let (blocks, fork) = (pluralize(*count, "block"), height - 1);
             let text = format!(
                 "Last reorganisation: at {at}, {node} orphaned {blocks} after block {fork} and switched to another branch."

@@ -95,7 +95,7 @@ impl Miner {
             context.send(gold.to, Message::Order { number: height, payment: gold.clone() });
             self.secret.double_spend_payment_and_delivered = Some((gold, false));
         }
-        self.try_complete_double_spend(context);
+        self.try_double_spend(context);
     }
 
     /// Publishes all withheld blocks except the last `keep_hidden`.
@@ -122,9 +122,7 @@ impl Miner {
         self.secret.public_chain_height = id.height;
         let height = self.chain.height();
         match (MiningStrategy::current(context), height.checked_sub(id.height)) {
-            (DoubleSpend, _) if id.height < height + MAX_BLOCKS_BEHIND => {
-                self.try_complete_double_spend(context)
-            }
+            (DoubleSpend, _) if id.height < height + MAX_BLOCKS_BEHIND => self.try_double_spend(context),
             (Selfish, Some(ahead)) if ahead > 1 => self.publish_withheld_blocks(ahead, context),
             (Selfish, Some(ahead)) => {
                 self.publish_withheld_blocks(0, context);
@@ -132,8 +130,10 @@ impl Miner {
             }
             _ => {
                 context.rule("withhold", || {
-                    let public = id.height;
-format!("gives up its branch at height {height}, because the public chain has reached {public}")
+                    let tip = id.height;
+                    format!(
+                        "gives up its branch at height {height}, because the public chain has reached {tip}"
+                    )
                 });
                 context.report_fact(Fact::GivesUp { count: self.secret.hidden });
                 self.secret = WithheldBranchState::default();
@@ -150,11 +150,11 @@ format!("gives up its branch at height {height}, because the public chain has re
         if let Some((gold, delivered)) = &mut self.secret.double_spend_payment_and_delivered {
             *delivered |= gold.coin.number == order;
         }
-        self.try_complete_double_spend(context);
+        self.try_double_spend(context);
     }
 
     /// Publishes the secret branch if the attacker has the goods and its branch is longer than the public chain.
-    fn try_complete_double_spend(&mut self, context: &mut Context<'_>) {
+    fn try_double_spend(&mut self, context: &mut Context<'_>) {
         if let Some((gold, true)) = &self.secret.double_spend_payment_and_delivered
             && self.chain.height() > self.secret.public_chain_height
         {

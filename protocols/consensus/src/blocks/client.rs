@@ -14,6 +14,8 @@ pub struct Buyer {
     item_name_generator: UniqueValues,
 }
 
+type OpenOrder = OpenRequest<Arc<str>>;
+
 impl Requests for Buyer {
     type Protocol = PaymentLedger;
     type Request = Arc<str>;
@@ -39,22 +41,17 @@ impl Requests for Buyer {
         (id, context.settings().shop_id())
     }
 
-    fn send(
-        &mut self,
-        open: &mut OpenRequest<Arc<str>>,
-        retry: bool,
-        context: &mut Context<'_>,
-    ) -> Option<Span> {
+    fn send(&mut self, open: &mut OpenOrder, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let text = Arc::clone(&open.request);
         let coin = Coin { owner: context.me(), number: open.number };
         let payment = Payment { coin, to: open.node, text: Arc::clone(&text) };
         context.rule("buy", || format!("pays {} for {text} with its coin {}", open.node, coin.number));
-        context.report_fact(if retry { Fact::Retried { text } } else { Fact::Asked { text } });
+        context.report_fact(if is_retry { Fact::Retried { text } } else { Fact::Asked { text } });
         context.send(open.node, Message::Order { number: open.number, payment });
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<Arc<str>>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OpenOrder, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: Arc::clone(&open.request) });
     }
 

@@ -26,34 +26,27 @@ pub(super) struct ReinclusionTracker {
 
 impl ReinclusionTracker {
     /// Records that a fault has begun or that all faults have ended. Either restarts every wait.
-    pub(super) fn set_cluster_healthy(&mut self, healthy: bool, at: Time) {
+    pub fn set_cluster_healthy(&mut self, healthy: bool, at: Time) {
         self.has_active_fault = !healthy;
         self.deadlines.values_mut().for_each(|deadline| *deadline = PropagatingSince(at));
     }
 
     /// Starts the wait for each of these delivered coins that the shop's chain lacks.
-    pub(super) fn track_coins<'a>(
-        &mut self,
-        coins: impl Iterator<Item = &'a Coin>,
-        chain: &BlockTree,
-        at: Time,
-    ) {
+    pub fn track_coins<'a>(&mut self, coins: impl Iterator<Item = &'a Coin>, chain: &BlockTree, at: Time) {
         for coin in coins.filter(|coin| chain.spend_height_and_payee(coin).is_none()) {
             self.deadlines.insert(*coin, PropagatingSince(at));
         }
     }
 
     /// Forgets all coins, because the shop has crashed.
-    pub(super) fn clear(&mut self) {
+    pub fn clear(&mut self) {
         self.deadlines.clear();
     }
 
     /// Records a newly mined block. `propagation_time` is how long a payment may take to reach every miner.
-    pub(super) fn on_block_mined(&mut self, height: u64, at: Time, propagation_time: Span) {
-        for deadline in self.deadlines.values_mut() {
-            if !self.has_active_fault
-                && matches!(*deadline, PropagatingSince(since) if at.since(since) > propagation_time)
-            {
+    pub fn on_block_mined(&mut self, height: u64, at: Time, propagation_time: Span) {
+        for deadline in self.deadlines.values_mut().filter(|_| !self.has_active_fault) {
+            if matches!(*deadline, PropagatingSince(since) if at.since(since) > propagation_time) {
                 *deadline = DueInBlocksAboveHeight(self.max_mined_height);
             }
         }
@@ -61,15 +54,10 @@ impl ReinclusionTracker {
     }
 
     /// Returns a coin that the shop's block at `height` should have contained. Blocks hold up to `capacity` payments.
-    pub(super) fn find_overdue_coin(
-        &mut self,
-        chain: &BlockTree,
-        height: u64,
-        capacity: usize,
-    ) -> Option<Coin> {
+    pub fn find_overdue_coin(&mut self, chain: &BlockTree, height: u64, capacity: usize) -> Option<Coin> {
         self.deadlines.retain(|coin, _| chain.spend_height_and_payee(coin).is_none());
         chain.main_chain_block_at(height).filter(|block| block.payments.len() < capacity)?;
-        let is_due = |deadline: &ReinclusionDeadline| matches!(*deadline, DueInBlocksAboveHeight(above) if height > above);
-        self.deadlines.iter().find(|(_, deadline)| is_due(deadline)).map(|(coin, _)| *coin)
+        let is_due = |deadline| matches!(deadline, DueInBlocksAboveHeight(above) if height > above);
+        self.deadlines.iter().find(|(_, deadline)| is_due(**deadline)).map(|(coin, _)| *coin)
     }
 }

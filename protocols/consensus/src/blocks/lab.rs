@@ -46,16 +46,14 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), &tolerated);
     let mut claims = Vec::new();
     // A payment that drops out of a chain returns only if the shop resends it and the miners have time to receive it.
-    if settings.ledger == LedgerKind::SignedLog || (settings.rebroadcast && settings.can_keep_up_with_load())
-    {
+    let keeps_up = settings.can_keep_up_with_load();
+    if settings.ledger == LedgerKind::SignedLog || (settings.rebroadcast && keeps_up) {
         claims.push(always(Invariant::DeliveredGoodsArePaid));
     }
     match settings.ledger {
         LedgerKind::Blockchain => {
             claims.extend([Invariant::PaymentsSurviveReorg, Invariant::ChainWorkNeverDecreases].map(always));
-            if settings.can_keep_up_with_load() {
-                claims.push(always(Invariant::ChainsConverge));
-            }
+            claims.extend(keeps_up.then(|| always(Invariant::ChainsConverge)));
         }
         // Witnesses can expose an operator that lies, but cannot stop it from signing two logs.
         LedgerKind::SignedLog => {

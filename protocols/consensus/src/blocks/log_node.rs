@@ -89,9 +89,8 @@ impl SignedLogNode {
                 self.settle_orders(&self.shop.open_order_coins(), context);
             }
             Message::Differ { heads } => {
-                if let Some(other) = heads.iter().find(|head| self.conflicts_with_own_log(head)) {
-                    self.record_split_view(*other, context);
-                }
+                let Some(other) = heads.iter().find(|head| self.conflicts_with_own_log(head)) else { return };
+                self.record_split_view(*other, context);
             }
             _ => {}
         }
@@ -163,22 +162,23 @@ impl SignedLogNode {
             None => self.poll_operator(context),
             Some(root) if root != head.root => self.record_split_view(head, context),
             Some(_) if new.is_empty() => {}
-            Some(_) => {
-                new.iter().for_each(|entry| self.history.push(entry.clone()));
-                self.head = Some(head);
-                context.rule("verify", || {
-                    let size = head.size;
-                    format!(
-                        "accepts the tree head of size {size}, because its own copy has the same root hash"
-                    )
-                });
-                context.report_fact(Fact::Reads { size: head.size });
-                self.unsynced_writes
-                    .write_and_sync(DiskRecord::Entries { entries: new.into(), head: Some(head) }, context);
-                self.query_witnesses(context);
-                self.settle_orders(&self.shop.open_order_coins(), context);
-            }
+            Some(_) => self.accept_entries(head, new, context),
         }
+    }
+
+    /// Appends entries that match the signed tree head, and acts on them.
+    fn accept_entries(&mut self, head: SignedTreeHead, new: &[Payment], context: &mut Context<'_>) {
+        new.iter().for_each(|entry| self.history.push(entry.clone()));
+        self.head = Some(head);
+        context.rule("verify", || {
+            let size = head.size;
+            format!("accepts the tree head of size {size}, because its own copy has the same root hash")
+        });
+        context.report_fact(Fact::Reads { size: head.size });
+        self.unsynced_writes
+            .write_and_sync(DiskRecord::Entries { entries: new.into(), head: Some(head) }, context);
+        self.query_witnesses(context);
+        self.settle_orders(&self.shop.open_order_coins(), context);
     }
 
     fn conflicts_with_own_log(&self, head: &SignedTreeHead) -> bool {
@@ -187,15 +187,14 @@ impl SignedLogNode {
 
     /// Records `other` and this node's last verified tree head as proof that the operator has equivocated.
     fn record_split_view(&mut self, other: SignedTreeHead, context: &mut Context<'_>) {
-        if let (None, Some(head)) = (self.proof, self.head) {
-            self.proof = Some([head, other]);
-            context.rule("verify", || {
-                let (own, other) = (head.size, other.size);
-format!("stops trusting the operator, because the signed tree heads of sizes {own} and {other} conflict")
-            });
-            context.report_fact(Fact::Catches { size: other.size });
-            self.settle_orders(&self.shop.open_order_coins(), context);
-        }
+        let (None, Some(head)) = (self.proof, self.head) else { return };
+        self.proof = Some([head, other]);
+        context.rule("verify", || {
+            let sizes = format!("{} and {}", head.size, other.size);
+            format!("stops trusting the operator, because the signed tree heads of sizes {sizes} conflict")
+        });
+        context.report_fact(Fact::Catches { size: other.size });
+        self.settle_orders(&self.shop.open_order_coins(), context);
     }
 
     /// Tells the shop whether `head` matches this witness's log. A confirmation waits for fsync, so that a crash cannot undo
@@ -250,8 +249,7 @@ format!("stops trusting the operator, because the signed tree heads of sizes {ow
             let answer = if payment.to == me { Delivered } else { NotPaid };
             Some((*coin, at + 1, answer))
         };
-        let settled: Vec<(Coin, u64, OrderOutcome)> = coins.iter().filter_map(settled).collect();
-        for (coin, at, answer) in settled {
+        for (coin, at, answer) in coins.iter().filter_map(settled) {
             context.rule("settle", || match answer {
                 Delivered if trusting => {
                     format!("delivers for entry {at} without asking any witness")

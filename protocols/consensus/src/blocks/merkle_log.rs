@@ -34,6 +34,12 @@ struct MerkleTree {
 }
 
 impl MerkleTree {
+    /// The root hash of the first `size` entries, if the tree has that many.
+    fn root_at(&self, size: u64) -> Option<Digest> {
+        let Some(last) = size.checked_sub(1) else { return Some(Digest(Sha256::digest([]).into())) };
+        self.root_after_each_entry.get(last).copied()
+    }
+
     fn push(&mut self, entry: &[u8]) {
         let mut last = (1, domain_separated_hash(0, [entry, &[]]));
         while let Some((size, left)) = self.perfect_subtrees.pop_if(|(size, _)| *size == last.0) {
@@ -85,18 +91,14 @@ impl PaymentLog {
 
     /// The Merkle root of the first `size` entries, or `None` if the log is shorter.
     pub fn merkle_root(&self, size: u64) -> Option<Digest> {
-        match size.checked_sub(1) {
-            Some(last) => self.tree.root_after_each_entry.get(last).copied(),
-            None => Some(Digest(Sha256::digest([]).into())),
-        }
+        self.tree.root_at(size)
     }
 
     /// Like [`Self::root`], as if `appended` had been appended to the log.
     pub fn merkle_root_after_appending(&self, appended: &[Payment], size: u64) -> Option<Digest> {
         let mut tree = self.tree.clone();
         appended.iter().for_each(|entry| tree.push(&entry.to_leaf_bytes()));
-        size.checked_sub(1)
-            .map_or_else(|| self.merkle_root(0), |last| tree.root_after_each_entry.get(last).copied())
+        tree.root_at(size)
     }
 
     /// Signs a tree head for the entire log.

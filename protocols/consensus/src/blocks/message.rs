@@ -119,9 +119,7 @@ fn describe_payments(payments: &[Payment]) -> String {
     match payments {
         [] => "no payments".to_owned(),
         [one] => format!("the payment for {}", one.text),
-        many => {
-            format!("the payments for {}", join_and(many.iter().map(|payment| &payment.text)))
-        }
+        many => format!("the payments for {}", join_and(many.iter().map(|it| &it.text))),
     }
 }
 

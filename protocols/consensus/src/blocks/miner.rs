@@ -9,6 +9,7 @@ use super::{
     Block, BlockId, BlockTree, Coin, Context, DiskRecord, Durable, Event, Fact, Message, OrderOutcome,
     Payment, Settings, Shop, Timer, fact,
 };
+use sim::client::next_node;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -50,8 +51,8 @@ fn target_interval(settings: &Settings) -> Option<Span> {
 impl Miner {
     pub fn start(durable: &Durable, context: &mut Context<'_>) -> Self {
         let chain = BlockTree::from_main_chain(&durable.blocks);
-        let role =
-            if context.me() == context.settings().shop_id() { fact::SHOP_ROLE } else { fact::MINER_ROLE };
+        let is_shop = context.me() == context.settings().shop_id();
+        let role = if is_shop { fact::SHOP_ROLE } else { fact::MINER_ROLE };
         context.report_fact(Fact::Starts { role, size: chain.height() });
         context.set_timer(Timer::SyncWithPeers, context.settings().status);
         let wallet = durable.payments_in_shop_wallet.iter();
@@ -86,35 +87,30 @@ impl Miner {
     }
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
+        use Message::{Blocks, Call, Order, Payment, RebroadcastPayments, Reply, Tip, WhichBlocks};
         match message {
-            Message::Order { number, payment } => {
+            Order { number, payment } => {
                 if self.shop.try_open_order(from, number, &payment, self.unsynced_writes, context) {
-                    send_to_peers(&Message::Payment(payment.clone()), context);
+                    send_to_peers(&Payment(payment.clone()), context);
                     let coin = payment.coin;
                     self.add_to_mempool(payment);
                     self.settle_confirmed_orders(&[coin], context);
                 }
             }
-            Message::Payment(payment) => self.add_to_mempool(payment),
-            Message::RebroadcastPayments(payments) => {
+            Payment(payment) => self.add_to_mempool(payment),
+            RebroadcastPayments(payments) => {
                 payments.iter().for_each(|payment| self.add_to_mempool(payment.clone()));
             }
-            Message::Reply { number, answer: OrderOutcome::Delivered } => {
-                self.on_order_delivered(number, context)
-            }
-            Message::Call { names } => _ = self.admit_peer(from, names, context),
-            Message::Tip { tip, total } if self.admit_peer(from, 1, context) => {
-                self.on_tip(from, tip, total, context)
-            }
-            Message::WhichBlocks { known } if self.admit_peer(from, 0, context) => {
+            Reply { number, answer: OrderOutcome::Delivered } => self.on_order_delivered(number, context),
+            Call { names } => _ = self.admit_peer(from, names, context),
+            Tip { tip, total } if self.admit_peer(from, 1, context) => self.on_tip(from, tip, total, context),
+            WhichBlocks { known } if self.admit_peer(from, 0, context) => {
                 let blocks = self.chain.blocks_after_locator(&known, self.published_chain_height());
                 if !blocks.is_empty() {
-                    context.send(from, Message::Blocks(blocks));
+                    context.send(from, Blocks(blocks));
                 }
             }
-            Message::Blocks(blocks) if self.admit_peer(from, 0, context) => {
-                self.on_blocks(from, &blocks, context)
-            }
+            Blocks(blocks) if self.admit_peer(from, 0, context) => self.on_blocks(from, &blocks, context),
             _ => {}
         }
     }
@@ -147,8 +143,8 @@ impl Miner {
         let capacity = if limits_block_to_one_payment(context) { 1 } else { MAX_PAYMENTS_PER_BLOCK };
         let mut payments: Vec<Payment> = others.take(capacity).cloned().collect();
         payments.extend(own);
-        let (me, clock) = (context.me(), context.wall_time());
-        let block = self.chain.build_next_block(me, clock, payments, target_interval(context.settings()));
+        let interval = target_interval(context.settings());
+        let block = self.chain.build_next_block(context.me(), context.wall_time(), payments, interval);
         let id = block.id;
         context.rule("mine", || {
             let (height, payments) = (id.height, pluralize(block.payments.len() as u64, "payment"));
@@ -190,12 +186,11 @@ impl Miner {
     fn announce_tip_to_next_peer(&mut self, context: &mut Context<'_>) {
         context.set_timer(Timer::SyncWithPeers, context.settings().status);
         let nodes = context.settings().nodes + 1;
-        self.last_tip_sent_to_peer = self.last_tip_sent_to_peer % nodes + 1;
-        if self.last_tip_sent_to_peer == context.me().number() {
-            self.last_tip_sent_to_peer = self.last_tip_sent_to_peer % nodes + 1;
-        }
-        self.send_chain_tip(ActorId::node(self.last_tip_sent_to_peer), context);
-        self.rebroadcast_lost_payments(ActorId::node(self.last_tip_sent_to_peer), context);
+        let next = next_node(ActorId::node(self.last_tip_sent_to_peer), nodes);
+        let peer = if next == context.me() { next_node(next, nodes) } else { next };
+        self.last_tip_sent_to_peer = peer.number();
+        self.send_chain_tip(peer, context);
+        self.rebroadcast_lost_payments(peer, context);
         self.launch_eclipse_attack(context);
     }
 
@@ -320,16 +315,13 @@ impl Miner {
             }
             let forgets = context.settings().potholes.forget_undone;
             context.rule("reorganise", || {
-                let (blocks, missing) =
-                    (pluralize(count, "block"), pluralize(missing.len() as u64, "payment"));
+                let (blocks, lost) = (pluralize(count, "block"), pluralize(missing.len() as u64, "payment"));
                 let (verb, fork) = (if forgets { "discards" } else { "requeues" }, change.from);
-                format!("orphans {blocks} above height {fork} and {verb} {missing} that the new branch lacks")
+                format!("orphans {blocks} above height {fork} and {verb} {lost} that the new branch lacks")
             });
-            if !forgets {
-                for payment in missing {
-                    context.report_fact(Fact::Returns { text: Arc::clone(&payment.text) });
-                    self.pool.insert(payment.coin, payment);
-                }
+            for payment in missing.into_iter().filter(|_| !forgets) {
+                context.report_fact(Fact::Returns { text: Arc::clone(&payment.text) });
+                self.pool.insert(payment.coin, payment);
             }
             context.report_fact(Fact::Drops { count, height: change.from + 1, had, has, payments });
         }
@@ -357,8 +349,7 @@ impl Miner {
             let (block_height, to) = self.chain.spend_height_and_payee(coin)?;
             (height + 1 >= block_height + depth).then_some((*coin, block_height, to))
         };
-        let settled: Vec<(Coin, u64, ActorId)> = coins.iter().filter_map(deep).collect();
-        for (coin, block_height, to) in settled {
+        for (coin, block_height, to) in coins.iter().filter_map(deep) {
             let answer = if to == me { OrderOutcome::Delivered } else { OrderOutcome::NotPaid };
             context.rule("deliver", || {
                 let confirmations = pluralize(height + 1 - block_height, "confirmation");

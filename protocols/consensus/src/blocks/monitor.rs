@@ -47,7 +47,7 @@ impl sim::Monitor<PaymentLedger> for Monitor {
     fn observe(
         &mut self,
         at: Time,
-        actor: ActorId,
+        id: ActorId,
         happening: &MonitorEvent<'_, PaymentLedger>,
         state: Option<&Actor>,
         report: &mut MonitorReport,
@@ -58,18 +58,18 @@ impl sim::Monitor<PaymentLedger> for Monitor {
         }
         match (happening, state) {
             (Started, Some(Actor::Miner(miner))) => {
-                self.total_work_by_node.insert(actor, miner.chain.total_work());
+                self.total_work_by_node.insert(id, miner.chain.total_work());
                 self.reinclusion.track_coins(miner.shop.delivered.iter(), &miner.chain, at);
                 if !self.work_deadlines.is_suspended() {
                     self.on_faults_healed(at);
                 }
             }
-            (Started, Some(Actor::Reader(reader))) if self.shown_logs.contains_key(&actor) => {
-                self.shown_logs.insert(actor, reader.history.entries().clone());
+            (Started, Some(Actor::Reader(reader))) if self.shown_logs.contains_key(&id) => {
+                self.shown_logs.insert(id, reader.history.entries().clone());
             }
             (Crashed, _) => {
-                self.total_work_by_node.remove(&actor);
-                if actor == self.settings.shop_id() {
+                self.total_work_by_node.remove(&id);
+                if id == self.settings.shop_id() {
                     self.reinclusion.clear();
                 }
             }
@@ -79,12 +79,12 @@ impl sim::Monitor<PaymentLedger> for Monitor {
                 self.reinclusion.set_cluster_healthy(false, at);
             }
             (MonitorEvent::Fact(fact), Some(Actor::Miner(miner))) => {
-                self.on_miner_fact(at, actor, fact, miner, report)
+                self.on_miner_fact(at, id, fact, miner, report)
             }
             (MonitorEvent::Fact(Fact::Reads { .. }), Some(Actor::Reader(reader))) => {
-                self.check_new_entries(actor, reader.history.entries(), report);
+                self.check_new_entries(id, reader.history.entries(), report);
             }
-            (MonitorEvent::Fact(fact), _) => self.on_log_or_client_fact(fact, report),
+            (MonitorEvent::Fact(fact), _) => self.on_other_fact(fact, report),
             _ => {}
         }
     }
@@ -178,7 +178,7 @@ impl Monitor {
             if taken.to == buyer { "back to the buyer".to_owned() } else { format!("to {}", taken.to) };
         let sentence = format!(
             "the shop, {shop}, delivered goods to {buyer}, but block {height} double-spends the coin that paid \
-                 for them, sending it {recipient}"
+             for them, sending it {recipient}"
         );
         report.violation(DeliveredGoodsArePaid, sentence);
     }
@@ -191,7 +191,7 @@ impl Monitor {
         let (shop, buyer) = (self.settings.shop_id(), coin.owner);
         let sentence = format!(
             "the shop, {shop}, delivered goods to {buyer}, but the payment dropped out of the chain \
-                 and is still missing at block {height}"
+             and is still missing at block {height}"
         );
         report.violation(DeliveredGoodsArePaid, sentence);
     }
@@ -215,7 +215,7 @@ impl Monitor {
         }
     }
 
-    fn on_log_or_client_fact(&mut self, fact: &Fact, report: &mut MonitorReport) {
+    fn on_other_fact(&mut self, fact: &Fact, report: &mut MonitorReport) {
         match fact {
             Fact::Delivers { payment, at, .. } => {
                 let index = at.saturating_sub(1);
@@ -260,9 +260,9 @@ impl Monitor {
 
     fn check_chain_convergence(&mut self, at: Time, report: &mut MonitorReport) {
         while let Some(total) = self.work_deadlines.pop_overdue(at) {
-            if let Some((node, work)) = self.total_work_by_node.iter().find(|(_, work)| **work < total) {
+            if let Some((id, work)) = self.total_work_by_node.iter().find(|(_, work)| **work < total) {
                 let sentence = format!(
-                    "{node}'s chain still has a total work of {work}, long after a chain with {total} was mined"
+                    "{id}'s chain still has a total work of {work}, long after a chain with {total} was mined"
                 );
                 report.violation(ChainsConverge, sentence);
             }

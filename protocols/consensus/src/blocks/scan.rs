@@ -4,18 +4,16 @@ use super::{Actor, Invariant, PaymentLedger};
 use sim::protocol::Cluster;
 
 /// The invariants that the current state violates, each with an explanation.
-pub(super) fn find_violations(
-    cluster: &Cluster<'_, PaymentLedger>,
-) -> impl Iterator<Item = (Invariant, String)> {
+pub(super) fn find_violations(cluster: &Cluster<'_, PaymentLedger>) -> Vec<(Invariant, String)> {
     let shop = cluster.settings.shop_id();
-    cluster.running(Actor::miner).filter(move |(id, _)| *id == shop).flat_map(move |(_, miner)| {
-        miner.shop.delivered.iter().filter_map(move |coin| {
-            let (height, to) = miner.chain.spend_height_and_payee(coin).filter(|(_, to)| *to != shop)?;
-            let sentence = format!(
-                "the shop, {shop}, delivered goods, but block {height} double-spends the coin that paid \
-                 for them, sending it to {to}"
-            );
-            Some((Invariant::DeliveredGoodsArePaid, sentence))
-        })
-    })
+    let Some(miner) = cluster.actor_state(shop).and_then(Actor::miner) else { return Vec::new() };
+    let check = |coin| {
+        let (height, to) = miner.chain.spend_height_and_payee(coin).filter(|(_, to)| *to != shop)?;
+        let sentence = format!(
+            "the shop, {shop}, delivered goods, but block {height} double-spends the coin that paid \
+             for them, sending it to {to}"
+        );
+        Some((Invariant::DeliveredGoodsArePaid, sentence))
+    };
+    miner.shop.delivered.iter().filter_map(check).collect()
 }

@@ -1,6 +1,6 @@
 //! The lab's settings and potholes, and the values derived from them.
 
-use super::Invariant;
+use super::Invariant::*;
 use sim::{ActorId, Parameters, Span};
 
 /// The node that writes and signs the log.
@@ -77,37 +77,25 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// Nodes follow the chain with the most blocks instead of the most work, so easy blocks count as much as hard ones.
-    #[breaks(
-        "Longest chain instead of most work",
-        Invariant::ChainWorkNeverDecreases,
-        Invariant::ChainsConverge
-    )]
+    #[breaks("Longest chain instead of most work", ChainWorkNeverDecreases, ChainsConverge)]
     pub count_blocks: bool,
     /// When a node abandons a block, it discards the block's payments instead of returning them to its mempool.
-    #[breaks(
-        "Payments lost in a reorganisation",
-        Invariant::PaymentsSurviveReorg,
-        Invariant::DeliveredGoodsArePaid
-    )]
+    #[breaks("Payments lost in a reorganisation", PaymentsSurviveReorg, DeliveredGoodsArePaid)]
     pub forget_undone: bool,
     /// Every third miner rejects blocks with more than one payment, although the other miners accept them.
-    #[breaks("Inconsistent validation rules", Invariant::ChainsConverge)]
+    #[breaks("Inconsistent validation rules", ChainsConverge)]
     pub uneven_rules: bool,
     /// The shop delivers as soon as the payment appears in a block.
-    #[breaks("Deliver after one confirmation", Invariant::DeliveredGoodsArePaid)]
+    #[breaks("Deliver after one confirmation", DeliveredGoodsArePaid)]
     pub deliver_too_soon: bool,
     /// A miner keeps only the last eight peers that connected to it, so an attacker with eight identities can eclipse it.
-    #[breaks(
-        "Peer table open to an eclipse attack",
-        Invariant::DeliveredGoodsArePaid,
-        Invariant::ChainsConverge
-    )]
+    #[breaks("Peer table open to an eclipse attack", DeliveredGoodsArePaid, ChainsConverge)]
     pub neighbours_who_call: bool,
     /// The log's operator signs entries before they are durable on its disk.
-    #[breaks("Sign before fsync", Invariant::OperatorNeverEquivocates)]
+    #[breaks("Sign before fsync", OperatorNeverEquivocates)]
     pub sign_too_soon: bool,
     /// The shop trusts the operator's signature and does not compare its log with any witness.
-    #[breaks("Log not checked with witnesses", Invariant::DeliveredGoodsArePaid)]
+    #[breaks("Log not checked with witnesses", DeliveredGoodsArePaid)]
     pub nobody_compares: bool,
 }
 
@@ -123,13 +111,10 @@ impl Settings {
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         let potholes = settings.potholes;
+        let affects_mining = potholes.count_blocks || potholes.forget_undone || potholes.uneven_rules;
         if potholes.sign_too_soon || potholes.nobody_compares {
             settings.ledger = LedgerKind::SignedLog;
-        } else if potholes.need_double_spender()
-            || potholes.count_blocks
-            || potholes.forget_undone
-            || potholes.uneven_rules
-        {
+        } else if potholes.need_double_spender() || affects_mining {
             settings.ledger = LedgerKind::Blockchain;
         }
         settings.retarget |= potholes.count_blocks;
@@ -213,9 +198,8 @@ impl Settings {
 
     /// Whether chaos may make a node Byzantine.
     pub fn allows_byzantine_nodes(&self) -> bool {
-        self.ledger == LedgerKind::SignedLog
-            || self.potholes.need_double_spender()
-            || self.tolerates_double_spender()
+        let allows_thief = self.potholes.need_double_spender() || self.tolerates_double_spender();
+        self.ledger == LedgerKind::SignedLog || allows_thief
     }
 }
 

@@ -112,17 +112,13 @@ fn payment_label(payment: &Payment, settings: &Settings) -> Arc<str> {
 
 /// The height of the last block that both chains share.
 fn common_prefix_height(one: &BlockTree, other: &BlockTree) -> u64 {
-    let mut height = one.height().min(other.height());
-    while height > 0 && one.block_id_at_height(height) != other.block_id_at_height(height) {
-        height -= 1;
-    }
-    height
+    let is_shared = |height: &u64| one.block_id_at_height(*height) == other.block_id_at_height(*height);
+    (1..=one.height().min(other.height())).rfind(is_shared).unwrap_or(0)
 }
 
 /// The strip that shows each node's main chain. Blocks are coloured by branch, and the shop's branch has the first colour.
 fn chains_strip(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
-    let settings: &Settings = cluster.settings;
-    let none = BlockTree::default();
+    let (settings, none) = (cluster.settings, BlockTree::default());
     let shop = cluster.actor_state(settings.shop_id()).and_then(Actor::miner);
     let first =
         shop.or_else(|| Some(cluster.running(Actor::miner).next()?.1)).map_or(&none, |miner| &miner.chain);
@@ -184,26 +180,22 @@ fn orders_strip(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
     let state = cluster.actor_state(cluster.settings.shop_id());
     let row = |payment: &Payment, delivered: bool| {
         let spend = state.and_then(|shop| spend_position_depth_payee(shop, payment));
-        let number =
-            |number: Option<u64>| TableEntry::new(number.map_or_else(String::new, |it| it.to_string()));
+        let number = |number: Option<u64>| TableEntry::new(join_with(number, ""));
         let status = match (delivered, spend.is_some_and(|(.., to)| to != payment.to)) {
             (true, false) => TableEntry::new("delivered"),
             (true, true) => TableEntry::new("delivered, not paid").emphasised(Emphasis::Divergent),
             (false, true) => TableEntry::new("not paid").emphasised(Emphasis::Divergent),
             (false, false) => TableEntry::new("pending").emphasised(Emphasis::InTransition),
         };
-        let (position, confirmations) = spend.map(|(position, depth, _)| (position, depth)).unzip();
+        let (position, depth) = spend.map(|(position, depth, _)| (position, depth)).unzip();
         let buyer = payment.coin.owner;
-        let entries =
-            vec![TableEntry::new(buyer.to_string()), number(position), number(confirmations), status];
+        let entries = vec![TableEntry::new(buyer.to_string()), number(position), number(depth), status];
         TableRow { actor: Some(buyer), name: Arc::clone(&payment.text), entries }
     };
-    let mut rows = Vec::new();
-    if let Some(shop) = state.and_then(|it| it.miner().map(|it| &it.shop).or(it.reader().map(|it| &it.shop)))
-    {
-        rows.extend(shop.orders.values().map(|order| row(&order.payment, false)));
-        rows.extend(shop.sold.iter().rev().map(|payment| row(payment, true)));
-    }
+
+    let shop = state.and_then(|it| it.miner().map(|it| &it.shop).or(it.reader().map(|it| &it.shop)));
+    let open = shop.iter().flat_map(|shop| shop.orders.values()).map(|order| row(&order.payment, false));
+    let rows = open.chain(shop.iter().flat_map(|shop| shop.sold.iter().rev()).map(|sold| row(sold, true)));
     let legend = "The shop's open orders and most recent deliveries.";
     StatePanel::table("Orders", legend, ["buyer", "paid in block", "confirmations", "status"], rows)
 }

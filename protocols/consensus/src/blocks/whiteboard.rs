@@ -65,7 +65,9 @@ fn log_entries_panel(settings: &Settings, copies: &[LogReplica<'_>]) -> Panel {
     let columns = last_log_positions(last.min(focus + MAX_SHOWN_LOG_ENTRIES / 3), MAX_SHOWN_LOG_ENTRIES);
     let mut grid = empty_log_grid("entry", &columns, focus);
     for copy in copies {
-        let (is_shop, majority) = (copy.id == settings.shop_id(), settings.witness_majority_size());
+        let is_shop = copy.id == settings.shop_id();
+        let confirmed =
+            |node: &SignedLogNode| node.witness_confirmed_log_size(settings.witness_majority_size());
         let cell = |position: u64| {
             let payment = copy.payments.get(position - 1)?;
             let style = match copy.live {
@@ -74,9 +76,7 @@ fn log_entries_panel(settings: &Settings, copies: &[LogReplica<'_>]) -> Panel {
                     if shown_to_shop == Some(payment) { InTransition } else { Violation }
                 }
                 None => Down,
-                Some((reader, _)) if is_shop && position > reader.witness_confirmed_log_size(majority) => {
-                    Pending
-                }
+                Some((reader, _)) if is_shop && position > confirmed(reader) => Pending,
                 Some(_) => Plain,
             };
             Some(DiagramItem::new(&payment.text, style).tooltip(&payment.to_string()))
@@ -84,13 +84,11 @@ fn log_entries_panel(settings: &Settings, copies: &[LogReplica<'_>]) -> Panel {
         grid.push_row(copy.heading.clone(), columns.clone().map(cell));
     }
     let panel = Panel::new("Append-only transparency log of payments", Diagram::Grid(grid));
-    match conflict {
-        Some(position) => {
-            let text = format!("The log has forked: there are two different versions of entry {position}.");
-            panel.with_note(&text, Violation)
-        }
-        None => panel.with_note("Dashed: not yet confirmed by a majority of the witnesses.", Faint),
-    }
+    let Some(position) = conflict else {
+        return panel.with_note("Dashed: not yet confirmed by a majority of the witnesses.", Faint);
+    };
+    let text = format!("The log has forked: there are two different versions of entry {position}.");
+    panel.with_note(&text, Violation)
 }
 
 fn tree_heads_panel(settings: &Settings, copies: &[LogReplica<'_>]) -> Panel {
