@@ -4,9 +4,8 @@
 use super::coordinator_state::{COORDINATOR_PARTITION, VolatileCoordinator};
 use super::leader_state::LeaderState;
 use super::metadata::PartitionMetadata;
-use super::{
-    BrokerResponse, ClusterMetadata, Context, DiskRecord, Durable, Event, Fact, Message, PartitionLog, Timer,
-};
+use super::{BrokerResponse, ClusterMetadata, Context, DiskRecord, Durable, Event, Fact, Message};
+use super::{PartitionLog, Timer};
 use crate::caller::Caller;
 use sim::prelude::*;
 use std::collections::VecDeque;
@@ -101,11 +100,7 @@ impl Broker {
                 Message::Fetch { .. } => self.on_fetch(from, message, context),
                 Message::Records { .. } => self.on_fetch_response(message, context),
                 Message::Differs { .. } => self.on_log_divergence(message, context),
-                Message::Reply { answer: BrokerResponse::Marked { partition, marker }, .. }
-                    if self.is_coordinator() =>
-                {
-                    self.on_marked(partition, marker, context);
-                }
+                Message::Reply { answer, .. } if self.is_coordinator() => self.on_marked(&answer, context),
                 _ => {}
             },
             Event::Timer(Timer::Heartbeat) => self.send_heartbeat(context),
@@ -270,18 +265,13 @@ impl Broker {
         match metadata.leader {
             Some(leader) if leader == self.id => {
                 let others = self.metadata.brokers.keys().copied().filter(|broker| *broker != leader);
-                replica.role =
-                    PartitionRole::Leader(Box::new(LeaderState::new(end, others, context.monotonic_time())));
+                let state = LeaderState::new(end, others, context.monotonic_time());
+                replica.role = PartitionRole::Leader(Box::new(state));
                 if context.settings().potholes.join_at_watermark {
                     replica.watermark = checkpoint;
                 }
-                context.report_fact(Fact::Leads {
-                    partition,
-                    epoch,
-                    end,
-                    watermark: replica.watermark,
-                    role,
-                });
+                let watermark = replica.watermark;
+                context.report_fact(Fact::Leads { partition, epoch, end, watermark, role });
                 self.advance_watermark(partition, context);
             }
             Some(leader) => {

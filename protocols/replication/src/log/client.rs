@@ -128,19 +128,15 @@ impl Requests for ClientState {
 
     /// Picks a random request. Every record has a unique value, which makes histories easy to check.
     fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<PartitionRequest> {
-        let mut draw = context.new_rng();
-        let settings = context.settings();
+        use ClientOperation::{Poll, Send, Transact};
+        let (mut draw, settings) = (context.new_rng(), context.settings());
         let partition = draw.random_range(1..=u64::from(settings.partitions)) as u16;
         if draw.random_range(0..100) < settings.reads_share {
-            return Some(PartitionRequest { partition, what: ClientOperation::Poll(None) });
+            return Some(PartitionRequest { partition, what: Poll(None) });
         }
         let transacts = settings.acks == Acks::All && draw.random_range(0..100) < settings.transactions;
         let mut value = || client.memory.value_generator.next_value(context.me(), settings.clients);
-        let what = if transacts {
-            ClientOperation::Transact([value(), value()].into())
-        } else {
-            ClientOperation::Send(value())
-        };
+        let what = if transacts { Transact([value(), value()].into()) } else { Send(value()) };
         Some(PartitionRequest { partition, what })
     }
 
@@ -149,9 +145,8 @@ impl Requests for ClientState {
         let key = format!("p{partition}");
         match &request.what {
             ClientOperation::Send(value) => {
-                let is_idempotent = context.settings().uses_sequence_numbers(acks);
-                let sequence =
-                    is_idempotent.then(|| self.non_transactional_sequences.next_sequence(partition, false));
+                let sequence = self.non_transactional_sequences.next_sequence(partition, false);
+                let sequence = context.settings().uses_sequence_numbers(acks).then_some(sequence);
                 let ask = BrokerRequest::Send { value: Arc::clone(value), sequence, acks };
                 let id = context.invoke_operation("send", &key, [Value::Text(value.clone())], ask.label());
                 (id, self.begin_request(partition, ask, context.settings()))
@@ -164,15 +159,13 @@ impl Requests for ClientState {
                 (id, self.begin_request(partition, ask, context.settings()))
             }
             ClientOperation::Transact(values) => {
-                let partitions = context.settings().partitions;
-                let steps = values.iter().enumerate().map(|(at, value)| {
-                    history_send_step(
-                        request.partition_for_record(at, partitions),
-                        Value::Text(value.clone()),
-                    )
-                });
+                let partitions =
+                    (0..).map(|at| request.partition_for_record(at, context.settings().partitions));
+                let steps = partitions.zip(values.iter().cloned().map(Value::Text));
+                let steps =
+                    Value::List(steps.map(|(partition, sent)| history_send_step(partition, sent)).collect());
                 let label = current_wording(&request.label()).into_owned();
-                let id = context.invoke_operation("txn", "", [Value::List(steps.collect())], label);
+                let id = context.invoke_operation("txn", "", [steps], label);
                 let ask = BrokerRequest::BeginTransaction;
                 let node = self.begin_request(COORDINATOR_PARTITION, ask, context.settings());
                 let begin_request_id = self.pending_id_and_partition.0;
@@ -232,29 +225,20 @@ impl Requests for ClientState {
             // The transaction has ended or is missing a record. The coordinator knows which.
             OutOfOrderSequence if client.memory.transaction.is_some() => {
                 let epoch = client.memory.transactional_sequences.producer_epoch;
-                send_step(
-                    client,
-                    COORDINATOR_PARTITION,
-                    BrokerRequest::End { epoch, commit: false },
-                    context,
-                );
+                let abort = BrokerRequest::End { epoch, commit: false };
+                send_step(client, COORDINATOR_PARTITION, abort, context);
             }
             NotLeader { .. } | NotEnoughReplicas | OutOfOrderSequence | TransactionPending => {
-                on_error_response(client, from, &answer, context);
+                on_error(client, from, &answer, context);
             }
-            _ if client.memory.transaction.is_some() => on_step_response(client, from, &answer, context),
-            _ => on_record_response(client, from, answer, context),
+            _ if client.memory.transaction.is_some() => on_step(client, from, &answer, context),
+            _ => on_result(client, from, answer, context),
         }
     }
 }
 
 /// Schedules a retry after an error response: almost immediately if it names another broker, otherwise after a delay.
-fn on_error_response(
-    client: &mut LogClient,
-    from: ActorId,
-    answer: &BrokerResponse,
-    context: &mut Context<'_>,
-) {
+fn on_error(client: &mut LogClient, from: ActorId, answer: &BrokerResponse, context: &mut Context<'_>) {
     let Some(pending) = client.open_request() else { return };
     let (answer_label, text) = (answer.label().into(), pending.request.label().into());
     context.report_fact(Fact::Refused { text, answer: answer_label, node: from });
@@ -272,21 +256,12 @@ fn on_error_response(
 
 /// Returns what a producer learns from the acknowledgement of a record.
 fn acked_record(partition: u16, offset: u64, producer_and_request: (ActorId, u64)) -> ObservedRecord {
-    ObservedRecord {
-        partition,
-        poll_start_offset: offset,
-        offset,
-        producer_and_request,
-        is_produce_ack: true,
-    }
+    let poll_start_offset = offset;
+    ObservedRecord { partition, poll_start_offset, offset, producer_and_request, is_produce_ack: true }
 }
 
-fn on_record_response(
-    client: &mut LogClient,
-    from: ActorId,
-    answer: BrokerResponse,
-    context: &mut Context<'_>,
-) {
+/// Completes a send or a poll that is not part of a transaction.
+fn on_result(client: &mut LogClient, from: ActorId, answer: BrokerResponse, context: &mut Context<'_>) {
     let Some(pending) = client.open_request().cloned() else { return };
     let (text, answer_label) = (pending.request.label().into(), answer.label().into());
     let memory = &mut client.memory;
@@ -318,12 +293,7 @@ fn on_record_response(
 }
 
 /// Handles the response to one step of the open transaction, and sends the next step or completes the operation.
-fn on_step_response(
-    client: &mut LogClient,
-    from: ActorId,
-    answer: &BrokerResponse,
-    context: &mut Context<'_>,
-) {
+fn on_step(client: &mut LogClient, from: ActorId, answer: &BrokerResponse, context: &mut Context<'_>) {
     let Some(pending) = client.open_request().cloned() else { return };
     let ClientOperation::Transact(values) = &pending.request.what else { return };
     let partitions = context.settings().partitions;
@@ -355,7 +325,7 @@ fn on_step_response(
             return client.complete_request(pending.id, outcome, output, from, context);
         }
     }
-    let sent = memory.transaction.as_ref().map_or(0, |transaction| transaction.acked_offsets.len());
+    let sent = transaction.acked_offsets.len();
     let epoch = memory.transactional_sequences.producer_epoch;
     let (partition, ask) = match values.get(sent) {
         Some(value) => {
@@ -393,11 +363,11 @@ pub(super) fn complete_acks_zero_sends(client: &mut LogClient, context: &mut Con
 
 /// Parses a command's arguments, such as `milk`, `milk to p2`, `milk tea`, `3`, `3 of p2` or `p2`.
 fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<PartitionRequest, String> {
-    let arguments: Vec<&str> =
-        arguments.iter().map(|word| &**word).filter(|word| !matches!(*word, "to" | "of" | "at")).collect();
-    let (rest, partition) = match arguments[..] {
-        [ref rest @ .., last] if is_partition_name(last) => (rest, parse_partition(last)?),
-        ref all => (all, 1),
+    let words: Vec<&str> =
+        arguments.iter().map(|it| &**it).filter(|it| !matches!(*it, "to" | "of" | "at")).collect();
+    let (rest, partition) = match words.last().and_then(|word| parse_partition(word)) {
+        Some(partition) => (&words[..words.len() - 1], partition?),
+        None => (&words[..], 1),
     };
     let fits = |value: &&str| value.len() <= MAX_VALUE_BYTES;
     let operation = match (verb, rest) {
@@ -423,15 +393,12 @@ fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<PartitionRequest,
     Ok(PartitionRequest { partition, what: operation? })
 }
 
-fn is_partition_name(word: &str) -> bool {
-    word.strip_prefix('p').is_some_and(|number| number.parse::<u16>().is_ok())
-}
-
-fn parse_partition(word: &str) -> Result<u16, String> {
-    let number = word.strip_prefix('p').and_then(|number| number.parse::<u16>().ok());
+/// Parses a partition's name, such as `p2`. Returns `None` if `word` does not look like one.
+fn parse_partition(word: &str) -> Option<Result<u16, String>> {
+    let number = word.strip_prefix('p')?.parse().ok()?;
     let wrong =
         || format!("there is no partition “{}”; partitions are named p1 to p{MAX_PARTITIONS}", excerpt(word));
-    number.filter(|number| (1..=MAX_PARTITIONS).contains(number)).ok_or_else(wrong)
+    Some((1..=MAX_PARTITIONS).contains(&number).then_some(number).ok_or_else(wrong))
 }
 
 /// Returns the command that a user would type to issue the same operation.

@@ -157,8 +157,8 @@ impl Consumer {
                 }
                 context.set_timer(Timer::Ask(subject_partition), wait);
             }
-            (BrokerResponse::Joined { generation, share: assignment }, Some(COORDINATOR_PARTITION)) => {
-                self.on_joined(generation, &assignment, context)
+            (BrokerResponse::Joined { generation, share }, Some(COORDINATOR_PARTITION)) => {
+                self.on_joined(generation, &share, context)
             }
             (BrokerResponse::Found { offset, value, .. }, Some(partition)) => {
                 self.clear_request(partition, context);
@@ -183,10 +183,8 @@ impl Consumer {
                 }
             }
             (BrokerResponse::NotEnoughReplicas, Some(_)) => context.note_decision(|| {
-                format!(
-                    "will retry request {}, because too few replicas are in sync",
-                    strip_incarnation(number)
-                )
+                let number = strip_incarnation(number);
+                format!("will retry request {number}, because too few replicas are in sync")
             }),
             _ => context.note_decision(|| {
                 format!("ignores a late response to request {}", strip_incarnation(number))
@@ -271,10 +269,8 @@ impl Consumer {
     }
 
     fn advance_past_record(&mut self, partition: u16, context: &mut Context<'_>) {
-        if let Some(task) = self.tasks.get_mut(&partition)
-            && let Some((offset, _)) = task.record.take()
-        {
-            task.next = offset + 1;
+        if let Some(task) = self.tasks.get_mut(&partition) {
+            task.next = task.record.take().map_or(task.next, |(offset, _)| offset + 1);
         }
         if self.must_rejoin_group {
             self.release_partition(partition, context);

@@ -84,7 +84,8 @@ impl Controller {
             return context
                 .note_decision(|| format!("ignores a heartbeat that {from} sent before it restarted"));
         }
-        self.last_heartbeat_times.insert(from, context.monotonic_time());
+        let (now, settle_time) = (context.monotonic_time(), context.settings().heartbeat * 2);
+        self.last_heartbeat_times.insert(from, now);
         if incarnation > known.life || known.fenced {
             let mut metadata = ClusterMetadata::clone(&self.metadata);
             if incarnation > known.life {
@@ -93,9 +94,7 @@ impl Controller {
             metadata.brokers.insert(from, BrokerRegistration { life: incarnation, fenced: false });
             context.report_fact(Fact::Registered { node: from });
             self.elect_and_publish(metadata, context);
-        } else if version < self.metadata.version
-            && context.monotonic_time().since(self.last_broadcast_at) > context.settings().heartbeat * 2
-        {
+        } else if version < self.metadata.version && now.since(self.last_broadcast_at) > settle_time {
             // The metadata update was probably lost, so resend it.
             self.send_metadata(from, context);
         }

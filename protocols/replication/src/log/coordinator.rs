@@ -26,12 +26,10 @@ impl CoordinatorSnapshot {
         let super::group::ConsumerGroup { generation, offsets, .. } = &self.group;
         let group = (*generation > 0).then(|| format!("generation {generation}"));
         let offsets = offsets.iter().map(|(partition, offset)| format!("p{partition} at {offset}"));
-        let transactions =
-            self.transactions.iter().filter(|(_, it)| !it.marked).map(|(producer, it)| match it.end {
-                None => format!("{producer} open"),
-                Some(true) => format!("{producer} committed"),
-                Some(false) => format!("{producer} aborted"),
-            });
+        let unmarked = self.transactions.iter().filter(|(_, it)| !it.marked);
+        let status =
+            |end: Option<bool>| end.map_or("open", |commit| if commit { "committed" } else { "aborted" });
+        let transactions = unmarked.map(|(producer, it)| format!("{producer} {}", status(it.end)));
         join_or(group.into_iter().chain(offsets).chain(transactions), ", ", "nothing open")
     }
 }
@@ -63,12 +61,8 @@ impl Broker {
         if let Some(leader) = self.leader_state_mut(COORDINATOR_PARTITION) {
             // A producer has one pending request at a time, but a consumer may have several.
             leader.waiting.retain(|it| it.client != client || (!client.is_client() && it.number != number));
-            leader.waiting.push(DeferredRequest {
-                client,
-                number,
-                upto,
-                wants: DeferredKind::Answer(answer),
-            });
+            let wants = DeferredKind::Answer(answer);
+            leader.waiting.push(DeferredRequest { client, number, upto, wants });
         }
         self.advance_watermark(COORDINATOR_PARTITION, context);
     }

@@ -145,11 +145,8 @@ pub enum Fact {
 }
 
 fn describe_record(value: &str, partition: u16) -> String {
-    if partition == super::coordinator_state::COORDINATOR_PARTITION {
-        format!("the coordinator's state ({value})")
-    } else {
-        value.to_owned()
-    }
+    let is_state = partition == super::coordinator_state::COORDINATOR_PARTITION;
+    if is_state { format!("the coordinator's state ({value})") } else { value.to_owned() }
 }
 
 fn describe_response(request: &str, answer: &str, node: ActorId, record: Option<&ObservedRecord>) -> String {

@@ -23,13 +23,12 @@ impl Broker {
         context.set_timer(Timer::Fetch(partition), context.settings().fetch);
     }
 
-    /// Returns true if `fetch_id` is the ID of the pending fetch for `partition`.
-    fn is_pending_fetch(&self, partition: u16, fetch_id: u64, context: &mut Context<'_>) -> bool {
+    /// Returns true if `id` is the ID of the pending fetch for `partition`.
+    fn is_pending_fetch(&self, partition: u16, id: u64, context: &mut Context<'_>) -> bool {
         let role = self.replica_by_partition.get(&partition).map(|replica| &replica.role);
-        let is_pending = matches!(role, Some(PartitionRole::Follower { asked, .. }) if *asked == fetch_id);
+        let is_pending = matches!(role, Some(PartitionRole::Follower { asked, .. }) if *asked == id);
         if !is_pending {
-            let number = strip_incarnation(fetch_id);
-            context.note_decision(|| format!("ignores a late response to fetch {number}"));
+            context.note_decision(|| format!("ignores a late response to fetch {}", strip_incarnation(id)));
         }
         is_pending
     }
@@ -44,8 +43,8 @@ impl Broker {
             context.report_fact(Fact::Copied { partition, end: self.log_end_offset(partition) });
         }
         let known = watermark.min(self.log_end_offset(partition));
-        if let Some(replica) = self.replica_by_partition.get_mut(&partition)
-            && replica.watermark != known
+        if let Some(replica) =
+            self.replica_by_partition.get_mut(&partition).filter(|it| it.watermark != known)
         {
             // The high watermark can move backwards, because a new leader's watermark lags.
             replica.watermark = known;

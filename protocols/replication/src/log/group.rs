@@ -28,13 +28,9 @@ impl ConsumerGroup {
 
 impl Broker {
     /// Handles a consumer's JoinGroup request, heartbeat or offset commit.
-    pub(super) fn on_group_request(
-        &mut self,
-        caller: Caller,
-        ask: &BrokerRequest,
-        context: &mut Context<'_>,
-    ) {
-        let Caller { client: from, request_id } = caller;
+    pub(super) fn on_group_request(&mut self, by: Caller, ask: &BrokerRequest, context: &mut Context<'_>) {
+        use BrokerRequest::{Alive, Commit, JoinGroup};
+        let Caller { client: from, request_id } = by;
         let (now, state) = (context.monotonic_time(), self.coordinator_state());
         let group = &state.group;
         let sessions = &mut self.volatile_coordinator.members;
@@ -42,18 +38,16 @@ impl Broker {
         let is_stable = sessions.rebalance_started_at.is_none();
         let is_current = |generation| generation == group.generation && group.members.contains_key(&from);
         let answer = match *ask {
-            BrokerRequest::JoinGroup if group.members.get(&from) == Some(&request_id) => {
+            JoinGroup if group.members.get(&from) == Some(&request_id) => {
                 group.assignment_response(from, context.settings().partitions)
             }
-            BrokerRequest::JoinGroup => {
+            JoinGroup => {
                 sessions.join_request_id_by_consumer.insert(from, request_id);
                 sessions.rebalance_started_at.get_or_insert(now);
                 return self.try_complete_rebalance(context);
             }
-            BrokerRequest::Alive { generation } if is_current(generation) && is_stable => {
-                BrokerResponse::NoChanges
-            }
-            BrokerRequest::Commit { generation, partition, offset } if is_current(generation) => {
+            Alive { generation } if is_current(generation) && is_stable => BrokerResponse::NoChanges,
+            Commit { generation, partition, offset } if is_current(generation) => {
                 let mut next = CoordinatorSnapshot::clone(&state);
                 let known = next.group.offsets.entry(partition).or_default();
                 // A delayed duplicate of an earlier commit has no effect.
@@ -67,15 +61,15 @@ impl Broker {
                 }
                 BrokerResponse::OffsetCommitted
             }
-            BrokerRequest::Commit { generation, partition, .. } => {
+            Commit { generation, partition, .. } => {
                 context.report_fact(Fact::Outdated { node: from, partition, generation });
                 context.rule("commit", || format!("rejects {from}'s commit from generation {generation}, because the group is in generation {}", group.generation));
                 BrokerResponse::Over { generation }
             }
-            BrokerRequest::Alive { generation } => BrokerResponse::Over { generation },
+            Alive { generation } => BrokerResponse::Over { generation },
             _ => return,
         };
-        self.reply_on_commit(caller, answer, context);
+        self.reply_on_commit(by, answer, context);
     }
 
     /// Starts the next generation once every live member has rejoined or, after a session timeout, with those that have.
@@ -108,9 +102,9 @@ impl Broker {
                 if all { "every live member has joined" } else { "the other members did not rejoin in time" };
             format!("completes the rebalance with {}, because {reason}", join_and(members.keys()))
         });
-        for (member, request_id) in &members {
-            let share = group.assignment_response(*member, context.settings().partitions);
-            self.reply_on_commit(Caller { client: *member, request_id: *request_id }, share, context);
+        for (&client, &request_id) in &members {
+            let share = group.assignment_response(client, context.settings().partitions);
+            self.reply_on_commit(Caller { client, request_id }, share, context);
         }
     }
 

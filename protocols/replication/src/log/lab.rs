@@ -116,9 +116,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), &tolerated);
     let mut claims = Vec::new();
     if settings.acks == Acks::All {
-        claims.extend(
-            [AckedRecordSurvives, RecordsAppendedOnce, Linearizable, ReplicatedBeforeAck].map(always),
-        );
+        claims.extend([AckedRecordSurvives, RecordsAppendedOnce].map(always));
+        claims.extend([Linearizable, ReplicatedBeforeAck].map(always));
     }
     claims.extend([CommittedLogsAgree, TransactionsAtomic, NoRecordSkipped].map(always));
     if settings.potholes.commit_before_work {

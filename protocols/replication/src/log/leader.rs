@@ -3,10 +3,8 @@
 
 use super::coordinator::COORDINATOR_PARTITION;
 use super::records::SequenceCheckResult;
-use super::{
-    Acks, Broker, BrokerRequest, BrokerResponse, Context, DiskRecord, Fact, Message, PartitionLog,
-    PartitionRole, ProducerSequence, Record, RecordContent,
-};
+use super::{Acks, Broker, BrokerRequest, BrokerResponse, Context, DiskRecord, Fact, Message, PartitionLog};
+use super::{PartitionRole, ProducerSequence, Record, RecordContent};
 use crate::caller::Caller;
 use sim::prelude::*;
 use std::sync::Arc;
@@ -71,7 +69,7 @@ impl Broker {
         match ask {
             Send { .. } => self.on_produce(caller, partition, ask, context),
             Poll { .. } => self.on_poll(caller, partition, &ask, context),
-            BeginTransaction | End { .. } => self.on_transaction_request(caller, &ask, context),
+            BeginTransaction | End { .. } => self.on_begin_or_end(caller, &ask, context),
             JoinGroup | Alive { .. } | Commit { .. } => self.on_group_request(caller, &ask, context),
             Mark(marker) => self.on_write_marker(caller.client, partition, marker, context),
         }
@@ -113,10 +111,8 @@ impl Broker {
             });
             return reply_to_caller(caller, BrokerResponse::NotEnoughReplicas, context);
         }
-        let admission = sequence.map_or(SequenceCheckResult::InOrder, |sequence| {
-            self.partition_log(partition).check_sequence(client, sequence)
-        });
-        let offset = match admission {
+        let admission = sequence.map(|it| self.partition_log(partition).check_sequence(client, it));
+        let offset = match admission.unwrap_or(SequenceCheckResult::InOrder) {
             SequenceCheckResult::InOrder => {
                 let (by, content) = ((client, caller.request_id), RecordContent::Value(Arc::clone(&value)));
                 let offset = self.append_record(partition, by, sequence, content, context);
@@ -209,10 +205,8 @@ impl Broker {
         let (id, epoch, records) = (self.id, metadata.epoch, self.partition_log(partition));
         let Some(replica) = self.replica_by_partition.get_mut(&partition) else { return };
         let PartitionRole::Leader(leader) = &mut replica.role else { return };
-        let members = match &leader.proposed {
-            Some(proposed) => metadata.in_sync.iter().chain(proposed.keys()).copied().collect(),
-            None => metadata.in_sync.clone(),
-        };
+        let mut members = metadata.in_sync.clone();
+        members.extend(leader.proposed.iter().flat_map(|proposed| proposed.keys()).copied());
         let end = |member: &ActorId| match leader.others.get(member) {
             Some(progress) => progress.end.unwrap_or(0),
             None if *member == id => replica.durable,
@@ -238,12 +232,10 @@ impl Broker {
         let enough = members.len() >= usize::from(context.settings().min_insync);
         let stable = leader.last_stable_offset(&records, watermark);
         leader.waiting.retain(|DeferredRequest { client, number, upto, wants }| {
-            let is_under_replicated = *upto <= watermark && !enough;
+            let unsafe_to_ack = *upto <= watermark && !enough;
             let answer = match wants {
-                DeferredKind::Ok(Acks::All) if is_under_replicated => Some(NotEnoughReplicas),
-                DeferredKind::Answer(it) if is_under_replicated && it.confirms_write() => {
-                    Some(NotEnoughReplicas)
-                }
+                DeferredKind::Ok(Acks::All) if unsafe_to_ack => Some(NotEnoughReplicas),
+                DeferredKind::Answer(it) if unsafe_to_ack && it.confirms_write() => Some(NotEnoughReplicas),
                 DeferredKind::Ok(acks) => {
                     let kept = if *acks == Acks::All { watermark } else { durable };
                     (*upto <= kept).then(|| Stored { offset: upto.saturating_sub(1) })
@@ -300,8 +292,7 @@ format!("finds that {follower} can rejoin the ISR of p{partition}, because it ha
     /// Proposes removing the followers that have lagged for too long from the ISR, and resends unanswered proposals.
     pub(super) fn shrink_isr(&mut self, context: &mut Context<'_>) {
         let (now, lag) = (context.monotonic_time(), context.settings().lag);
-        let numbers: Vec<u16> = self.replica_by_partition.keys().copied().collect();
-        for number in numbers {
+        for number in self.replica_by_partition.keys().copied().collect::<Vec<_>>() {
             let (end, map) = (self.log_end_offset(number), Arc::clone(&self.metadata));
             let Some(it) = map.partitions.get(&number) else { continue };
             let Some(leader) = self.leader_state_mut(number) else { continue };
@@ -352,10 +343,8 @@ format!("finds that {follower} can rejoin the ISR of p{partition}, because it ha
     }
 
     pub(super) fn leader_state_mut(&mut self, partition: u16) -> Option<&mut LeaderState> {
-        match &mut self.replica_by_partition.get_mut(&partition)?.role {
-            PartitionRole::Leader(leader) => Some(leader),
-            _ => None,
-        }
+        let role = &mut self.replica_by_partition.get_mut(&partition)?.role;
+        if let PartitionRole::Leader(leader) = role { Some(leader) } else { None }
     }
 }
 

@@ -45,14 +45,12 @@ fn reconstruct_partitions(trace: &Trace) -> BTreeMap<u16, ReconstructedPartition
     use Fact::{Appended, Copied, Follows, Leads};
     let mut partitions: BTreeMap<u16, ReconstructedPartition> = BTreeMap::new();
     for (_, broker, fact) in trace.facts_of_type() {
-        let (Leads { partition, .. }
-        | Follows { partition, .. }
-        | Copied { partition, .. }
-        | Appended { partition, .. }) = fact
-        else {
-            continue;
+        let number = match fact {
+            Leads { partition, .. } | Follows { partition, .. } => partition,
+            Copied { partition, .. } | Appended { partition, .. } => partition,
+            _ => continue,
         };
-        let partition = partitions.entry(*partition).or_default();
+        let partition = partitions.entry(*number).or_default();
         let replica = partition.replicas.entry(broker).or_default();
         match fact {
             Leads { epoch, end, .. } => {
@@ -87,19 +85,16 @@ pub(super) fn count_lost_records(trace: &Trace) -> u64 {
     let mut surviving: BTreeMap<(Value, Value), u64> = BTreeMap::new();
     for (number, partition) in reconstruct_partitions(trace) {
         let name = Value::from(&*format!("p{number}"));
-        partition
-            .surviving_values()
-            .for_each(|value| *surviving.entry((name.clone(), value)).or_default() += 1);
+        let records = partition.surviving_values().map(|value| (name.clone(), value));
+        records.for_each(|record| *surviving.entry(record).or_default() += 1);
     }
     // With acks=0 a send completes at once, so its record may still be in flight.
     let in_flight = trace.story.arrows.iter().filter(|arrow| arrow.ended == Time::MAX);
     let in_flight: BTreeSet<_> = in_flight.map(|arrow| arrow.sent_by).collect();
-    let is_written = |operation: &&OperationRecord| {
-        operation.outcome == OperationOutcome::Ok
-            && !(operation.output.is_empty() && in_flight.contains(&operation.invoked_by))
-    };
+    let is_in_flight = |it: &OperationRecord| it.output.is_empty() && in_flight.contains(&it.invoked_by);
+    let written = trace.story.operations.iter().filter(|it| it.is_ok() && !is_in_flight(it));
     let mut lost = 0;
-    for record in trace.story.operations.iter().filter(is_written).flat_map(records_written_by) {
+    for record in written.flat_map(records_written_by) {
         match surviving.get_mut(&record) {
             Some(copies) if *copies > 0 => *copies -= 1,
             _ => lost += 1,

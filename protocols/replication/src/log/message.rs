@@ -106,9 +106,12 @@ impl BrokerResponse {
     /// The label on the canvas. The plain label is hashed as part of facts.
     fn short_label(&self) -> String {
         match self {
-            Self::Joined { share: assignment, .. } if !assignment.is_empty() => assignment
-                .iter()
-                .fold("assigned".to_owned(), |label, (partition, _)| format!("{label} p{partition}")),
+            Self::Joined { share, .. } if !share.is_empty() => {
+                format!(
+                    "assigned {}",
+                    join_with(share.iter().map(|(partition, _)| format!("p{partition}")), " ")
+                )
+            }
             _ => current_wording(&self.label()).into_owned(),
         }
     }

@@ -76,8 +76,7 @@ impl ClusterMetadata {
         for (number, partition) in self.partitions.iter_mut().filter(|(_, it)| it.leader.is_none()) {
             let first = preferred_leader(*number, count).number();
             let turn = |id: &ActorId| (id.number() + count - first) % count.max(1);
-            let clean = partition.in_sync.intersection(&live).copied().min_by_key(turn);
-            if let Some(leader) = clean {
+            if let Some(leader) = partition.in_sync.intersection(&live).copied().min_by_key(turn) {
                 partition.set_leader_in_new_epoch(leader);
             } else if let Some(leader) = live.iter().copied().min_by_key(turn).filter(|_| allow_unclean) {
                 partition.in_sync = [leader].into_iter().collect();
@@ -101,14 +100,12 @@ impl ClusterMetadata {
         version: u64,
         in_sync: &SortedMap<ActorId, u32>,
     ) -> bool {
-        let is_same_incarnation = |(id, incarnation): (&ActorId, &u32)| {
-            self.brokers.get(id) == Some(&BrokerRegistration { life: *incarnation, fenced: false })
-        };
-        let allowed = in_sync.iter().all(is_same_incarnation) && in_sync.contains_key(&leader);
+        let live = |life| BrokerRegistration { life, fenced: false };
+        let all_live = in_sync.iter().all(|(id, life)| self.brokers.get(id) == Some(&live(*life)));
+        let allowed = all_live && in_sync.contains_key(&leader);
         let is_current = |it: &&mut PartitionMetadata| it.leader == Some(leader) && it.version == version;
-        let Some(partition) = self.partitions.get_mut(&partition_number).filter(is_current) else {
-            return false;
-        };
+        let partition = self.partitions.get_mut(&partition_number);
+        let Some(partition) = partition.filter(is_current) else { return false };
         partition.version += 1;
         if allowed {
             partition.in_sync = in_sync.keys().copied().collect();

@@ -153,14 +153,11 @@ impl Protocol for KafkaLogLab {
         if role == "controller" {
             return Some(cluster.settings.controller_id());
         }
-        let leaders = cluster.actors.iter().filter_map(|(id, state, _)| match state {
-            Some(Actor::Broker(broker)) if role == "coordinator" => {
-                let log = broker.metadata.partitions.get(&coordinator::COORDINATOR_PARTITION)?;
-                broker.is_coordinator().then_some((log.epoch, Reverse(*id)))
-            }
-            Some(Actor::Broker(broker)) => Some((broker.highest_epoch_as_leader()?, Reverse(*id))),
-            _ => None,
-        });
+        let epoch = |it: &Broker| match role {
+            "coordinator" => it.is_coordinator().then(|| it.leader_epoch(coordinator::COORDINATOR_PARTITION)),
+            _ => it.highest_epoch_as_leader(),
+        };
+        let leaders = cluster.running(Actor::broker).filter_map(|(id, it)| Some((epoch(it)?, Reverse(id))));
         leaders.max().map(|(_, id)| id.0)
     }
 

@@ -104,9 +104,7 @@ impl sim::Monitor<KafkaLogLab> for Monitor {
             }
             // The broker may have lost the tail of its log.
             MonitorEvent::Started => {
-                for history in self.partitions.values_mut() {
-                    history.verified_offsets.remove(&actor);
-                }
+                self.partitions.values_mut().for_each(|it| _ = it.verified_offsets.remove(&actor))
             }
             _ => {}
         }
@@ -134,8 +132,8 @@ impl Monitor {
                 }
             }
             Fact::Appended { partition, .. } => {
-                let (history, log) =
-                    (self.partitions.entry(*partition).or_default(), log_of_partition(*partition));
+                let history = self.partitions.entry(*partition).or_default();
+                let log = log_of_partition(*partition);
                 self.ack_checker.on_records_stored(actor, &log, 1);
                 if let Some((.., known)) = history.newest_leader.as_mut().filter(|(id, ..)| *id == actor) {
                     *known = log;
@@ -159,7 +157,7 @@ impl Monitor {
                 }
             }
             Fact::Transacted { began, committed, .. } => {
-                self.transactions.check_outcome((actor, *began), *committed, "the producer", report);
+                self.transactions.check((actor, *began), *committed, "the producer", report);
                 if *committed {
                     self.ack_checker.check_ack(actor, WriteKind::TransactionCommit, *began, report);
                 }
@@ -214,17 +212,15 @@ impl PartitionHistory {
         let Some((leader, epoch, log)) = &self.newest_leader else { return };
         let has = |offset, key| log.get(offset).is_some_and(|record| record.by == key);
         let mut gone = self.acked_records.iter().filter(|(offset, key)| !has(*offset, *key));
-        if let Some((offset, (client, _))) = gone.next() {
-            let sentence = format!(
-                "{client} got an acknowledgement for offset {offset} of partition p{partition}, but {leader}, \
-                 the leader in epoch {epoch}, is missing that record{}",
-                match gone.count() {
-                    0 => String::new(),
-                    more => format!(" ({} acknowledged records are missing in total)", more + 1),
-                }
-            );
-            report.violation(Invariant::AckedRecordSurvives, sentence);
-        }
+        let Some((offset, (client, _))) = gone.next() else { return };
+        let count = gone.count() + 1;
+        let total = (count > 1).then(|| format!(" ({count} acknowledged records are missing in total)"));
+        let sentence = format!(
+            "{client} got an acknowledgement for offset {offset} of partition p{partition}, but {leader}, \
+                     the leader in epoch {epoch}, is missing that record{}",
+            total.unwrap_or_default()
+        );
+        report.violation(Invariant::AckedRecordSurvives, sentence);
     }
 
     /// Records an acknowledgement and checks that the newest leader has the record, whichever leader or epoch acknowledged it.
@@ -297,13 +293,11 @@ impl PartitionHistory {
                 Some(known) if (known.epoch, known.by) != (record.epoch, record.by) => {
                     let is_state = partition == COORDINATOR_PARTITION;
                     let kind = if is_state { "the coordinator state" } else { "the record" };
+                    let [new, old] =
+                        [record, known].map(|it| format!("“{}” from epoch {}", it.display_text(), it.epoch));
                     let sentence = format!(
-                        "at offset {offset} of partition p{partition}, broker {broker} has committed {kind} “{}” from \
-                         epoch {}, but “{}” from epoch {} was already committed there",
-                        record.display_text(),
-                        record.epoch,
-                        known.display_text(),
-                        known.epoch
+                        "at offset {offset} of partition p{partition}, broker {broker} has committed {kind} {new}, \
+                                             but {old} was already committed there"
                     );
                     report.violation(Invariant::CommittedLogsAgree, sentence);
                 }
@@ -326,10 +320,9 @@ impl PartitionHistory {
         if let Some(latest) = self.last_commit_by_producer.get(&client).filter(|latest| number <= **latest) {
             let value = record.display_text();
             let place = format!("at offset {offset} of partition p{partition}");
-            let how = if number == *latest {
-                format!("a second time, {place}")
-            } else {
-                format!("{place} after a record that was sent later")
+            let how = match number == *latest {
+                true => format!("a second time, {place}"),
+                false => format!("{place} after a record that was sent later"),
             };
             let sentence = format!("{client} sent {value} once, but it appears {how}");
             report.violation(Invariant::RecordsAppendedOnce, sentence);
@@ -345,8 +338,12 @@ impl PartitionHistory {
                 let Some(transaction) = transactions.transaction_id_by_record.remove(part) else { continue };
                 report.goal_reached_if(!committed, Invariant::TransactionAbortObserved);
                 self.last_ended_transactions.insert(producer, transaction);
-                let observer = format!("partition p{partition}");
-                transactions.check_outcome((producer, transaction), committed, &observer, report);
+                transactions.check(
+                    (producer, transaction),
+                    committed,
+                    &format!("partition p{partition}"),
+                    report,
+                );
             }
         } else if record.transactional_producer().is_some() {
             let transaction = transactions.transaction_id_by_record.get(&record.by);
@@ -372,11 +369,8 @@ impl PartitionHistory {
         was_read: impl Fn(&Record) -> bool,
         report: &mut MonitorReport,
     ) {
-        if let Some(record) = self.committed_records.get(offset)
-            && was_read(record)
-            && record.transactional_producer().is_some()
-            && self.is_offset_visible.get(offset) == Some(&false)
-        {
+        let Some(record) = self.committed_records.get(offset).filter(|it| was_read(it)) else { return };
+        if record.transactional_producer().is_some() && self.is_offset_visible.get(offset) == Some(&false) {
             let sentence = format!(
                 "{reader} read {} at offset {offset} of partition p{partition}, but that record's transaction \
                  was not committed",
@@ -389,13 +383,7 @@ impl PartitionHistory {
 
 impl TransactionTracker {
     /// Checks that the transaction outcome that `observer` learned agrees with the first one reported.
-    fn check_outcome(
-        &mut self,
-        key: RequestKey,
-        committed: bool,
-        observer: &str,
-        report: &mut MonitorReport,
-    ) {
+    fn check(&mut self, key: RequestKey, committed: bool, observer: &str, report: &mut MonitorReport) {
         let known = *self.transaction_outcomes.entry(key).or_insert(committed);
         report.violation_if(known != committed, Invariant::TransactionsAtomic, || {
             let [first, second] = [known, committed].map(|it| if it { "committed" } else { "aborted" });

@@ -39,17 +39,17 @@ impl ConsumerProcessingChecker {
         let describe =
             || format!("consumer {consumer} processed {value} at offset {offset} of partition p{partition}");
         let end = self.processed_end_offset();
-        if let Some(passed) = first_visible_offset(is_offset_visible, from, offset) {
-            let how = format!("{} without first processing offset {passed}", describe());
+        let mut skipped = |offset: u64, how: String| {
             report
-                .violation(Invariant::NoRecordSkipped, format!("offset {passed} was never processed: {how}"));
+                .violation(Invariant::NoRecordSkipped, format!("offset {offset} was never processed: {how}"));
+        };
+        if let Some(passed) = first_visible_offset(is_offset_visible, from, offset) {
+            skipped(passed, format!("{} without first processing offset {passed}", describe()));
         } else if from > end {
-            let how = format!("{}, so the group has skipped the earlier record", describe());
-            report.violation(Invariant::NoRecordSkipped, format!("offset {end} was never processed: {how}"));
+            skipped(end, format!("{}, so the group has skipped the earlier record", describe()));
         }
-        if self.latest_processing_consumer.replace(consumer).is_some_and(|latest| latest != consumer) {
-            report.goal_reached(Invariant::ReassignmentObserved);
-        }
+        let previous = self.latest_processing_consumer.replace(consumer);
+        report.goal_reached_if(previous.is_some_and(|it| it != consumer), Invariant::ReassignmentObserved);
         self.first_consumer_by_offset.pad_to(offset + 1);
         if let Some(Some((first, earlier))) = self.first_consumer_by_offset.get(offset)
             && earlier == value

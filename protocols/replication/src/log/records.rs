@@ -125,11 +125,8 @@ impl PartitionLog {
         }
         let latest = self.latest_sequences_of(producer, sequence.in_transaction);
         let Some((_, last)) = latest.first() else { return SequenceCheckResult::InOrder };
-        let follows = match sequence.epoch.cmp(&last.epoch) {
-            std::cmp::Ordering::Less => false,
-            std::cmp::Ordering::Equal => sequence.number == last.number + 1,
-            std::cmp::Ordering::Greater => sequence.number == 0,
-        };
+        let expected = if sequence.epoch == last.epoch { last.number + 1 } else { 0 };
+        let follows = sequence.epoch >= last.epoch && sequence.number == expected;
         match latest.iter().find(|(_, known)| *known == sequence) {
             Some((offset, _)) => SequenceCheckResult::Known(*offset),
             None if follows => SequenceCheckResult::InOrder,
@@ -166,11 +163,10 @@ impl PartitionLog {
     /// one. `last_stable_offset` is the last stable offset; the transaction's marker may come after it.
     pub fn first_readable_record(&self, from: u64, last_stable_offset: u64) -> Option<(u64, &Record)> {
         let is_committed = |offset: u64, producer: ActorId| {
-            let end = self.range(offset, self.end_offset()).find_map(|record| match record.content {
-                RecordContent::End { producer: of, committed, .. } if of == producer => Some(committed),
-                _ => None,
-            });
-            end == Some(true)
+            let mut later = self.range(offset, self.end_offset()).map(|record| &record.content);
+            let end =
+                later.find(|it| matches!(it, RecordContent::End { producer: of, .. } if *of == producer));
+            matches!(end, Some(RecordContent::End { committed: true, .. }))
         };
         (from..last_stable_offset).zip(self.range(from, last_stable_offset)).find(|(offset, record)| {
             matches!(record.content, RecordContent::Value(_))

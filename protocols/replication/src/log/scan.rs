@@ -8,21 +8,16 @@ pub(super) fn find_violations(cluster: &Cluster<'_, KafkaLogLab>) -> Vec<(Invari
     let brokers: Vec<_> = cluster.running(Actor::broker).collect();
     let mut violations = Vec::new();
     for partition in 1..=cluster.settings.partitions {
-        let committed = |at: usize| {
-            let (id, broker) = brokers[at];
-            (id, broker.partition_log(partition), broker.high_watermark(partition))
-        };
-        for one in 0..brokers.len() {
-            for other in 0..one {
-                let ((one, first, here), (other, second, there)) = (committed(one), committed(other));
-                let differs = |offset: &u64| first.get(*offset) != second.get(*offset);
-                if let Some(offset) = (0..here.min(there)).find(differs) {
-                    let sentence = format!(
-                        "brokers {one} and {other} have committed different records at offset {offset} of \
-                         partition p{partition}"
-                    );
-                    violations.push((Invariant::CommittedLogsAgree, sentence));
-                }
+        for (index, (one, first)) in brokers.iter().enumerate() {
+            for (other, second) in &brokers[..index] {
+                let end = first.high_watermark(partition).min(second.high_watermark(partition));
+                let (first, second) = (first.partition_log(partition), second.partition_log(partition));
+                let Some(offset) = (0..end).find(|at| first.get(*at) != second.get(*at)) else { continue };
+                let sentence = format!(
+                    "brokers {one} and {other} have committed different records at offset {offset} of \
+                             partition p{partition}"
+                );
+                violations.push((Invariant::CommittedLogsAgree, sentence));
             }
         }
     }

@@ -281,14 +281,10 @@ impl Settings {
     /// An upper bound on the time until a client gets a response after all faults have healed. Brokers must register, a leader
     /// must be elected, followers must rejoin the ISR, and the client must find the leader.
     pub fn max_recovery_time(&self) -> Span {
-        self.session * 2
-            + self.heartbeat * 4
-            + self.lag * 2
-            + self.fetch * 6
-            + self.timeout * (u64::from(self.brokers) + 2)
-            + self.max_message_hop_time() * 20
-            + self.think * 2
-            + Span::secs(1)
+        let elect = self.session * 2 + self.heartbeat * 4;
+        let rejoin = self.lag * 2 + self.fetch * 6;
+        let find_leader = self.timeout * (u64::from(self.brokers) + 2);
+        elect + rejoin + find_leader + self.max_message_hop_time() * 20 + self.think * 2 + Span::secs(1)
     }
 }
 

@@ -24,14 +24,9 @@ impl Transaction {
 
 impl Broker {
     /// Handles a producer's request to begin or end a transaction.
-    pub(super) fn on_transaction_request(
-        &mut self,
-        caller: Caller,
-        ask: &BrokerRequest,
-        context: &mut Context<'_>,
-    ) {
+    pub(super) fn on_begin_or_end(&mut self, by: Caller, ask: &BrokerRequest, context: &mut Context<'_>) {
         use BrokerRequest::{BeginTransaction, End};
-        let Caller { client: from, request_id: begin_request_id } = caller;
+        let Caller { client: from, request_id: begin_request_id } = by;
         let state = self.coordinator_state();
         let answer = match (ask, state.transactions.get(&from).copied()) {
             (BeginTransaction, Some(last)) if last.begin_request_id == begin_request_id => match last.end {
@@ -49,7 +44,7 @@ impl Broker {
                 let epoch = last.map_or(1, |last| last.next_epoch);
                 let begun =
                     Transaction { begin_request_id, epoch, next_epoch: epoch, end: None, marked: false };
-                if !self.try_log_transaction(from, begun, context) {
+                if !self.try_log(from, begun, context) {
                     return;
                 }
                 BrokerResponse::Begun { epoch }
@@ -70,16 +65,11 @@ impl Broker {
                 });
             }
         };
-        self.reply_on_commit(caller, answer, context);
+        self.reply_on_commit(by, answer, context);
     }
 
     /// Logs `latest` as the producer's latest transaction. Returns false if too few replicas are in sync to log it.
-    fn try_log_transaction(
-        &mut self,
-        producer: ActorId,
-        latest: Transaction,
-        context: &mut Context<'_>,
-    ) -> bool {
+    fn try_log(&mut self, producer: ActorId, latest: Transaction, context: &mut Context<'_>) -> bool {
         let mut state = CoordinatorSnapshot::clone(&self.coordinator_state());
         state.transactions.insert(producer, latest);
         self.try_persist(state, context)
@@ -89,7 +79,7 @@ impl Broker {
     /// to log it.
     fn try_log_outcome(&mut self, producer: ActorId, ended: Transaction, context: &mut Context<'_>) -> bool {
         let (next_epoch, committed) = (ended.next_epoch, ended.end == Some(true));
-        if !self.try_log_transaction(producer, Transaction { marked: false, ..ended }, context) {
+        if !self.try_log(producer, Transaction { marked: false, ..ended }, context) {
             return false;
         }
         self.volatile_coordinator.marking.confirmed_partitions.remove(&producer);
@@ -106,29 +96,30 @@ impl Broker {
         if self.is_below_min_insync(COORDINATOR_PARTITION, context) {
             return;
         }
-        let log = self.partition_log(COORDINATOR_PARTITION);
-        let decided =
-            CoordinatorSnapshot::latest_before_offset(&log, self.high_watermark(COORDINATOR_PARTITION));
+        let (log, end) =
+            (self.partition_log(COORDINATOR_PARTITION), self.high_watermark(COORDINATOR_PARTITION));
+        let decided = CoordinatorSnapshot::latest_before_offset(&log, end);
         let markers = &mut self.volatile_coordinator.marking.confirmed_partitions;
-        for (producer, it) in decided.transactions.iter().filter(|(_, it)| !it.marked) {
+        for (&producer, it) in decided.transactions.iter().filter(|(_, it)| !it.marked) {
             let Some(committed) = it.end else { continue };
-            if !resend_unconfirmed && markers.contains_key(producer) {
+            if !resend_unconfirmed && markers.contains_key(&producer) {
                 continue;
             }
-            let marked = markers.entry(*producer).or_default();
-            let marker =
-                TransactionMarker { producer: *producer, epoch: it.epoch, next: it.next_epoch, committed };
+            let marked = markers.entry(producer).or_default();
+            let marker = TransactionMarker { producer, epoch: it.epoch, next: it.next_epoch, committed };
             for (partition, it) in self.metadata.topic_partitions().filter(|(it, _)| !marked.contains(it)) {
-                if let Some(leader) = it.leader {
-                    let ask = BrokerRequest::Mark(marker);
-                    context.send(leader, Message::Request { number: 0, partition, ask });
-                }
+                let Some(leader) = it.leader else { continue };
+                context.send(
+                    leader,
+                    Message::Request { number: 0, partition, ask: BrokerRequest::Mark(marker) },
+                );
             }
         }
     }
 
     /// Handles a partition's confirmation of a marker. Once all have confirmed, the producer may begin its next transaction.
-    pub(super) fn on_marked(&mut self, partition: u16, marker: TransactionMarker, context: &mut Context<'_>) {
+    pub(super) fn on_marked(&mut self, answer: &BrokerResponse, context: &mut Context<'_>) {
+        let &BrokerResponse::Marked { partition, marker } = answer else { return };
         let TransactionMarker { producer, epoch, committed, .. } = marker;
         let Some(latest) = self.coordinator_state().transactions.get(&producer).copied() else { return };
         if latest.epoch != epoch || latest.end != Some(committed) || latest.marked {
@@ -137,7 +128,7 @@ impl Broker {
         let marked = self.volatile_coordinator.marking.confirmed_partitions.entry(producer).or_default();
         marked.insert(partition);
         if marked.len() == usize::from(context.settings().partitions) {
-            if self.try_log_transaction(producer, Transaction { marked: true, ..latest }, context) {
+            if self.try_log(producer, Transaction { marked: true, ..latest }, context) {
                 self.advance_watermark(COORDINATOR_PARTITION, context);
             } else {
                 // Resend the markers until their completion can be logged.

@@ -23,10 +23,8 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Durabl
     match state {
         Some(Actor::Broker(broker)) => describe_broker(broker, view),
         Some(Actor::Controller(controller)) => {
-            view.introduce(
-                fact::CONTROLLER_ROLE,
-                "Controller, which elects leaders and tracks in-sync replicas",
-            );
+            let headline = "Controller, which elects leaders and tracks in-sync replicas";
+            view.introduce(fact::CONTROLLER_ROLE, headline);
             view.badge = format!("metadata v{}", controller.metadata().version);
 
             describe_cluster_metadata(controller.metadata(), view);
@@ -171,19 +169,17 @@ pub(super) fn coordinator_state(cluster: &Cluster<'_, KafkaLogLab>) -> Arc<Coord
 fn consumer_group_strip(cluster: &Cluster<'_, KafkaLogLab>) -> StatePanel {
     let state = coordinator_state(cluster);
     let partitions = 1..=cluster.settings.partitions;
-    let consumer = |id: ActorId| {
-        let entry = |partition: u16| {
-            let Some(Actor::Consumer(consumer)) = cluster.actor_state(id) else { return TableEntry::new("") };
-            match consumer.tasks.get(&partition).map(|task| (task.next, &task.record)) {
-                Some((_, Some((offset, value)))) => {
-                    TableEntry::new(format!("{value} ({offset})")).emphasised(Emphasis::Leader)
-                }
-                Some((next, None)) => TableEntry::new(format!("awaits offset {next}")),
-                None => TableEntry::new("").emphasised(Emphasis::Faint),
-            }
+    let entry = |id: ActorId, partition: u16| {
+        let Some(Actor::Consumer(consumer)) = cluster.actor_state(id) else { return TableEntry::new("") };
+        let Some(task) = consumer.tasks.get(&partition) else {
+            return TableEntry::new("").emphasised(Emphasis::Faint);
         };
-        TableRow::for_actor(id, partitions.clone().map(entry))
+        match &task.record {
+            Some((at, value)) => TableEntry::new(format!("{value} ({at})")).emphasised(Emphasis::Leader),
+            None => TableEntry::new(format!("awaits offset {}", task.next)),
+        }
     };
+    let consumer = |id| TableRow::for_actor(id, partitions.clone().map(|partition| entry(id, partition)));
     let committed = |it: u16| TableEntry::new(state.group.offsets.get(&it).unwrap_or(&0).to_string());
     let committed = TableRow::with_label(None, "committed", partitions.clone().map(committed));
     let rows = cluster.settings.consumer_ids().map(consumer).chain([committed]);
@@ -196,10 +192,9 @@ fn log_rows(cluster: &Cluster<'_, KafkaLogLab>, partition: u16) -> Vec<LogRow> {
     let brokers = cluster.actors.iter().filter(|(id, ..)| cluster.settings.broker_ids().any(|it| it == *id));
     let row = |(id, state, durable): &(ActorId, Option<&Actor>, &Durable)| {
         let (records, durable, watermark) = match state {
-            Some(Actor::Broker(broker)) => {
-                let replica = broker.replica_by_partition.get(&partition);
-                let (durable, watermark) = replica.map_or((0, 0), |it| (it.durable, it.watermark));
-                (broker.partition_log(partition), durable, watermark)
+            Some(Actor::Broker(it)) => {
+                let durable = it.replica_by_partition.get(&partition).map_or(0, |replica| replica.durable);
+                (it.partition_log(partition), durable, it.high_watermark(partition))
             }
             _ => (durable.partition_log(partition), u64::MAX, 0),
         };
@@ -209,14 +204,12 @@ fn log_rows(cluster: &Cluster<'_, KafkaLogLab>, partition: u16) -> Vec<LogRow> {
             _ => LogCellState::Written,
         };
         let first = records.end_offset().saturating_sub(MAX_SHOWN_RECORDS);
-        let shown = (first..).zip(records.range(first, records.end_offset()));
-        let cells = shown.map(|(column, record)| LogCell {
-            column,
-            version: record.epoch,
-            text: record.display_text(),
-            state: state(column),
-        });
-        LogRow { actor: *id, cells: cells.collect(), first: 0 }
+        let cell = |(column, it): (u64, &super::Record)| {
+            let (version, text) = (it.epoch, it.display_text());
+            LogCell { column, version, text, state: state(column) }
+        };
+        let cells = (first..).zip(records.range(first, records.end_offset())).map(cell).collect();
+        LogRow { actor: *id, cells, first: 0 }
     };
     brokers.map(row).collect()
 }
@@ -235,24 +228,16 @@ fn replica_status_strip(cluster: &Cluster<'_, KafkaLogLab>) -> StatePanel {
     let map = current_metadata(cluster);
     let rows = cluster.settings.broker_ids().map(|id| {
         let broker = cluster.actor_state(id).and_then(Actor::broker);
-        TableRow::for_actor(
-            id,
-            map.topic_partitions().map(|(number, it)| replica_cell(id, number, it, broker)),
-        )
+        let cells = map.topic_partitions().map(|(number, it)| replica_cell(id, number, it, broker));
+        TableRow::for_actor(id, cells)
     });
     let legend = "Each column shows a partition's leader and in-sync replicas. The numbers are the broker's high \
                   watermark and log end offset. Outlined replicas are out of sync.";
     StatePanel::table("Copies", legend, map.topic_partitions().map(|(it, _)| format!("p{it}")), rows)
 }
 
-fn replica_cell(
-    id: ActorId,
-    number: u16,
-    partition: &PartitionMetadata,
-    broker: Option<&Broker>,
-) -> TableEntry {
-    let in_sync = partition.in_sync.contains(&id);
-    let (what, tone) = match (partition.leader == Some(id), in_sync) {
+fn replica_cell(id: ActorId, number: u16, state: &PartitionMetadata, broker: Option<&Broker>) -> TableEntry {
+    let (what, tone) = match (state.leader == Some(id), state.in_sync.contains(&id)) {
         (true, _) => ("leader", Emphasis::Leader),
         (false, true) => ("in sync", Emphasis::Plain),
         (false, false) => ("lagging", Emphasis::Divergent),
@@ -262,7 +247,7 @@ fn replica_cell(
     };
     let (end, watermark) = (broker.log_end_offset(number), broker.high_watermark(number));
     let detail = format!("{id} has {}, and its high watermark is {watermark}", pluralize(end, "record"));
-    let entry =
-        TableEntry::new(format!("{what} ({watermark} of {end})")).emphasised(tone).with_tooltip(detail);
-    if partition.leader == Some(id) { entry.with_version(partition.epoch) } else { entry }
+    let text = format!("{what} ({watermark} of {end})");
+    let entry = TableEntry::new(text).emphasised(tone).with_tooltip(detail);
+    if state.leader == Some(id) { entry.with_version(state.epoch) } else { entry }
 }

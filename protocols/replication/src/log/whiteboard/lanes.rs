@@ -1,7 +1,8 @@
 //! The whiteboard's timeline: the consumer group's rebalances, or a partition's leaders.
 
 use super::super::coordinator::COORDINATOR_PARTITION;
-use super::{Actor, AnomalyKind, Fact, WhiteboardScene, produced_value};
+use super::AnomalyKind::{AckedRecordLost, DuplicateOfOffset, ReprocessedAt};
+use super::{Actor, Fact, WhiteboardScene, produced_value};
 use crate::whiteboard_helpers::draw_leadership_lane;
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Plain, Violation};
@@ -68,10 +69,8 @@ impl WhiteboardScene<'_> {
         }
         let group = &self.coordinator_state.group;
         if builder.open_bar.is_none() && group.generation > 0 {
-            builder.replace_bar(
-                period.0,
-                group_generation_bar(group.generation, &join_and(group.members.keys())),
-            );
+            let bar = group_generation_bar(group.generation, &join_and(group.members.keys()));
+            builder.replace_bar(period.0, bar);
         }
         builder.replace_bar(self.past.now(), None);
         builder.lane
@@ -93,10 +92,10 @@ impl WhiteboardScene<'_> {
                 _ if !(period.0..=period.1).contains(at) => {}
                 Fact::Done { value, partition, offset, .. } if *actor == id => {
                     let item = match self.anomaly_at(*partition, *offset) {
-                        Some(AnomalyKind::ReprocessedAt(again)) if again == *at => {
+                        Some(ReprocessedAt(again)) if again == *at => {
                             DiagramItem::new(&format!("{value} again"), Violation)
                         }
-                        Some(AnomalyKind::ReprocessedAt(_)) => DiagramItem::new(value, Violation),
+                        Some(ReprocessedAt(_)) => DiagramItem::new(value, Violation),
                         _ => DiagramItem::new(value, Plain),
                     };
                     let tooltip = format!("Processed offset {offset} of p{partition}.");
@@ -135,11 +134,9 @@ impl WhiteboardScene<'_> {
                 Fact::Answered { text, learned: Some(it), .. }
                     if it.is_produce_ack && it.partition == partition =>
                 {
-                    let is_lost = self.anomaly_at(partition, it.offset) == Some(AnomalyKind::AckedRecordLost);
-                    DiagramItem::new(
-                        &format!("{} acked", produced_value(text)),
-                        if is_lost { Violation } else { Plain },
-                    )
+                    let is_lost = self.anomaly_at(partition, it.offset) == Some(AckedRecordLost);
+                    let style = if is_lost { Violation } else { Plain };
+                    DiagramItem::new(&format!("{} acked", produced_value(text)), style)
                 }
                 Fact::Retried { text, .. } if text.starts_with("send") => {
                     DiagramItem::new("retry", InTransition)
@@ -154,25 +151,24 @@ impl WhiteboardScene<'_> {
         Panel::new("Leaders and in-sync replicas over time", Diagram::Lanes(lanes))
     }
 
-    fn broker_lane(&self, id: ActorId, number: u16) -> Lane {
-        let lane =
-            draw_leadership_lane(self.past, &format!("broker {id}"), id, self.timeline_period(), "epoch");
+    fn broker_lane(&self, id: ActorId, shown: u16) -> Lane {
+        let period = self.timeline_period();
+        let lane = draw_leadership_lane(self.past, &format!("broker {id}"), id, period, "epoch");
         let mut builder = LaneBuilder { lane, open_bar: None };
         for (at, actor, fact) in &self.recent_facts {
             let lags = builder.open_bar.is_some();
             match fact {
                 Fact::InSync { partition, in_sync }
-                    if *partition == number && in_sync.contains(&id) == lags =>
+                    if *partition == shown && in_sync.contains(&id) == lags =>
                 {
                     builder.replace_bar(*at, (!lags).then(|| DiagramItem::new("out of sync", InTransition)));
                 }
-                Fact::Cut { partition, .. } if (*partition, *actor) == (number, id) => {
+                Fact::Cut { partition, .. } if (*partition, *actor) == (shown, id) => {
                     builder.lane.points.push((*at, DiagramItem::new("truncates", InTransition)));
                 }
-                Fact::Appended { value, offset, partition } if (*partition, *actor) == (number, id) => {
-                    let Some(kind) = self.anomaly_at(number, *offset) else { continue };
-                    let style =
-                        if matches!(kind, AnomalyKind::DuplicateOfOffset(_)) { Violation } else { Plain };
+                Fact::Appended { value, offset, partition } if (*partition, *actor) == (shown, id) => {
+                    let Some(kind) = self.anomaly_at(shown, *offset) else { continue };
+                    let style = if matches!(kind, DuplicateOfOffset(_)) { Violation } else { Plain };
                     builder.lane.points.push((*at, DiagramItem::new(&format!("appends {value}"), style)));
                 }
                 _ => {}

@@ -10,6 +10,7 @@ use super::records::{PartitionLog, Record, RecordContent};
 use super::view::{coordinator_state, current_metadata};
 use super::{Actor, Fact, KafkaLogLab};
 use crate::whiteboard_helpers::{describe_focused_violation, lookback_period};
+use anomaly::AnomalyKind::{AckedRecordLost, DuplicateOfOffset, ReprocessedAt, SkippedBy};
 use anomaly::{Anomaly, AnomalyKind};
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
@@ -31,9 +32,9 @@ struct WhiteboardScene<'a> {
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, KafkaLogLab>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let mut recent_facts: Vec<_> = past.facts::<Fact>(lookback_period(past)).collect();
-    recent_facts
-        .retain(|(.., it)| !matches!(it, Fact::Copied { .. } | Fact::Watermark { .. } | Fact::Asked { .. }));
+    let is_routine =
+        |it: &Fact| matches!(it, Fact::Copied { .. } | Fact::Watermark { .. } | Fact::Asked { .. });
+    let recent_facts = past.facts(lookback_period(past)).filter(|(.., it)| !is_routine(it)).collect();
     let (metadata, coordinator_state) = (current_metadata(cluster), coordinator_state(cluster));
     let mut scene =
         WhiteboardScene { cluster, past, metadata, coordinator_state, recent_facts, anomaly: None };
@@ -46,13 +47,9 @@ pub(super) fn draw(cluster: &Cluster<'_, KafkaLogLab>, past: &TraceSoFar<'_>) ->
         partition.notes = vec![DiagramItem::new(&note, Violation)];
     }
     let kind = scene.anomaly.as_ref().map(|it| it.kind);
-    let concerns_brokers =
-        matches!(kind, Some(AnomalyKind::AckedRecordLost | AnomalyKind::DuplicateOfOffset(_)));
-    let lanes = if cluster.settings.consumers == 0 || concerns_brokers {
-        scene.draw_leaders_timeline(first)
-    } else {
-        scene.draw_group_timeline()
-    };
+    let concerns_brokers = matches!(kind, Some(AckedRecordLost | DuplicateOfOffset(_)));
+    let shows_leaders = cluster.settings.consumers == 0 || concerns_brokers;
+    let lanes = if shows_leaders { scene.draw_leaders_timeline(first) } else { scene.draw_group_timeline() };
     let others = (1..=cluster.settings.partitions).filter(|it| *it != first);
     let panels = [partition, lanes].into_iter().chain(others.map(|it| scene.draw_partition_panel(it)));
     Whiteboard { panels: panels.collect() }
@@ -75,8 +72,7 @@ impl WhiteboardScene<'_> {
     /// Returns the kind of anomaly that concerns this offset, if there is one.
     fn anomaly_at(&self, partition: u16, offset: u64) -> Option<AnomalyKind> {
         let anomaly = self.anomaly.as_ref().filter(|it| it.partition == partition)?;
-        (anomaly.offset == offset || anomaly.kind == AnomalyKind::DuplicateOfOffset(offset))
-            .then_some(anomaly.kind)
+        (anomaly.offset == offset || anomaly.kind == DuplicateOfOffset(offset)).then_some(anomaly.kind)
     }
 
     fn draw_partition_panel(&self, partition: u16) -> Panel {
@@ -84,10 +80,8 @@ impl WhiteboardScene<'_> {
         let ends = settings.broker_ids().map(|id| self.log_and_watermark(id, partition).0.end_offset());
         let end = ends.max().unwrap_or(0);
         let committed = self.coordinator_state.group.offsets.get(&partition).copied().unwrap_or(0);
-        let focus = match &self.anomaly {
-            Some(anomaly) if anomaly.partition == partition => anomaly.offset,
-            _ => end.saturating_sub(1),
-        };
+        let anomaly = self.anomaly.as_ref().filter(|it| it.partition == partition);
+        let focus = anomaly.map_or(end.saturating_sub(1), |it| it.offset);
         let last = (focus + SHOWN_OFFSET_COUNT / 3).min(end).max(focus + 1).max(4);
         let shown_offsets = last.saturating_sub(SHOWN_OFFSET_COUNT)..last;
         let mut grid = Grid::with_columns("offset", shown_offsets.clone());
@@ -121,11 +115,10 @@ impl WhiteboardScene<'_> {
             if let Fact::Answered { text, learned: Some(learned), .. } = fact
                 && learned.is_produce_ack
                 && learned.partition == partition
-                && let Some(cell) = cell_at_offset(&mut row, shown_offsets, learned.offset)
+                && let Some(cell) = cell_at(&mut row, shown_offsets, learned.offset)
                 && cell.as_ref().is_none_or(|it| it.style != Violation)
             {
-                let is_lost =
-                    self.anomaly_at(partition, learned.offset) == Some(AnomalyKind::AckedRecordLost);
+                let is_lost = self.anomaly_at(partition, learned.offset) == Some(AckedRecordLost);
                 let item = DiagramItem::new(produced_value(text), if is_lost { Violation } else { Faint });
                 *cell = Some(item.tooltip(&format!("Producer {client} received an acknowledgement.")));
             }
@@ -145,12 +138,12 @@ impl WhiteboardScene<'_> {
         let cell = |offset: u64| {
             let wrong = self.anomaly_at(partition, offset);
             let Some(record) = records.get(offset) else {
-                return (is_leader && wrong == Some(AnomalyKind::AckedRecordLost))
+                return (is_leader && wrong == Some(AckedRecordLost))
                     .then(|| DiagramItem::new("lost", Violation));
             };
             let style = match wrong {
-                Some(AnomalyKind::DuplicateOfOffset(_)) => Violation,
-                Some(AnomalyKind::AckedRecordLost) if is_leader => Violation,
+                Some(DuplicateOfOffset(_)) => Violation,
+                Some(AckedRecordLost) if is_leader => Violation,
                 _ if offset >= watermark && style != Down => Pending,
                 _ => ItemStyle::series_colour_for(record.epoch),
             };
@@ -175,8 +168,7 @@ impl WhiteboardScene<'_> {
             let position = DiagramItem::new(&format!("position {}", task.next), Plain);
             let column = column_of_offset(shown_offsets, task.next);
             row.column_pointers.push((column, position.tooltip("The next offset to process.")));
-            if let Some((offset, _)) = task.record
-                && let Some(cell) = cell_at_offset(&mut row, shown_offsets, offset)
+            if let Some(cell) = task.record.as_ref().and_then(|(at, _)| cell_at(&mut row, shown_offsets, *at))
             {
                 *cell = Some(DiagramItem::new("working", Pending));
             }
@@ -184,16 +176,15 @@ impl WhiteboardScene<'_> {
         for (_, _, fact) in self.recent_facts.iter().filter(|(_, actor, _)| *actor == id) {
             if let Fact::Done { partition: of, offset, .. } = fact
                 && *of == partition
-                && let Some(cell) = cell_at_offset(&mut row, shown_offsets, *offset)
+                && let Some(cell) = cell_at(&mut row, shown_offsets, *offset)
             {
-                let is_repeated =
-                    matches!(self.anomaly_at(partition, *offset), Some(AnomalyKind::ReprocessedAt(_)));
+                let is_repeated = matches!(self.anomaly_at(partition, *offset), Some(ReprocessedAt(_)));
                 *cell = Some(DiagramItem::new("processed", if is_repeated { Violation } else { Plain }));
             }
         }
         if let Some(anomaly) = &self.anomaly
-            && (anomaly.partition, anomaly.kind) == (partition, AnomalyKind::SkippedBy(id))
-            && let Some(cell) = cell_at_offset(&mut row, shown_offsets, anomaly.offset)
+            && (anomaly.partition, anomaly.kind) == (partition, SkippedBy(id))
+            && let Some(cell) = cell_at(&mut row, shown_offsets, anomaly.offset)
         {
             *cell = Some(DiagramItem::new("skipped", Violation));
         }
@@ -223,10 +214,6 @@ fn column_of_offset(shown_offsets: &Range<u64>, offset: u64) -> usize {
     offset.min(shown_offsets.end).saturating_sub(shown_offsets.start) as usize
 }
 
-fn cell_at_offset<'a>(
-    row: &'a mut GridRow,
-    shown: &Range<u64>,
-    at: u64,
-) -> Option<&'a mut Option<DiagramItem>> {
-    row.cells.get_mut(usize::try_from(at.checked_sub(shown.start)?).ok()?)
+fn cell_at<'a>(row: &'a mut GridRow, shown: &Range<u64>, offset: u64) -> Option<&'a mut Option<DiagramItem>> {
+    row.cells.get_mut(usize::try_from(offset.checked_sub(shown.start)?).ok()?)
 }
