@@ -12,10 +12,8 @@ use super::message::{self, KeyOperation};
 use super::node::ring_from_members;
 use super::ring::key_ring_position;
 use super::settings::Workload;
-use super::{
-    ClientResponse, Context, Dot, Fact, Key, Message, ResponseVersion, Settings, Timer, VectorClock,
-};
-use super::{ConflictResolution, DynamoLab, MembershipView, QuorumGuarantees};
+use super::{ClientResponse, Context, Dot, Fact, Key, Message, ResponseVersion, Timer, VectorClock};
+use super::{ConflictResolution, DynamoLab, MembershipView, QuorumGuarantees, Settings};
 use crate::arguments::{parse_key_value, require_non_empty, split_off_target_node};
 use sim::client::{UniqueValues, next_node, random_among};
 use sim::prelude::*;
@@ -109,8 +107,7 @@ impl ClientState {
     fn assign_write_id(&mut self, key: &Key, me: ActorId) {
         let count = self.write_counter_by_key.entry(Arc::clone(key)).or_default();
         *count += 1;
-        let name = Dot { who: me, count: *count };
-        self.contexts.entry(Arc::clone(key)).or_default().fill_gaps_before(name);
+        self.contexts.entry(Arc::clone(key)).or_default().fill_gaps_before(Dot { who: me, count: *count });
     }
 
     /// Adds an acknowledged write to the client's causal context.
@@ -214,9 +211,8 @@ impl Requests for ClientState {
                 format!("tries {} with the same request, because it has no result yet", pending.node)
             });
         } else {
-            let (reads, value) = request.is_read_and_written_value();
-            let (key, value) = (Arc::clone(&key), value.cloned());
-            context.report_fact(Fact::Asked { text, node: pending.node, key, reads, value });
+            let (key, (reads, value)) = (Arc::clone(&key), request.is_read_and_written_value());
+            context.report_fact(Fact::Asked { text, node: pending.node, key, reads, value: value.cloned() });
         }
         let (number, ask) = (pending.number, self.build_operation(context.me(), request));
         context.send(pending.node, Message::Request(message::KeyRequest { number, key, ask }));
@@ -244,7 +240,7 @@ impl Requests for ClientState {
             ClientResponse::Stored { dot } => {
                 context.report_fact(answered(ResponseVersion::Wrote(dot)));
                 client.memory.record_ack(&pending.request, dot);
-                on_write_acknowledged(client, &pending, from, context);
+                on_write_acked(client, pending.id, from, context);
             }
             ClientResponse::Found { values, clock } => {
                 context.report_fact(answered(ResponseVersion::Saw(clock.clone(), Arc::clone(&values))));
@@ -261,17 +257,12 @@ impl Requests for ClientState {
 }
 
 /// Completes an acknowledged write.
-fn on_write_acknowledged(
-    client: &mut Client<ClientState>,
-    pending: &OpenRequest<ClientRequest>,
-    coordinator: ActorId,
-    context: &mut Context<'_>,
-) {
+fn on_write_acked(client: &mut Client<ClientState>, id: OperationId, by: ActorId, context: &mut Context<'_>) {
     if context.settings().load != Workload::WriteThenReadBack || client.next_queued_request().is_some() {
-        return client.complete_request(pending.id, OperationOutcome::Ok, None, coordinator, context);
+        return client.complete_request(id, OperationOutcome::Ok, None, by, context);
     }
     // A probe skips its think time, and reads its write back after the probe delay.
-    context.complete_operation(pending.id, OperationOutcome::Ok, None, Some(coordinator));
+    context.complete_operation(id, OperationOutcome::Ok, None, Some(by));
     context.cancel_timer(Timer::Retry);
     context.cancel_timer(Timer::GiveUp);
     context.set_timer(Timer::ReadBackOwnWrite, context.settings().lag);
@@ -298,15 +289,9 @@ pub(super) fn read_back_own_write(client: &mut Client<ClientState>, context: &mu
 /// Converts a read's result for the history: nil, one value, or a sorted list of siblings. A store that behaves like a single
 /// copy never returns a list.
 fn read_result_for_history(values: &[Arc<str>]) -> Value {
-    match values {
-        [] => Value::Nil,
-        [one] => Value::Text(Arc::clone(one)),
-        many => {
-            let mut many: Vec<Value> = many.iter().cloned().map(Value::Text).collect();
-            many.sort();
-            Value::List(many.into())
-        }
-    }
+    let mut values: Vec<Value> = values.iter().cloned().map(Value::Text).collect();
+    values.sort();
+    if values.len() > 1 { Value::List(values.into()) } else { values.pop().unwrap_or(Value::Nil) }
 }
 
 /// Merges siblings into their distinct items, sorted and joined by `+`, so that no “add to cart” is lost (§4.4).
@@ -328,7 +313,7 @@ fn read_back_probe_key(client: ActorId) -> Key {
 /// Picks a random node. For a probe it prefers a node that does not store the key, so that all replicas are equally far away.
 fn pick_contact_node(key: &str, context: &mut Context<'_>) -> ActorId {
     let settings = context.settings();
-    let mut nodes: Vec<ActorId> = (1..=settings.nodes).map(ActorId::node).collect();
+    let mut nodes = node_ids(1, settings.nodes);
     if settings.load == Workload::WriteThenReadBack {
         let ring = ring_from_members(&MembershipView::initial(settings.nodes), settings.points);
         let owners = ring.replicas_at(key_ring_position(key), settings.n);
@@ -352,9 +337,7 @@ fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<ClientRequest, St
         ("get" | "merge", _) => (key()?, Get { merge: verb == "merge" }),
         ("del", _) => (key()?, Put(None)),
         ("put", [word]) => parse_key_value(word).map(|(key, value)| (key, Put(Some(value))))?,
-        _ => {
-            return Err("expected one KEY=VALUE, as in “put c1 list=milk” or “put c1 list=milk to n1”".into());
-        }
+        _ => Err("expected one KEY=VALUE, as in “put c1 list=milk” or “put c1 list=milk to n1”")?,
     };
     Ok(ClientRequest { key, what, only })
 }

@@ -43,13 +43,12 @@ impl ClockEntry {
     }
 
     fn insert(&mut self, count: u64) {
-        if count <= self.contiguous_up_to {
-            return;
-        }
-        if let Err(index) = self.counters_past_gap.binary_search(&count) {
+        if count > self.contiguous_up_to
+            && let Err(index) = self.counters_past_gap.binary_search(&count)
+        {
             self.counters_past_gap.insert(index, count);
+            self.absorb_contiguous_counters();
         }
-        self.absorb_contiguous_counters();
     }
 
     fn include_up_to(&mut self, upto: u64) {
@@ -68,11 +67,10 @@ impl ClockEntry {
 
     fn absorb_contiguous_counters(&mut self) {
         let mut closed = 0;
-        for count in &self.counters_past_gap {
-            if *count > self.contiguous_up_to + 1 {
-                break;
-            }
-            self.contiguous_up_to = self.contiguous_up_to.max(*count);
+        while let Some(&count) = self.counters_past_gap.get(closed)
+            && count <= self.contiguous_up_to + 1
+        {
+            self.contiguous_up_to = self.contiguous_up_to.max(count);
             closed += 1;
         }
         self.counters_past_gap.drain(..closed);
@@ -155,10 +153,7 @@ impl VectorClock {
         for one in all.iter() {
             let Value::List(one) = one else { return None };
             let [Value::Actor(actor), counts @ ..] = &one[..] else { return None };
-            let count = |value: &Value| match value {
-                Value::Int(n) => u64::try_from(*n).ok(),
-                _ => None,
-            };
+            let count = |it: &Value| if let Value::Int(n) = it { u64::try_from(*n).ok() } else { None };
             let counts: Option<Vec<u64>> = counts.iter().map(count).collect();
             let [upto, beyond @ ..] = &counts?[..] else { return None };
             let entry = clock.entry_mut(*actor);

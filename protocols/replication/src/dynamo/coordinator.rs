@@ -20,6 +20,7 @@ pub use super::in_flight::{CoordinatedRequest, LatestRequest, QuorumOperation, R
 
 /// A request's state for each of the key's owners.
 type Legs = SmallVec<[ReplicaRequest; 3]>;
+type Versions = Arc<VersionSet>;
 
 impl ReplicaRequest {
     fn record_response_from(&mut self, node: ActorId) {
@@ -30,10 +31,9 @@ impl ReplicaRequest {
         }
     }
 
-    /// Returns true unless this leg's node is known to have everything in `merged_result`.
-    fn is_stale(&self, merged_result: &VersionSet, context: &Context<'_>) -> bool {
-        let lacks =
-            |entry: &VersionSet| entry.would_change_by_merging(merged_result, context.settings().conflicts);
+    /// Returns true unless this leg's node is known to have everything in `merged`.
+    fn is_stale(&self, merged: &VersionSet, context: &Context<'_>) -> bool {
+        let lacks = |entry: &VersionSet| entry.would_change_by_merging(merged, context.settings().conflicts);
         !self.is_repair_acked && self.returned_versions.as_deref().is_none_or(lacks)
     }
 
@@ -43,17 +43,9 @@ impl ReplicaRequest {
 }
 
 impl CoordinatedRequest {
-    fn new(client: ActorId, request: &KeyRequest, operation: QuorumOperation, legs: Legs) -> Self {
-        let (request_id, key, label) = (request.number, Arc::clone(&request.key), request.label().into());
-        Self {
-            client,
-            request_id,
-            key,
-            label,
-            operation,
-            replica_requests: legs,
-            has_replied_to_client: false,
-        }
+    fn new(client: ActorId, ask: &KeyRequest, operation: QuorumOperation, replica_requests: Legs) -> Self {
+        let (request_id, key, label) = (ask.number, Arc::clone(&ask.key), ask.label().into());
+        Self { client, request_id, key, label, operation, replica_requests, has_replied_to_client: false }
     }
 
     /// Returns true if the client has its response and every replica, or its fallback, has responded.
@@ -78,21 +70,15 @@ impl Node {
         is_forwarded: bool,
         context: &mut Context<'_>,
     ) {
-        match self.latest_requests.get(&client) {
-            Some(recent) if recent.request_id > request.number => return,
-            Some(LatestRequest { request_id, response }) if *request_id == request.number => {
-                if let Some(response) = response.clone() {
-                    context.send(client, Message::Reply { number: request.number, answer: response });
-                }
-                return;
+        if let Some(latest) = self.latest_requests.get(&client).filter(|it| it.request_id >= request.number) {
+            if let Some(answer) = latest.response.as_ref().filter(|_| latest.request_id == request.number) {
+                context.send(client, Message::Reply { number: request.number, answer: answer.clone() });
             }
-            _ => {}
+            return;
         }
         let owners = self.replicas_of(&request.key, context);
-        if !is_forwarded
-            && context.settings().coordinator == CoordinatorSelection::KeyReplica
-            && !owners.contains(&self.id)
-        {
+        let needs_owner = context.settings().coordinator == CoordinatorSelection::KeyReplica;
+        if !is_forwarded && needs_owner && !owners.contains(&self.id) {
             if let Some(owner) = owners.iter().find(|owner| !self.suspected_peers.contains(owner)) {
                 context.rule("route", || {
                     let (key, owners) = (&request.key, join_and(&owners));
@@ -117,22 +103,18 @@ impl Node {
     fn plan_replica_requests(&self, key: &Key, context: &Context<'_>) -> Legs {
         let mut legs = Legs::new();
         for owner in self.replicas_of(key, context) {
-            let mut leg = ReplicaRequest {
+            let skips =
+                self.suspected_peers.contains(&owner) && context.settings().counts_fallbacks_in_quorum();
+            let fallback = if skips { self.next_fallback(key, &legs, context) } else { None };
+            legs.push(ReplicaRequest {
                 owner,
-                node: owner,
+                node: fallback.unwrap_or(owner),
                 owner_responded: false,
                 fallback_responded: false,
                 returned_versions: None,
                 is_repair_sent: false,
                 is_repair_acked: false,
-            };
-            if self.suspected_peers.contains(&owner)
-                && context.settings().counts_fallbacks_in_quorum()
-                && let Some(fallback) = self.next_fallback(key, &legs, context)
-            {
-                leg.node = fallback;
-            }
-            legs.push(leg);
+            });
         }
         legs
     }
@@ -198,23 +180,21 @@ impl Node {
         });
         let entry = Arc::new(VersionSet::from(Version { dot, past, value, stamp, by }));
         let (id, legs) = (self.next_message_id(), self.plan_replica_requests(&key, context));
-        let own_leg = legs.iter().find(|leg| leg.node == self.id);
-        let stores_locally = own_leg.is_some();
-        if let Some(leg) = own_leg {
-            let hint_owner = (leg.owner != self.id).then_some(leg.owner);
+        let me = self.id;
+        let own_leg_owner = legs.iter().find(|leg| leg.node == self.id).map(|leg| leg.owner);
+        if let Some(owner) = own_leg_owner {
+            let hint_owner = (owner != self.id).then_some(owner);
             self.merge_and_store(&key, &entry, StoreOptions { hint_owner, new_write_counter }, context);
         } else if let Some(count) = new_write_counter {
             self.apply_and_persist(DiskRecord::Issued { key: Arc::clone(&key), count }, context);
         }
         self.start_sync(context);
-        for leg in &legs {
-            if leg.node != self.id {
-                self.store_on_replica(id, leg.node, leg.owner, &key, &entry, context);
-            }
+        for leg in legs.iter().filter(|leg| leg.node != me) {
+            self.store_on_replica(id, leg.node, leg.owner, &key, &entry, context);
         }
         let pending = CoordinatedRequest::new(client, request, QuorumOperation::Put { dot, entry }, legs);
         self.track_request(id, pending, context);
-        if stores_locally {
+        if own_leg_owner.is_some() {
             self.defer_until_synced(DeferredAction::AckOwnWrite(id), context);
         }
     }
@@ -241,9 +221,8 @@ impl Node {
 
     /// Handles a node's acknowledgement of a put, a read repair or a handoff.
     pub(super) fn on_store_ack(&mut self, from: ActorId, id: u64, context: &mut Context<'_>) {
-        let Some(pending) = self.in_flight_requests.get_mut(&id) else {
-            return self.on_handoff_ack(from, id, context);
-        };
+        let pending = self.in_flight_requests.get_mut(&id);
+        let Some(pending) = pending else { return self.on_handoff_ack(from, id, context) };
         let writes = matches!(pending.operation, QuorumOperation::Put { .. });
         let Some(leg) = pending.replica_request_mut(from) else { return };
         if writes {
@@ -285,14 +264,11 @@ impl Node {
     // --- get ---
 
     fn coordinate_get(&mut self, client: ActorId, request: &KeyRequest, context: &mut Context<'_>) {
-        let key = Arc::clone(&request.key);
-        let (id, legs) = (self.next_message_id(), self.plan_replica_requests(&key, context));
+        let (id, legs) = (self.next_message_id(), self.plan_replica_requests(&request.key, context));
         let asked: SmallVec<[ActorId; 3]> = legs.iter().map(|leg| leg.node).collect();
         let kind = QuorumOperation::Get { found: VersionSet::default(), repairing: false };
         self.track_request(id, CoordinatedRequest::new(client, request, kind, legs), context);
-        for node in asked {
-            self.fetch_from_replica(id, node, &key, context);
-        }
+        asked.into_iter().for_each(|node| self.fetch_from_replica(id, node, &request.key, context));
     }
 
     fn fetch_from_replica(&mut self, id: u64, node: ActorId, key: &Key, context: &mut Context<'_>) {
@@ -304,13 +280,7 @@ impl Node {
         }
     }
 
-    pub(super) fn on_fetched(
-        &mut self,
-        from: ActorId,
-        id: u64,
-        entry: Arc<VersionSet>,
-        context: &mut Context<'_>,
-    ) {
+    pub(super) fn on_fetched(&mut self, from: ActorId, id: u64, entry: Versions, context: &mut Context<'_>) {
         let Some(pending) = self.in_flight_requests.get_mut(&id) else { return };
         let QuorumOperation::Get { found, repairing } = &mut pending.operation else { return };
         // A response that arrives during read repair is left out of the result, because the repaired replicas would lack it.
@@ -335,7 +305,8 @@ impl Node {
         if !pending.has_replied_to_client && counted.len() >= needed {
             if context.settings().read_repair == ReadRepair::BeforeResponse {
                 *repairing = true;
-                if !self.is_result_on_write_quorum(id, context) {
+                let (have, wanted) = Self::read_repair_progress(pending, context);
+                if have < usize::from(wanted) {
                     return self.send_read_repairs(id, context);
                 }
             }
@@ -362,27 +333,17 @@ impl Node {
 
     /// Ends an answered get: merges all the responses and repairs the stale owners (§5).
     fn finish_get_and_read_repair(&mut self, id: u64, context: &mut Context<'_>) {
-        let conflicts = context.settings().conflicts;
-        if let Some(pending) = self.in_flight_requests.get_mut(&id)
-            && let QuorumOperation::Get { found, .. } = &mut pending.operation
-        {
-            for response in pending.replica_requests.iter().filter_map(|leg| leg.returned_versions.as_ref()) {
-                found.merge(response, conflicts);
-            }
+        let Some(pending) = self.in_flight_requests.get_mut(&id) else { return };
+        let QuorumOperation::Get { found, .. } = &mut pending.operation else { return };
+        for response in pending.replica_requests.iter().filter_map(|leg| leg.returned_versions.as_ref()) {
+            found.merge(response, context.settings().conflicts);
         }
         self.send_read_repairs(id, context);
         self.forget_request(id, context);
     }
 
-    /// Returns true if a write quorum has the get's merged result.
-    fn is_result_on_write_quorum(&self, id: u64, context: &Context<'_>) -> bool {
-        let Some(pending) = self.in_flight_requests.get(&id) else { return true };
-        let (have, wanted) = self.read_repair_progress(pending, context);
-        have >= usize::from(wanted)
-    }
-
     /// Returns how many nodes have the get's merged result, and how many must have it.
-    fn read_repair_progress(&self, pending: &CoordinatedRequest, context: &Context<'_>) -> (usize, u16) {
+    fn read_repair_progress(pending: &CoordinatedRequest, context: &Context<'_>) -> (usize, u16) {
         let QuorumOperation::Get { found, .. } = &pending.operation else { return (0, 0) };
         let counted = pending.replica_requests.iter().filter(|leg| Self::counts_towards_quorum(leg, context));
         let legs = u16::try_from(pending.replica_requests.len()).unwrap_or(u16::MAX);
@@ -410,9 +371,7 @@ impl Node {
                 format!("finds that {node}'s response lacks part of the merged result, “{entry}”")
             });
             if node == self.id {
-                self.merge_and_store(&key, &entry, StoreOptions::default(), context);
-                self.start_sync(context);
-                self.defer_until_synced(DeferredAction::AckOwnWrite(id), context);
+                self.store_on_replica(id, node, node, &key, &entry, context);
             } else {
                 let (key, entry, why) = (Arc::clone(&key), Arc::clone(&entry), StoreReason::ReadRepair);
                 context.send(node, Message::Store { id, key, entry, hint: None, why });
@@ -477,7 +436,7 @@ impl Node {
         if !pending.has_replied_to_client {
             // R nodes may have responded while their merged result is not yet on W nodes.
             let (had, needed) = match pending.operation {
-                QuorumOperation::Get { repairing: true, .. } => self.read_repair_progress(pending, context),
+                QuorumOperation::Get { repairing: true, .. } => Self::read_repair_progress(pending, context),
                 _ => (Self::quorum_members(pending, context).len(), Self::quorum_size(pending, context)),
             };
             let had = u16::try_from(had).unwrap_or(u16::MAX);

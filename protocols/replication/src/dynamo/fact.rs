@@ -172,12 +172,10 @@ fn describe_stored_entry(text: &str) -> String {
 }
 
 fn describe_hint_delivery(me: ActorId, owner: ActorId, key: &Key, has_key_moved: bool) -> String {
-    if has_key_moved {
-        format!(
-            "{me} drops its hint for {owner}, because key “{key}” has moved and its new replicas have the write"
-        )
-    } else {
-        format!("{me} has handed off its hint for key “{key}” to {owner}")
+    let moved = || format!("key “{key}” has moved and its new replicas have the write");
+    match has_key_moved {
+        true => format!("{me} drops its hint for {owner}, because {}", moved()),
+        false => format!("{me} has handed off its hint for key “{key}” to {owner}"),
     }
 }
 

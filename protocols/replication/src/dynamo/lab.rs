@@ -64,14 +64,11 @@ const JOIN_FAULT: FaultClass = FaultClass::Verb("join {node}");
 /// Membership changes are excluded if fresh reads are guaranteed, because quorums from before and after a change need not
 /// overlap.
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
-    let mut faults = ToleratedFaults::standard().without_clock_faults();
-    if settings.guarantees_siblings_kept() {
-        faults = faults.with(&[FaultClass::ClockDrift { limit_ppb: 100_000_000 }, FaultClass::ClockStep]);
-    }
-    if !settings.guarantees_fresh_reads() {
-        faults = faults.with(&[LEAVE_FAULT, JOIN_FAULT]);
-    }
-    faults
+    let clock_faults = [FaultClass::ClockDrift { limit_ppb: 100_000_000 }, FaultClass::ClockStep];
+    ToleratedFaults::standard()
+        .without_clock_faults()
+        .with(if settings.guarantees_siblings_kept() { &clock_faults } else { &[] })
+        .with(if settings.guarantees_fresh_reads() { &[] } else { &[LEAVE_FAULT, JOIN_FAULT] })
 }
 
 /// Returns the guarantees claimed under `settings`, and the faults that each tolerates.
@@ -104,8 +101,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         (FaultFreeReadsFresh, keeps_tombstones && overlaps && timely, &[]),
     ];
     let claimed = candidates.into_iter().filter(|(_, is_claimed, _)| *is_claimed);
-    let mut claims: Vec<_> =
-        claimed.map(|(it, _, faults)| GuaranteeClaim::always(it.name(), faults)).collect();
+    let mut claims = Vec::from_iter(claimed.map(|(it, _, faults)| GuaranteeClaim::always(it.name(), faults)));
     if timely && settings.timeout >= settings.patience && settings.give_up > settings.timeout {
         let majority = settings.nodes / 2 + 1;
         // Every node outside the majority may be tried in turn and time out.
@@ -113,10 +109,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         let partial_heal = settings.counts_fallbacks_in_quorum()
             && majority >= settings.r.max(settings.w)
             && settings.deadline >= wasted_time + settings.max_replica_round_trip();
-        let within = settings.timeout * (u64::from(settings.nodes) + 1)
-            + settings.deadline * 2
-            + settings.think
-            + settings.max_message_latency() * 10;
+        let retries = settings.timeout * (u64::from(settings.nodes) + 1);
+        let within = retries + settings.deadline * 2 + settings.think + settings.max_message_latency() * 10;
         claims.push(GuaranteeClaim::liveness(within, partial_heal, &tolerated));
     }
     claims
@@ -133,9 +127,9 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let effective = Settings::of(parameters);
     let node_count = settings.nodes + settings.spares;
     if settings.n > node_count {
-        notes.add_note(
-            "{n} exceeds {nodes}, so each key is stored on every member and has fewer than n replicas.",
-        );
+        let note =
+            "{n} exceeds {nodes}, so each key is stored on every member and has fewer than n replicas.";
+        notes.add_note(note);
     }
     let limit = if settings.n <= node_count { "{n}" } else { "{nodes}" };
     for (quorum, size, request) in [("{r}", effective.r, "read"), ("{w}", effective.w, "write")] {

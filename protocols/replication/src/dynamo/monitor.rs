@@ -9,10 +9,8 @@ use super::Invariant::*;
 use super::node::ring_from_members;
 use super::replaced_values::{ReplacedValueTracker, ReplacingWrite};
 use super::ring::key_ring_position;
-use super::{
-    Actor, ConflictResolution, Dot, DynamoLab, Fact, Invariant, Key, MembershipView, Node, QuorumGuarantees,
-    ResponseVersion, Ring, Settings, VectorClock, Version, VersionSet,
-};
+use super::{Actor, ConflictResolution, Dot, DynamoLab, Fact, Invariant, Key, MembershipView, Node};
+use super::{QuorumGuarantees, ResponseVersion, Ring, Settings, VectorClock, VersionSet};
 use sim::prelude::*;
 use sim::protocol::MonitorEvent;
 use smallvec::SmallVec;
@@ -83,6 +81,12 @@ struct PendingRead {
     writes_read_before_start: VectorClock,
 }
 
+/// A node's ID, and its state if it is up.
+type NodeState<'a> = (ActorId, Option<&'a Node>);
+
+/// What a read returned: its vector clock and its values.
+type ReadResult<'a> = (&'a VectorClock, &'a [Arc<str>]);
+
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
     key_histories: Arc<SortedMap<Key, Arc<KeyHistory>>>,
@@ -151,12 +155,11 @@ impl sim::Monitor<DynamoLab> for Monitor {
         let node = state.and_then(Actor::node);
         match happening {
             MonitorEvent::Fact(fact) if actor.is_client() => self.on_client_fact(at, actor, fact, report),
-            MonitorEvent::Fact(fact) => self.on_node_fact(at, actor, fact, node, report),
+            MonitorEvent::Fact(fact) => self.on_node_fact(at, fact, (actor, node), report),
             MonitorEvent::Started => self.on_node_started(at, actor, node, report),
             MonitorEvent::Healed => self.on_faults_healed(at),
             MonitorEvent::Disturbed => {
-                self.is_fault_free = false;
-                self.is_healed = false;
+                (self.is_fault_free, self.is_healed) = (false, false);
                 self.convergence_deadlines.clear();
             }
             MonitorEvent::Crashed => {}
@@ -208,62 +211,50 @@ impl Monitor {
             Fact::Answered { key, learned, promised, .. } => {
                 self.guarantees.intersect_with(*promised);
                 match learned {
-                    ResponseVersion::Wrote(dot) => {
-                        self.key_history_mut(key).replaced_values.on_write_acked(client, *dot, started_at);
-                        self.on_write_acked(client, key, *dot, report);
-                    }
-                    ResponseVersion::Saw(clock, values) => self.on_read(client, key, clock, values, report),
+                    ResponseVersion::Wrote(dot) => self.on_acked(started_at, client, key, *dot, report),
+                    ResponseVersion::Saw(clock, values) => self.on_read(client, key, (clock, values), report),
                 }
             }
             _ => {}
         }
     }
 
-    fn on_write_acked(&mut self, client: ActorId, key: &Key, dot: Dot, report: &mut MonitorReport) {
+    fn on_acked(&mut self, at: Time, client: ActorId, key: &Key, dot: Dot, report: &mut MonitorReport) {
         let history = self.key_history_mut(key);
+        history.replaced_values.on_write_acked(client, dot, at);
         history.acked_writes.insert(dot);
         report.violation_if(history.blindly_superseded.contains(dot), AckedWriteSurvives, || {
-            format!(
-                "{client} got an acknowledgement for write {dot} to key “{key}”, but a concurrent write has \
-                 overwritten it"
-            )
+            let write = describe_write(dot, key);
+            format!("{client} got an acknowledgement for {write}, but a concurrent write has overwritten it")
         });
         self.check_durability(key, report);
     }
 
-    fn on_read(
-        &mut self,
-        client: ActorId,
-        key: &Key,
-        clock: &VectorClock,
-        values: &[Arc<str>],
-        report: &mut MonitorReport,
-    ) {
+    fn on_read(&mut self, client: ActorId, key: &Key, result: ReadResult<'_>, report: &mut MonitorReport) {
         let Some((_, asked)) = self.pending_reads.remove(&client).filter(|(of, _)| of == key) else { return };
-        self.check_replaced_values(client, key, (asked.started_at, clock, values), report);
-        let purged = self.deliberately_purged_writes(key);
-        let first_missed =
-            |due: &VectorClock| due.dots_missing_from(clock).find(|dot| !purged.contains(*dot));
-        let describe_miss = |dot: Dot| {
-            format!(
-                "{client} read key “{key}” and missed write {dot}, which was acknowledged before the read began \
-                 (the read's vector clock covers {clock})"
-            )
+        if let Some(sentence) = self.check_replaced(client, key, asked.started_at, result) {
+            report.violation(ReplacedValueNeverRead, sentence);
+        }
+        let ((clock, _), purged) = (result, self.deliberately_purged_writes(key));
+        let first_missed = |due: &VectorClock| due.dots_missing_from(clock).find(|it| !purged.contains(*it));
+        let describe_miss = |dot: Dot, reason: &str| {
+            let covered = format!("the read's vector clock covers {clock}");
+            format!("{client} read key “{key}” and missed write {dot}, which {reason} ({covered})")
         };
         if let Some(dot) = first_missed(&asked.writes_acked_before_start) {
             report.goal_reached(StaleReadObserved);
-            report.violation_if(self.guarantees.fresh, FreshDespiteFaults, || describe_miss(dot));
-            let must_overlap = self.guarantees.overlaps && self.is_fault_free;
-            report.violation_if(must_overlap, FaultFreeReadsFresh, || describe_miss(dot));
+            let sentence = || describe_miss(dot, "was acknowledged before the read began");
+            report.violation_if(self.guarantees.fresh, FreshDespiteFaults, sentence);
+            report.violation_if(
+                self.guarantees.overlaps && self.is_fault_free,
+                FaultFreeReadsFresh,
+                sentence,
+            );
         }
         if self.guarantees.forward
             && let Some(dot) = first_missed(&asked.writes_read_before_start)
         {
-            let sentence = format!(
-                "{client} read key “{key}” and missed write {dot}, which an earlier read had returned (the \
-                     read's vector clock covers {clock})"
-            );
-            report.violation(MonotonicReads, sentence);
+            report.violation(MonotonicReads, describe_miss(dot, "an earlier read had returned"));
         }
         self.key_history_mut(key).writes_seen_by_reads.merge(clock);
     }
@@ -275,42 +266,34 @@ impl Monitor {
     }
 
     /// Checks that a read does not return a replaced value if its clock includes the replacing write, or if the replicas have had
-    /// time to converge.
-    fn check_replaced_values(
+    /// time to converge. Returns a description of the violation.
+    fn check_replaced(
         &mut self,
-        client: ActorId,
+        by: ActorId,
         key: &Key,
-        (asked, clock, values): (Time, &VectorClock, &[Arc<str>]),
-        report: &mut MonitorReport,
-    ) {
+        asked: Time,
+        read: ReadResult<'_>,
+    ) -> Option<String> {
+        let (clock, values) = read;
         let within = self.convergence_time_bound.filter(|_| self.is_healed);
         let (converged_by, purged) = (self.converge_not_before, self.deliberately_purged_writes(key));
         let is_over = |&ReplacingWrite { dot, acked_at, .. }: &ReplacingWrite| {
             let has_converged = within.is_some_and(|within| converged_by.max(acked_at + within) < asked);
             clock.contains(dot) || purged.contains(dot) || has_converged
         };
-        let tracker = &mut self.key_history_mut(key).replaced_values;
-        let Some((value, replaced)) = tracker.check_read(client, values, is_over) else { return };
-        let ReplacingWrite { writer: by, dot, acked_at, is_deletion } = replaced;
+        let (value, replaced) = self.key_history_mut(key).replaced_values.check_read(by, values, is_over)?;
+        let ReplacingWrite { writer, dot, acked_at, is_deletion } = replaced;
         let did = if is_deletion { "deleted" } else { "overwritten" };
         let cause = if purged.contains(dot) { PURGED_TOMBSTONE_NOTE } else { "" };
-        let sentence = format!(
-            "{client} read {value} from key “{key}”, although {by} had {did} that value with write {dot}, which \
-             was acknowledged at {acked_at}{cause}"
-        );
-        report.violation(ReplacedValueNeverRead, sentence);
+        Some(format!(
+            "{by} read {value} from key “{key}”, although {writer} had {did} that value with write {dot}, which \
+                     was acknowledged at {acked_at}{cause}"
+        ))
     }
 
     // --- nodes ---
 
-    fn on_node_fact(
-        &mut self,
-        at: Time,
-        id: ActorId,
-        fact: &Fact,
-        node: Option<&Node>,
-        report: &mut MonitorReport,
-    ) {
+    fn on_node_fact(&mut self, at: Time, fact: &Fact, (id, node): NodeState<'_>, report: &mut MonitorReport) {
         match fact {
             Fact::Joined { .. } | Fact::Left { .. } => {
                 let joins = matches!(fact, Fact::Joined { .. });
@@ -377,14 +360,10 @@ impl Monitor {
         if by_timestamp {
             history.execution_time_ranges.entry(dot).or_insert((at, at)).1 = at;
         }
-        let mut lost = None;
-        for claimed in past.dots_missing_from(read) {
-            history.blindly_superseded.insert(claimed);
-            if history.acked_writes.contains(claimed) {
-                lost = Some(claimed);
-            }
-        }
-        if let Some(lost) = lost {
+        past.dots_missing_from(read).for_each(|claimed| history.blindly_superseded.insert(claimed));
+        if let Some(lost) =
+            past.dots_missing_from(read).filter(|it| history.acked_writes.contains(*it)).last()
+        {
             let sentence = format!(
                 "write {dot} to key “{key}” ({text}) overwrites the acknowledged write {lost}, which its \
                      client had never read"
@@ -395,8 +374,7 @@ impl Monitor {
 
     /// Updates the record of what a node holds for `key` after a change, and checks for resurrected and lost writes.
     fn on_entry_changed(&mut self, at: Time, key: &Key, node: Option<&Node>, report: &mut MonitorReport) {
-        let Some(node) = node else { return };
-        let id = node.id;
+        let Some(node @ &Node { id, .. }) = node else { return };
         let entry = node.durable().entries.get(key).cloned().unwrap_or_default();
         let (seen, current) = (entry.combined_clock(), entry.dots().collect::<SmallVec<[Dot; 2]>>());
         let (mut hinted, mut hinted_current) = (VectorClock::new(), SmallVec::new());
@@ -415,11 +393,10 @@ impl Monitor {
         let held = replica_states.entry(id).or_default();
         let is_back = |dot| held.seen_since_restart.contains(dot) && !held.stored_version_dots.contains(&dot);
         // A purged tombstone may arrive again, which does not resurrect a value.
-        let is_checked = |version: &Version| deletions || version.value.is_some();
-        let back = entry.versions().iter().find(|version| is_back(version.dot) && is_checked(version));
-        if let Some(version) = back {
-            let cause =
-                if !deletions && purged_writes.contains(version.dot) { PURGED_TOMBSTONE_NOTE } else { "" };
+        let mut checked = entry.versions().iter().filter(|version| deletions || version.value.is_some());
+        if let Some(version) = checked.find(|version| is_back(version.dot)) {
+            let was_purged = !deletions && purged_writes.contains(version.dot);
+            let cause = if was_purged { PURGED_TOMBSTONE_NOTE } else { "" };
             let sentence = format!(
                 "the old version “{version}” ({}) has reappeared on {id}, which had already seen it overwritten or deleted{cause}",
                 describe_write(version.dot, key)
@@ -430,8 +407,8 @@ impl Monitor {
         held.seen_since_restart.merge(&seen);
         let mut new = seen.clone();
         new.merge(&hinted);
-        (held.stored_clock, held.stored_version_dots, held.hints_clock, held.hint_dots) =
-            (seen, current, hinted, hinted_current);
+        (held.stored_clock, held.stored_version_dots) = (seen, current);
+        (held.hints_clock, held.hint_dots) = (hinted, hinted_current);
         self.set_convergence_deadline(at, key, new);
         if dropped_writes {
             self.check_durability(key, report);
@@ -440,27 +417,22 @@ impl Monitor {
 
     /// Checks that the sibling with the highest timestamp, which readers get, does not hide a later acknowledged write.
     fn check_newest_sibling(&mut self, key: &Key, entry: &VersionSet, report: &mut MonitorReport) {
-        let history = self.key_history_mut(key);
+        let KeyHistory { acked_writes, execution_time_ranges: times, .. } = self.key_history_mut(key);
         let Some(newest) = entry.newest_version() else { return };
-        let Some((_, last)) = history.execution_time_ranges.get(&newest.dot).copied() else { return };
-        let later = |dot: &Dot| {
-            history.acked_writes.contains(*dot)
-                && history.execution_time_ranges.get(dot).is_some_and(|(first, _)| *first > last)
-        };
-        if let Some(dot) = entry.dots().find(later) {
-            let sentence = format!(
-                "{} was acknowledged, but reads return “{newest}”, an earlier write with a higher timestamp",
-                describe_write(dot, key)
-            );
-            report.violation(AckedWriteSurvives, sentence);
-        }
+        let Some((_, last)) = times.get(&newest.dot) else { return };
+        let is_later = |dot: &Dot| times.get(dot).is_some_and(|(first, _)| first > last);
+        let Some(dot) = entry.dots().find(|dot| acked_writes.contains(*dot) && is_later(dot)) else { return };
+        let write = describe_write(dot, key);
+        let sentence = format!(
+            "{write} was acknowledged, but reads return “{newest}”, an earlier write with a higher timestamp"
+        );
+        report.violation(AckedWriteSurvives, sentence);
     }
 
     /// Rechecks every key when a node starts, because it may have lost unsynced writes.
     fn on_node_started(&mut self, at: Time, id: ActorId, node: Option<&Node>, report: &mut MonitorReport) {
         let Some(node) = node else { return };
-        let keys: Vec<Key> = self.key_histories.keys().cloned().collect();
-        for key in keys {
+        for key in self.key_histories.keys().cloned().collect::<Vec<Key>>() {
             // The node may legitimately receive what it lost again.
             let before = std::mem::take(self.replica_state_mut(id, &key)).stored_clock;
             self.on_entry_changed(at, &key, Some(node), report);
@@ -494,9 +466,8 @@ impl Monitor {
         }
         if by_timestamp {
             // Stop tracking the writes that were legitimately superseded, whatever happens to their successors.
-            let (acked, nothing) = (&history.acked_writes, VectorClock::new());
-            history.acked_writes =
-                acked.dots_missing_from(&nothing).filter(|dot| held.contains(*dot)).collect();
+            let (acked, empty) = (&history.acked_writes, VectorClock::new());
+            history.acked_writes = acked.dots_missing_from(&empty).filter(|it| held.contains(*it)).collect();
         }
     }
 
@@ -540,14 +511,15 @@ impl Monitor {
             for owner in self.ring.replicas_at(key_ring_position(&key), self.replication_factor) {
                 let nothing = VectorClock::new();
                 let seen = history.replica_states.get(&owner).map_or(&nothing, |node| &node.stored_clock);
-                let is_due = |dot: &Dot| {
-                    held.contains(*dot) && (self.deletions_permanent || !history.purged_writes.contains(*dot))
+                let is_excused = |dot| !self.deletions_permanent && history.purged_writes.contains(dot);
+                let mut missing = clock.dots_missing_from(seen);
+                let Some(dot) = missing.find(|dot| held.contains(*dot) && !is_excused(*dot)) else {
+                    continue;
                 };
-                let Some(dot) = clock.dots_missing_from(seen).find(is_due) else { continue };
                 let within = self.convergence_time_bound.unwrap_or_default().rounded();
-                let sentence = format!(
-                    "replica {owner} still lacks write {dot} to key “{key}”, {within} after all faults healed"
-                );
+                let write = describe_write(dot, &key);
+                let sentence =
+                    format!("replica {owner} still lacks {write}, {within} after all faults healed");
                 report.violation(ReplicasConverge, sentence);
             }
         }
@@ -557,6 +529,7 @@ impl Monitor {
 #[cfg(test)]
 mod tests {
     use super::super::store::{DiskRecord, Durable};
+    use super::super::version::Version;
     use super::*;
     use sim::Monitor as _;
     use sim::ordered::SortedSet;

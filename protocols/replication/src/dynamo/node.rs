@@ -5,7 +5,7 @@
 
 use super::in_flight::{CoordinatedRequest, Handoff, LatestRequest};
 use super::ring::key_ring_position;
-use super::{Context, DiskRecord, Durable, Event, Fact, Key, MembershipView, Message, Ring, Timer};
+use super::{Context, DiskRecord, Durable, Event, Fact, Key, MembershipView, Message, Ring, Settings, Timer};
 use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -61,18 +61,17 @@ impl Node {
         let turn = context.new_rng().random_below(16);
         node.last_message_id = recovery.first_request_number();
         (node.gossip_round, node.anti_entropy_round) = (turn, turn);
-        node.rebuild_ring(context);
+        node.ring = ring_from_members(&node.members, context.settings().points);
         context.assert_or_abort(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
         if recovery.starts > 0 {
             let keys = node.durable.entries.len() as u64;
             context.report_fact(Fact::Recovered { keys, torn: recovery.torn });
         }
         node.report_own_membership(context);
-        for (timer, interval) in [
-            (Timer::Gossip, context.settings().gossip),
-            (Timer::Handoff, context.settings().handoff),
-            (Timer::AntiEntropy, context.settings().compare),
-        ] {
+        let &Settings { gossip, handoff, compare, .. } = context.settings();
+        for (timer, interval) in
+            [(Timer::Gossip, gossip), (Timer::Handoff, handoff), (Timer::AntiEntropy, compare)]
+        {
             // Stagger the timers so that the nodes do not all send at once.
             let first = Span(context.new_rng().random_below(interval.max(Span::micros(1)).0));
             context.set_timer(timer, first.max(Span::micros(1)));
@@ -130,19 +129,19 @@ impl Node {
     }
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
+        if matches!(
+            message,
+            Message::Kept { .. } | Message::Fetched { .. } | Message::Gossip { answers: true, .. }
+        ) {
+            self.mark_alive(from, context);
+        }
         match message {
             Message::Request(request) => self.on_request(from, request, false, context),
             Message::Forward { client, request } => self.on_request(client, request, true, context),
             Message::Store { .. } => self.on_store_request(from, &message, context),
-            Message::Kept { id } => {
-                self.mark_alive(from, context);
-                self.on_store_ack(from, id, context);
-            }
+            Message::Kept { id } => self.on_store_ack(from, id, context),
             Message::Fetch { id, key } => self.on_fetch(from, id, key, context),
-            Message::Fetched { id, entry, .. } => {
-                self.mark_alive(from, context);
-                self.on_fetched(from, id, entry, context);
-            }
+            Message::Fetched { id, entry, .. } => self.on_fetched(from, id, entry, context),
             Message::Gossip { members, answers } => self.on_gossip(from, &members, answers, context),
             Message::Compare { branches } => self.on_compare(from, &branches, context),
             Message::Exchange { .. } => self.on_entry_exchange(from, &message, context),
@@ -259,9 +258,6 @@ impl Node {
     }
 
     fn on_gossip(&mut self, from: ActorId, view: &MembershipView, is_reply: bool, context: &mut Context<'_>) {
-        if is_reply {
-            self.mark_alive(from, context);
-        }
         let mut members = MembershipView::clone(&self.members);
         let changed = members.merge(view);
         self.adopt_membership(members, &changed, context);
@@ -304,7 +300,7 @@ impl Node {
         self.start_sync(context);
         context.rule("gossip", || format!("rebuilds its ring with {}", sim::kit::join_and(members.iter())));
         self.members = Arc::new(members);
-        self.rebuild_ring(context);
+        self.ring = ring_from_members(&self.members, context.settings().points);
         for &node in changed {
             let is_member = self.members.contains(node);
             context.report_fact(if is_member { Fact::Joined { node } } else { Fact::Left { node } });
@@ -317,19 +313,15 @@ impl Node {
     fn report_own_membership(&self, context: &mut Context<'_>) {
         context.report_fact(if self.members.contains(self.id) { Fact::InRing } else { Fact::NotInRing });
     }
-
-    fn rebuild_ring(&mut self, context: &Context<'_>) {
-        self.ring = ring_from_members(&self.members, context.settings().points);
-    }
 }
 
 /// Builds the ring of `members`. If concurrent commands have removed every member, all known nodes stay in the ring.
 pub(super) fn ring_from_members(members: &MembershipView, tokens_per_node: u16) -> Ring {
-    if members.member_count() == 0 {
-        Ring::new(members.all_known_nodes(), tokens_per_node)
-    } else {
-        Ring::new(members.iter(), tokens_per_node)
-    }
+    let is_deserted = members.member_count() == 0;
+    Ring::new(
+        members.all_known_nodes().filter(|node| is_deserted || members.contains(*node)),
+        tokens_per_node,
+    )
 }
 
 pub(super) fn pick_round_robin(nodes: &[ActorId], turn: u64) -> Option<ActorId> {

@@ -17,29 +17,21 @@ impl Node {
 
     /// Sends each hint to its owner, and each key that this node no longer owns to its current owners.
     pub(super) fn start_handoffs(&mut self, context: &mut Context<'_>) {
-        let hints: Vec<(ActorId, Key)> = self.durable.hints.keys().cloned().collect();
-        for (owner, key) in hints {
+        for (owner, key) in self.durable.hints.keys().cloned().collect::<Vec<_>>() {
             let owners = self.replicas_of(&key, context);
             let recipients = if owners.contains(&owner) { vec![owner] } else { owners };
-            self.send_handoff(Some(owner), key, recipients, context);
+            self.hand_off(Some(owner), key, recipients, context);
         }
-        let keys: Vec<Key> = self.durable.entries.keys().cloned().collect();
-        for key in keys {
+        for key in self.durable.entries.keys().cloned().collect::<Vec<_>>() {
             let owners = self.replicas_of(&key, context);
             if !owners.contains(&self.id) {
-                self.send_handoff(None, key, owners, context);
+                self.hand_off(None, key, owners, context);
             }
         }
     }
 
     /// Sends an entry, or the hint for `owner`, to each unsuspected node in `to` that has not yet acknowledged it.
-    fn send_handoff(
-        &mut self,
-        owner: Option<ActorId>,
-        key: Key,
-        to: Vec<ActorId>,
-        context: &mut Context<'_>,
-    ) {
+    fn hand_off(&mut self, owner: Option<ActorId>, key: Key, to: Vec<ActorId>, context: &mut Context<'_>) {
         let Some(entry) = self.durable.entry_or_hint(&key, owner).cloned() else { return };
         let handoff_key = (owner, Arc::clone(&key));
         let is_unchanged = |it: &Handoff| it.versions.has_same_versions(&entry) && it.recipients == to;
@@ -54,15 +46,14 @@ impl Node {
             let handoff = Handoff { message_id, versions, recipients: to, unacked_recipients };
             self.handoffs_by_owner_and_key.insert(handoff_key.clone(), handoff);
         }
-        let Some(transfer) = self.handoffs_by_owner_and_key.get(&handoff_key) else { return };
-        let (message_id, unacked_recipients) = (transfer.message_id, transfer.unacked_recipients.clone());
-        if unacked_recipients.is_empty() {
+        let Some(handoff) = self.handoffs_by_owner_and_key.get(&handoff_key) else { return };
+        if handoff.unacked_recipients.is_empty() {
             return self.complete_handoff(owner, &key, context);
         }
-        for node in unacked_recipients.into_iter().filter(|node| !self.suspected_peers.contains(node)) {
-            let (key, entry) = (Arc::clone(&key), Arc::clone(&entry));
-            let store = Message::Store { id: message_id, key, entry, hint: None, why: StoreReason::Handoff };
-            self.send_after_sync(node, store, context);
+        for node in handoff.unacked_recipients.iter().filter(|node| !self.suspected_peers.contains(node)) {
+            let (id, key, entry) = (handoff.message_id, Arc::clone(&key), Arc::clone(&entry));
+            let store = Message::Store { id, key, entry, hint: None, why: StoreReason::Handoff };
+            self.send_after_sync(*node, store, context);
         }
     }
 
@@ -91,13 +82,11 @@ impl Node {
         });
         self.remove_entry(hint_owner, key, context);
         self.start_sync(context);
-        match hint_owner {
-            Some(owner) => {
-                let moved = !self.replicas_of(key, context).contains(&owner);
-                context.report_fact(Fact::Delivered { owner, key: Arc::clone(key), moved });
-            }
-            None => context.report_fact(Fact::HandedOver { key: Arc::clone(key) }),
-        }
+        let Some(owner) = hint_owner else {
+            return context.report_fact(Fact::HandedOver { key: key.clone() });
+        };
+        let moved = !self.replicas_of(key, context).contains(&owner);
+        context.report_fact(Fact::Delivered { owner, key: Arc::clone(key), moved });
     }
 
     // --- tombstones ---
@@ -109,14 +98,12 @@ impl Node {
         if grace == Span::ZERO {
             return;
         }
-        let is_old = |entry: &VersionSet| {
-            entry.is_deleted() && entry.versions().iter().all(|version| version.stamp + grace <= now)
-        };
+        let is_old =
+            |it: &VersionSet| it.is_deleted() && it.versions().iter().all(|it| it.stamp + grace <= now);
         let own = self.durable.entries.iter().map(|(key, entry)| (None, key, entry));
         let hinted = self.durable.hints.iter().map(|((owner, key), entry)| (Some(*owner), key, entry));
         let old = own.chain(hinted).filter(|(.., entry)| is_old(entry));
-        let old: Vec<_> =
-            old.map(|(owner, key, entry)| (owner, key.clone(), entry.combined_clock())).collect();
+        let old: Vec<_> = old.map(|(owner, key, it)| (owner, key.clone(), it.combined_clock())).collect();
         if old.is_empty() {
             return;
         }

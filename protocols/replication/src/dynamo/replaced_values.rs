@@ -36,14 +36,6 @@ enum ValueWriteStatus {
     ReplacedBy(ReplacingWrite),
 }
 
-/// A client's pending write.
-#[derive(Clone, Debug)]
-struct PendingWrite {
-    /// The values that the write replaces.
-    replaced_values: Vec<Arc<str>>,
-    is_deletion: bool,
-}
-
 /// Tracks the values of one key, as clients see them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReplacedValueTracker {
@@ -52,7 +44,8 @@ pub(super) struct ReplacedValueTracker {
     replacement_order: std::collections::VecDeque<Arc<str>>,
     /// The values that each client has read or written and not yet replaced.
     known_values: SortedMap<ActorId, Vec<Arc<str>>>,
-    pending_writes: SortedMap<ActorId, PendingWrite>,
+    /// For each client's pending write, the values that it replaces and whether it is a deletion.
+    pending_writes: SortedMap<ActorId, (Vec<Arc<str>>, bool)>,
 }
 
 impl ReplacedValueTracker {
@@ -60,7 +53,7 @@ impl ReplacedValueTracker {
     pub fn on_write_requested(&mut self, client: ActorId, value: Option<&Arc<str>>) {
         let knows = self.known_values.entry(client).or_default();
         let replaced_values = knows.iter().filter(|known| Some(*known) != value).cloned().collect();
-        self.pending_writes.insert(client, PendingWrite { replaced_values, is_deletion: value.is_none() });
+        self.pending_writes.insert(client, (replaced_values, value.is_none()));
         let Some(value) = value else { return };
         if !knows.contains(value) {
             knows.push(Arc::clone(value));
@@ -71,8 +64,7 @@ impl ReplacedValueTracker {
 
     /// Records that a client's pending write was acknowledged, which replaces the values that it had seen.
     pub fn on_write_acked(&mut self, writer: ActorId, dot: Dot, acked_at: Time) {
-        let Some(write) = self.pending_writes.remove(&writer) else { return };
-        let PendingWrite { replaced_values, is_deletion } = write;
+        let Some((replaced_values, is_deletion)) = self.pending_writes.remove(&writer) else { return };
         self.known_values.entry(writer).or_default().retain(|known| !replaced_values.contains(known));
         for value in replaced_values {
             if let Some(status @ WrittenOnce) = self.status_by_value.get_mut(&value) {
@@ -80,9 +72,8 @@ impl ReplacedValueTracker {
                 self.replacement_order.push_back(value);
             }
         }
-        while self.replacement_order.len() > MAX_REPLACED_VALUES
-            && let Some(oldest) = self.replacement_order.pop_front()
-        {
+        let excess = self.replacement_order.len().saturating_sub(MAX_REPLACED_VALUES);
+        for oldest in self.replacement_order.drain(..excess) {
             self.status_by_value.remove(&oldest);
         }
     }
@@ -96,18 +87,15 @@ impl ReplacedValueTracker {
         must_be_visible: impl Fn(&ReplacingWrite) -> bool,
     ) -> Option<(Arc<str>, ReplacingWrite)> {
         let knows = self.known_values.entry(client).or_default();
-        let mut undone = None;
         for value in values {
             if !knows.contains(value) {
                 knows.push(Arc::clone(value));
             }
-            if let Some(ReplacedBy(replaced)) = self.status_by_value.get(value)
-                && must_be_visible(replaced)
-            {
-                undone = undone.or(Some((Arc::clone(value), *replaced)));
-            }
         }
-        undone
+        values.iter().find_map(|value| match self.status_by_value.get(value)? {
+            ReplacedBy(replaced) if must_be_visible(replaced) => Some((Arc::clone(value), *replaced)),
+            _ => None,
+        })
     }
 }
 

@@ -51,17 +51,13 @@ format!("keeps “{merged}” after comparing the {basis} of its own {own} and t
         let knew = if skips_tombstone { merged.combined_clock() } else { VectorClock::new() };
         let (key, entry, issued) = (Arc::clone(key), Arc::new(merged), options.new_write_counter);
         let text = entry.to_string().into();
-        match options.hint_owner {
-            None => {
-                self.apply_and_persist(DiskRecord::Keep { key: Arc::clone(&key), entry, issued }, context);
-                context.report_fact(Fact::Stored { key: Arc::clone(&key), text });
-            }
-            Some(owner) => {
-                let record = DiskRecord::Hint { owner, key: Arc::clone(&key), entry, issued };
-                self.apply_and_persist(record, context);
-                context.report_fact(Fact::Hinted { owner, key: Arc::clone(&key), text });
-                self.report_hint_count(context);
-            }
+        if let Some(owner) = options.hint_owner {
+            self.apply_and_persist(DiskRecord::Hint { owner, key: key.clone(), entry, issued }, context);
+            context.report_fact(Fact::Hinted { owner, key: Arc::clone(&key), text });
+            self.report_hint_count(context);
+        } else {
+            self.apply_and_persist(DiskRecord::Keep { key: Arc::clone(&key), entry, issued }, context);
+            context.report_fact(Fact::Stored { key: Arc::clone(&key), text });
         }
         if skips_tombstone {
             context.rule("store", || format!("forgets key “{key}” instead of keeping a tombstone"));
@@ -73,13 +69,10 @@ format!("keeps “{merged}” after comparing the {basis} of its own {own} and t
 
     /// Removes the node's own entry for `key` or, if `hint_owner` is set, its hint for that owner.
     pub(super) fn remove_entry(&mut self, hint_owner: Option<ActorId>, key: &Key, context: &mut Context<'_>) {
-        match hint_owner {
-            None => self.apply_and_persist(DiskRecord::Drop(Arc::clone(key)), context),
-            Some(owner) => {
-                self.apply_and_persist(DiskRecord::DropHint(owner, Arc::clone(key)), context);
-                self.report_hint_count(context);
-            }
-        }
+        let key = Arc::clone(key);
+        let Some(owner) = hint_owner else { return self.apply_and_persist(DiskRecord::Drop(key), context) };
+        self.apply_and_persist(DiskRecord::DropHint(owner, key), context);
+        self.report_hint_count(context);
     }
 
     fn report_hint_count(&self, context: &mut Context<'_>) {

@@ -48,8 +48,7 @@ pub struct Ring {
 impl Ring {
     /// Builds the ring of `nodes`, with `tokens_per_node` tokens each.
     pub fn new(nodes: impl IntoIterator<Item = ActorId>, tokens_per_node: u16) -> Self {
-        let mut count = 0;
-        let mut positions = Vec::new();
+        let (mut count, mut positions) = (0, Vec::new());
         for node in nodes {
             count += 1;
             for point in 0..tokens_per_node {
@@ -74,13 +73,11 @@ impl Ring {
         let start = self.tokens.partition_point(|(at, _)| *at < position);
         let (before, after) = self.tokens.split_at(start);
         let mut nodes = Vec::with_capacity(usize::from(self.node_count));
-        for (_, node) in after.iter().chain(before) {
-            if !nodes.contains(node) {
-                nodes.push(*node);
-                if nodes.len() == usize::from(self.node_count) {
-                    break;
-                }
-            }
+        let mut clockwise = after.iter().chain(before).map(|(_, node)| *node);
+        while nodes.len() < usize::from(self.node_count)
+            && let Some(node) = clockwise.find(|it| !nodes.contains(it))
+        {
+            nodes.push(node);
         }
         nodes
     }

@@ -1,14 +1,14 @@
 //! Checks durability against a single state of the cluster. The check is slow and independent of the monitor, which is tested
 //! against it: the monitor must already have reported anything found here.
 
-use super::{Actor, Durable, DynamoLab, Invariant, Key, VectorClock};
+use super::{Actor, ConflictResolution, Durable, DynamoLab, Invariant, Key, VectorClock};
 use sim::prelude::*;
 
 /// Returns the invariants that the current state violates.
 pub(super) fn find_violations(cluster: &Cluster<'_, DynamoLab>) -> Vec<(Invariant, String)> {
     // If timestamps resolve conflicts or deletions leave no tombstone, an acknowledged write may legitimately be gone.
     let settings = cluster.settings;
-    let siblings = settings.guarantees_siblings_kept();
+    let siblings = settings.conflicts == ConflictResolution::KeepSiblings || settings.potholes.newest_wins;
     if !siblings || settings.potholes.no_tombstones || !settings.guarantees_deletions() {
         return Vec::new();
     }
@@ -22,12 +22,10 @@ pub(super) fn find_violations(cluster: &Cluster<'_, DynamoLab>) -> Vec<(Invarian
     for (client, state) in cluster.running(Actor::client) {
         for (key, acknowledged) in &state.memory.acknowledged {
             let held = writes_held_anywhere(cluster, key);
-            if let Some(dot) = acknowledged.dots_missing_from(&held).next() {
-                let sentence = format!(
-                    "{client} got an acknowledgement for write {dot} to key “{key}”, but no node has that write"
-                );
-                violations.push((Invariant::AckedWriteSurvives, sentence));
-            }
+            let Some(dot) = acknowledged.dots_missing_from(&held).next() else { continue };
+            let write = format!("write {dot} to key “{key}”");
+            let sentence = format!("{client} got an acknowledgement for {write}, but no node has that write");
+            violations.push((Invariant::AckedWriteSurvives, sentence));
         }
     }
     violations
@@ -38,10 +36,8 @@ fn writes_held_anywhere(cluster: &Cluster<'_, DynamoLab>, key: &Key) -> VectorCl
     let mut held = VectorClock::new();
     for (_, node, disk) in cluster.nodes_with_disks(Actor::node) {
         let durable = node.map_or(disk, |node| node.durable());
-        if let Some(entry) = durable.entries.get(key) {
-            held.merge(&entry.combined_clock());
-        }
-        durable.hints_for_key(key).for_each(|(_, entry)| held.merge(&entry.combined_clock()));
+        let hints = durable.hints_for_key(key).map(|(_, entry)| entry);
+        hints.chain(durable.entries.get(key)).for_each(|entry| held.merge(&entry.combined_clock()));
     }
     held
 }

@@ -30,13 +30,8 @@ struct ParetoExponentialDelay {
 
 impl ParetoExponentialDelay {
     /// Takes the fields in the order in which they are declared.
-    const fn new(weight: f64, scale_ms: f64, shape: f64, exponential_rate_per_ms: f64) -> Self {
-        Self {
-            pareto_weight: weight,
-            pareto_scale_ms: scale_ms,
-            pareto_shape: shape,
-            exponential_rate_per_ms,
-        }
+    const fn new(pareto_weight: f64, pareto_scale_ms: f64, pareto_shape: f64, rate_per_ms: f64) -> Self {
+        Self { pareto_weight, pareto_scale_ms, pareto_shape, exponential_rate_per_ms: rate_per_ms }
     }
 
     fn sample_ms(&self, draw: &mut KeyedRng) -> f64 {
@@ -107,12 +102,12 @@ impl LatencyModel {
         for index in 0..replica_count {
             let far = |near: u64| if near == index as u64 { 0.0 } else { self.remote_extra_delay_ms };
             let (to_write, to_read) = (far(near_write), far(near_read));
-            trial.write_arrival_ms[index] = self.write_delay.sample_ms(&mut draw) + to_write;
-            trial.write_ack_ms[index] =
-                trial.write_arrival_ms[index] + self.non_write_delay.sample_ms(&mut draw) + to_write;
-            trial.read_arrival_ms[index] = self.non_write_delay.sample_ms(&mut draw) + to_read;
-            trial.read_response_ms[index] =
-                trial.read_arrival_ms[index] + self.non_write_delay.sample_ms(&mut draw) + to_read;
+            let write_arrival = self.write_delay.sample_ms(&mut draw) + to_write;
+            let [ack, read, response] = [(); 3].map(|()| self.non_write_delay.sample_ms(&mut draw));
+            trial.write_arrival_ms[index] = write_arrival;
+            trial.write_ack_ms[index] = write_arrival + ack + to_write;
+            trial.read_arrival_ms[index] = read + to_read;
+            trial.read_response_ms[index] = read + to_read + response + to_read;
         }
         trial
     }
@@ -138,10 +133,8 @@ impl LatencyModel {
                 all.fresh_after.push(order[..*r].iter().map(wait).fold(f64::INFINITY, f64::min));
             }
         }
-        for trials in &mut all {
-            for values in [&mut trials.reads, &mut trials.writes, &mut trials.fresh_after] {
-                values.sort_by(f64::total_cmp);
-            }
+        for values in all.iter_mut().flat_map(|it| [&mut it.reads, &mut it.writes, &mut it.fresh_after]) {
+            values.sort_by(f64::total_cmp);
         }
         all
     }

@@ -138,10 +138,9 @@ impl VersionSet {
                 Ok(_) => {}
             }
         }
-        if conflicts == ConflictResolution::LastWriteWins {
-            self.keep_newest()
-        } else {
-            self.drop_superseded()
+        match conflicts {
+            ConflictResolution::LastWriteWins => self.keep_newest(),
+            _ => self.drop_superseded(),
         }
         !self.dots_with_timestamps().eq(before)
     }
@@ -161,10 +160,8 @@ impl VersionSet {
 
     /// Keeps only the version with the highest timestamp, regardless of causality.
     fn keep_newest(&mut self) {
-        if let Some(newest) = self.newest_version().cloned()
-            && self.versions.len() > 1
-        {
-            self.versions = SmallVec::from_elem(newest, 1);
+        if self.versions.len() > 1 {
+            self.versions = self.newest_version().cloned().into_iter().collect();
         }
     }
 }

@@ -6,7 +6,6 @@
 use super::message::format_versions;
 use super::node::ring_from_members;
 use super::ring::key_ring_position;
-use super::version::VersionSet as Held;
 use super::{Actor, ClientState, Durable, DynamoLab, Key, MembershipView, Node, Ring, fact};
 use sim::kit::inspector::*;
 use sim::view::{HashRingKey, HashRingToken, HashRingView};
@@ -34,11 +33,8 @@ fn describe_node(id: ActorId, node: &Node, view: &mut ActorView) {
     let kept = pluralize(keys as u64, "key");
     view.headline = format!("{} storing {kept}", if is_member { "Ring member" } else { "Not in the ring," });
     let suspects = node.suspected_peers();
-    view.subline = if suspects.is_empty() {
-        "Suspects no other node".to_owned()
-    } else {
-        format!("Suspects {}", join_and(suspects))
-    };
+    let names = if suspects.is_empty() { "no other node".to_owned() } else { join_and(suspects) };
+    view.subline = format!("Suspects {names}");
     if hints > 0 {
         view.badge = pluralize(hints as u64, "hint");
     }
@@ -76,22 +72,16 @@ pub(super) struct NodeStorageView<'a> {
 }
 
 pub(super) fn node_stores<'a>(cluster: &'a Cluster<'_, DynamoLab>) -> Vec<NodeStorageView<'a>> {
-    let store = |(id, node, disk): (ActorId, Option<&'a Node>, &'a Durable)| NodeStorageView {
-        id,
-        durable: node.map_or(disk, Node::durable),
-        is_up: node.is_some(),
-    };
-    cluster.nodes_with_disks(Actor::node).map(store).collect()
+    let nodes = cluster.nodes_with_disks(Actor::node);
+    let nodes = nodes.map(|(id, node, disk)| (id, node.map_or(disk, Node::durable), node.is_some()));
+    nodes.map(|(id, durable, is_up)| NodeStorageView { id, durable, is_up }).collect()
 }
 
 /// Returns the keys that any node stores, up to the display limit.
 fn stored_keys(stores: &[NodeStorageView<'_>]) -> Vec<Key> {
-    let mut keys: SortedSet<Key> = SortedSet::new();
-    for store in stores {
-        keys.extend(store.durable.entries.keys().cloned());
-        keys.extend(store.durable.hints.keys().map(|(_, key)| Arc::clone(key)));
-    }
-    keys.into_iter().take(MAX_SHOWN_KEYS).collect()
+    let own = stores.iter().flat_map(|store| store.durable.entries.keys());
+    let hinted = stores.iter().flat_map(|store| store.durable.hints.keys().map(|(_, key)| key));
+    own.chain(hinted).cloned().collect::<SortedSet<Key>>().into_iter().take(MAX_SHOWN_KEYS).collect()
 }
 
 /// Builds the view of the hash ring and its keys.
@@ -118,22 +108,20 @@ pub(super) fn state_strips(cluster: &Cluster<'_, DynamoLab>) -> Vec<StatePanel> 
 /// Returns the ring built from the merge of all nodes' views of the membership.
 pub(super) fn merged_membership_ring(cluster: &Cluster<'_, DynamoLab>) -> Ring {
     let mut members = MembershipView::initial(cluster.settings.nodes);
-    for (_, node, disk) in cluster.nodes_with_disks(Actor::node) {
-        if let Some(view) = node.map(Node::members).or(disk.members.as_deref()) {
-            members.merge(view);
-        }
+    let nodes = cluster.nodes_with_disks(Actor::node);
+    for view in nodes.filter_map(|(_, node, disk)| node.map(Node::members).or(disk.members.as_deref())) {
+        members.merge(view);
     }
     ring_from_members(&members, cluster.settings.points)
 }
 
 fn keys_table(stores: &[NodeStorageView<'_>], ring: &Ring, copies: u16, keys: &[Key]) -> Table {
     let owners: Vec<_> = keys.iter().map(|key| ring.replicas_at(key_ring_position(key), copies)).collect();
-    let disagree: Vec<_> =
-        keys.iter().zip(&owners).map(|(key, it)| do_replicas_disagree(stores, it, key)).collect();
-    let rows = stores.iter().filter(|store| store.is_up || !store.durable.entries.is_empty()).map(|store| {
-        let cell =
-            |at: usize| key_cell(store.durable, &keys[at], owners[at].contains(&store.id), disagree[at]);
-        TableRow::for_actor(store.id, (0..keys.len()).map(cell))
+    let disagree = keys.iter().zip(&owners).map(|(key, owners)| do_replicas_disagree(stores, owners, key));
+    let disagree: Vec<bool> = disagree.collect();
+    let rows = stores.iter().filter(|it| it.is_up || !it.durable.entries.is_empty()).map(|it| {
+        let cell = |at: usize| key_cell(it.durable, &keys[at], owners[at].contains(&it.id), disagree[at]);
+        TableRow::for_actor(it.id, (0..keys.len()).map(cell))
     });
     Table { columns: keys.to_vec(), rows: rows.collect() }
 }
@@ -147,7 +135,7 @@ fn do_replicas_disagree(stores: &[NodeStorageView<'_>], owners: &[ActorId], key:
 /// Builds the table cell for one node and key: the node's own entry, followed by its hints, each with an arrow to its owner.
 fn key_cell(durable: &Durable, key: &Key, is_replica: bool, disagree: bool) -> TableEntry {
     let own = durable.entries.get(key);
-    let hints: Vec<(ActorId, &Arc<Held>)> = durable.hints_for_key(key).collect();
+    let hints: Vec<_> = durable.hints_for_key(key).collect();
     let mut text = own.map_or_else(String::new, |entry| entry.to_string());
     let mut detail = own.map_or_else(String::new, |entry| format_versions(entry));
     for (owner, entry) in &hints {
@@ -157,11 +145,9 @@ fn key_cell(durable: &Durable, key: &Key, is_replica: bool, disagree: bool) -> T
     }
     let tone = match own {
         _ if !hints.is_empty() || (own.is_some() && !is_replica) => Emphasis::InTransition,
-        Some(_) if disagree => Emphasis::Divergent,
-        Some(entry) if entry.is_deleted() => Emphasis::Faint,
-        Some(_) => Emphasis::Plain,
-        None if is_replica && disagree => Emphasis::Divergent,
-        None => Emphasis::Faint,
+        _ if is_replica && disagree => Emphasis::Divergent,
+        Some(entry) if !entry.is_deleted() => Emphasis::Plain,
+        _ => Emphasis::Faint,
     };
     if text.is_empty() {
         return TableEntry::new(if is_replica { "–" } else { "" }).emphasised(tone);

@@ -18,14 +18,14 @@ struct FocusedKey {
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let has_background_load = cluster.settings.load != super::settings::Workload::ManualOnly;
-    let mut requests = RequestTimeline::new(past, has_background_load);
+    let has_load = cluster.settings.load != super::settings::Workload::ManualOnly;
+    let mut requests = RequestTimeline::new(past, has_load);
     let focus = find_resurrected_version(past, &mut requests).unwrap_or_else(|| {
         let key = mark_lost_write(cluster, past, &mut requests)
             .or_else(|| Some(requests.mark_stale_read(Span::ZERO)?.key));
         // Under load the whiteboard stays on one key, instead of following the requests from key to key.
         let keys = || requests.operations.iter().map(|operation| operation.key.clone());
-        let usual = if has_background_load { keys().min() } else { keys().next_back() };
+        let usual = if has_load { keys().min() } else { keys().next_back() };
         let key = key.or(usual).unwrap_or_else(|| client::DEFAULT_KEY.into());
         FocusedKey { key, resurrected_by_and_at: None }
     });
@@ -33,13 +33,11 @@ pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> W
 
     let ring = view::merged_membership_ring(cluster);
     let owners = ring.replicas_at(key_ring_position(&focus.key), cluster.settings.n);
-    let lane =
-        |id: &ActorId| draw_replica_lane(past, *id, &focus, requests.shown_period, has_background_load);
-    let lanes = owners.iter().map(lane).collect();
+    let lanes = owners.iter().map(|id| replica_lane(past, *id, &focus, requests.shown_period, has_load));
     let title = format!("Requests for key “{}”", focus.key);
     let panels = vec![
         draw_versions_panel(cluster, &owners, &focus),
-        requests.draw_panel(past, &title, lanes, &|id| format!("client {id}")),
+        requests.draw_panel(past, &title, lanes.collect(), &|id| format!("client {id}")),
         Panel::new("Consistent-hashing ring", Diagram::Ring(view::hash_ring_view(cluster, &ring))),
     ];
     Whiteboard { panels }
@@ -73,9 +71,9 @@ fn mark_lost_write(
     past.facts::<Fact>((lookback_period(past).0, until)).rev().find_map(|(at, client, fact)| {
         let Fact::Answered { text, key, learned, .. } = fact else { return None };
         let ResponseVersion::Wrote(dot) = *learned else { return None };
-        let mut entries =
-            view::node_stores(cluster).into_iter().map(|it| it.durable.entry_with_hints(key, conflicts));
-        if entries.any(|entry| entry.combined_clock().contains(dot)) {
+        let stores = view::node_stores(cluster);
+        if stores.iter().any(|it| it.durable.entry_with_hints(key, conflicts).combined_clock().contains(dot))
+        {
             return None;
         }
         let by_timestamp = conflicts == ConflictResolution::LastWriteWins;
@@ -101,18 +99,16 @@ fn draw_versions_panel(cluster: &Cluster<'_, DynamoLab>, owners: &[ActorId], foc
             continue;
         }
         let part = if is_owner { "replica" } else { "fallback" };
-        let head = match (cluster.actor_state(id), store.hints_for_key(key).next()) {
-            (None, _) => DiagramItem::new(&format!("{part} {id}\ndown"), Down),
-            (_, Some((owner, _))) => {
-                DiagramItem::new(&format!("{part} {id}\nhint for {owner}"), InTransition)
-            }
-            _ => DiagramItem::new(&format!("{part} {id}"), Plain),
+        let (status, style) = match (cluster.actor_state(id), store.hints_for_key(key).next()) {
+            (None, _) => ("\ndown".to_owned(), Down),
+            (_, Some((owner, _))) => (format!("\nhint for {owner}"), InTransition),
+            _ => (String::new(), Plain),
         };
         let mut cell = entry_cell(&entry, shows_timestamps);
         if focus.resurrected_by_and_at.is_some_and(|(node, _)| node == id) && !entry.is_empty() {
             cell.style = Violation;
         }
-        grid.push_row(head.selecting(id), [cell]);
+        grid.push_row(DiagramItem::new(&format!("{part} {id}{status}"), style).selecting(id), [cell]);
     }
     let mut panel = Panel::new(&format!("Versions of key “{key}”"), Diagram::Grid(grid));
     let (n, r, w) = (settings.n, settings.r, settings.w);
@@ -146,24 +142,22 @@ fn node_with_slowest_clock(cluster: &Cluster<'_, DynamoLab>) -> Option<ActorId> 
 }
 
 /// Draws a replica's crashes and the values that it stored. Under load, only a violation gets a label.
-fn draw_replica_lane(
+fn replica_lane(
     past: &TraceSoFar<'_>,
     id: ActorId,
     focus: &FocusedKey,
     period: (Time, Time),
-    has_background_load: bool,
+    has_load: bool,
 ) -> Lane {
     let mut lane = past.lane_with_downtime(&format!("replica {id}"), id, period);
     for (at, _, fact) in past.facts::<Fact>(period).filter(|(_, actor, _)| *actor == id) {
         let Fact::Stored { key, text } = fact else { continue };
+        let is_resurrected = focus.resurrected_by_and_at == Some((id, at));
         let item = match &**text {
             _ if *key != focus.key => continue,
-            _ if focus.resurrected_by_and_at == Some((id, at)) => {
-                DiagramItem::new(&format!("{text} again"), Violation)
-            }
-            _ if has_background_load => DiagramItem::new("", Faint),
-            TOMBSTONE_TEXT => DiagramItem::new(text, InTransition),
-            _ => DiagramItem::new(text, Plain),
+            _ if is_resurrected => DiagramItem::new(&format!("{text} again"), Violation),
+            _ if has_load => DiagramItem::new("", Faint),
+            _ => DiagramItem::new(text, if &**text == TOMBSTONE_TEXT { InTransition } else { Plain }),
         };
         lane.points.push((at, item.tooltip(&format!("Replica {id} stores “{text}”."))));
     }
