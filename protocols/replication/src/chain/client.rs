@@ -52,12 +52,11 @@ impl Requests for ClientState {
     }
 
     fn begin(&mut self, request: &ClientRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
+        let write_server = self.last_write_server.or(Some(ActorId::node(1)));
         let (function, input, known) = match &request.ask {
             Get { .. } if context.settings().reads == ReadPolicy::AnyReplica => ("read", None, None),
             Get { .. } => ("read", None, self.last_read_server),
-            Put { value, .. } => {
-                ("write", Some(value.to_value()), self.last_write_server.or(Some(ActorId::node(1))))
-            }
+            Put { value, .. } => ("write", Some(value.to_value()), write_server),
         };
         let id = context.invoke_operation(function, request.ask.key(), input, request.ask.label());
         let nodes = context.settings().nodes;
@@ -84,8 +83,8 @@ impl Requests for ClientState {
         } else if !self.leader_search.was_redirected() {
             context.report_fact(Fact::Asked { text, node: pending.node });
         }
-        let message = Message::Request { number: pending.number, ask: pending.request.ask.clone() };
-        context.send(pending.node, message);
+        let ask = pending.request.ask.clone();
+        context.send(pending.node, Message::Request { number: pending.number, ask });
         Some(context.settings().timeout)
     }
 
@@ -126,15 +125,13 @@ impl Requests for ClientState {
 pub(crate) fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<ClientRequest, String> {
     let (arguments, only) = split_off_target_node(arguments)?;
     let ask = match (verb, arguments) {
-        ("get", []) => Get { key: DEFAULT_KEY.into() },
-        ("get", [key]) => Get { key: require_non_empty(key)? },
-        ("put", [word]) => parse_key_value(word).map(|(key, value)| Put { key, value })?,
-        ("get", _) => {
-            return Err("expected at most one key, as in “get c1 list” or “get c1 list to n2”".into());
-        }
-        _ => return Err("expected one KEY=VALUE, as in “put c1 list=milk”".to_owned()),
+        ("get", []) => Ok(Get { key: DEFAULT_KEY.into() }),
+        ("get", [key]) => require_non_empty(key).map(|key| Get { key }),
+        ("put", [word]) => parse_key_value(word).map(|(key, value)| Put { key, value }),
+        ("get", _) => Err("expected at most one key, as in “get c1 list” or “get c1 list to n2”".to_owned()),
+        _ => Err("expected one KEY=VALUE, as in “put c1 list=milk”".to_owned()),
     };
-    Ok(ClientRequest { ask, only })
+    Ok(ClientRequest { ask: ask?, only })
 }
 
 #[cfg(test)]

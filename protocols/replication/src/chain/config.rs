@@ -31,19 +31,15 @@ impl ChainConfig {
 
     /// Returns the server that decides which writes are committed: the tail, or the primary.
     pub fn tail_or_primary(&self, topology: Topology) -> Option<ActorId> {
-        match topology {
-            Topology::Chain => self.members.last().copied(),
-            Topology::PrimaryBackup => self.head_or_primary(),
-        }
+        if topology == Topology::Chain { self.members.last().copied() } else { self.head_or_primary() }
     }
 
     /// Returns the servers that `node` forwards writes to.
     pub fn downstream_of(&self, node: ActorId, topology: Topology) -> &[ActorId] {
-        let Some(index) = self.index_of(node) else { return &[] };
-        match topology {
-            Topology::Chain => self.members.get(index + 1..index + 2).unwrap_or_default(),
-            Topology::PrimaryBackup if index == 0 => &self.members[1..],
-            Topology::PrimaryBackup => &[],
+        match (topology, self.index_of(node)) {
+            (Topology::Chain, Some(index)) => self.members.get(index + 1..index + 2).unwrap_or_default(),
+            (Topology::PrimaryBackup, Some(0)) => &self.members[1..],
+            _ => &[],
         }
     }
 

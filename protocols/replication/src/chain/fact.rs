@@ -89,20 +89,16 @@ pub(crate) fn format_write_count(count: u64) -> String {
     sim::kit::pluralize(count, "write")
 }
 
-fn describe_snapshot(me: ActorId, from: ActorId, copied_count: u64, discarded_count: u64) -> String {
-    let (writes, own_writes) = (format_write_count(copied_count), format_write_count(discarded_count));
-    match discarded_count {
-        0 => format!("{me} copies {writes} from {from}"),
-        _ => format!("{me} copies {writes} from {from} and discards {own_writes} of its own"),
-    }
+fn describe_snapshot(me: ActorId, from: ActorId, copied: u64, discarded: u64) -> String {
+    let (copies, dropped) = (format_write_count(copied), format_write_count(discarded));
+    let copies = format!("{me} copies {copies} from {from}");
+    if discarded == 0 { copies } else { format!("{copies} and discards {dropped} of its own") }
 }
 
-fn describe_promotion(me: ActorId, node: ActorId, predecessor: ActorId, missing_write_count: u64) -> String {
-    let writes = format_write_count(missing_write_count);
-    match missing_write_count {
-        0 => format!("{me} promotes {node} to replace {predecessor}"),
-        _ => format!("{me} promotes {node} to replace {predecessor}, although {node} is {writes} behind"),
-    }
+fn describe_promotion(me: ActorId, node: ActorId, predecessor: ActorId, lag: u64) -> String {
+    let promotes = format!("{me} promotes {node} to replace {predecessor}");
+    let writes = format_write_count(lag);
+    if lag == 0 { promotes } else { format!("{promotes}, although {node} is {writes} behind") }
 }
 
 fn describe_append(id: WriteId, text: &str, from: Option<ActorId>) -> String {

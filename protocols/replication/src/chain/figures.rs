@@ -109,10 +109,9 @@ fn measure_outage(scenario_index: u32) -> Vec<CurvePoint> {
     };
     let decided = first_after(Time::millis(1_015), |fact| matches!(fact, Fact::Configures { .. }));
     // A chain that lost its head resumes when the new head takes over. The others resume when the write commits.
-    let resumes: fn(&Fact) -> bool = match scenario_index {
-        0 => |fact| matches!(fact, Fact::Stands { .. }),
-        _ => |fact| matches!(fact, Fact::Committed { .. }),
-    };
+    let takes_over = |fact: &Fact| matches!(fact, Fact::Stands { .. });
+    let commits = |fact: &Fact| matches!(fact, Fact::Committed { .. });
+    let resumes: fn(&Fact) -> bool = if scenario_index == 0 { takes_over } else { commits };
     let took = decided.and_then(|decided| Some(first_after(decided, resumes)?.since(decided)));
     took.into_iter().map(|took| (0, f64::from(scenario_index), took.0 as f64 / 1e7)).collect()
 }

@@ -32,24 +32,24 @@ struct LeaderLogSummary {
 
 impl LostWriteDetector {
     /// Returns true if the newest leader is known not to have this write.
-    fn is_missing_from_leader(&self, write_id: WriteId) -> bool {
-        let Some(leader) = self.newest_leader else { return false };
-        let inherited = leader.write_at_promotion;
-        match write_id.config.cmp(&self.newest_config_number) {
-            Ordering::Less => write_id.place > inherited.place || write_id.config > inherited.config,
-            Ordering::Equal => write_id.place > leader.last_position,
+    fn is_missing_from_leader(&self, id: WriteId) -> bool {
+        self.newest_leader.is_some_and(|leader| match id.config.cmp(&self.newest_config_number) {
+            Ordering::Less => {
+                id.place > leader.write_at_promotion.place || id.config > leader.write_at_promotion.config
+            }
+            Ordering::Equal => id.place > leader.last_position,
             Ordering::Greater => false,
-        }
+        })
     }
 
     /// Records that a client received an acknowledgement. Returns true if the write is already lost.
-    pub fn is_lost_when_acked(&mut self, write_id: WriteId) -> bool {
+    pub fn is_lost_when_acked(&mut self, id: WriteId) -> bool {
         let overwrites =
-            |(_, it): &(ActorId, WriteId)| it.config > write_id.config && it.place <= write_id.place;
-        if self.is_missing_from_leader(write_id) || self.first_write_per_config.iter().any(overwrites) {
+            |(_, first): &(ActorId, WriteId)| first.config > id.config && first.place <= id.place;
+        if self.is_missing_from_leader(id) || self.first_write_per_config.iter().any(overwrites) {
             return true;
         }
-        self.acked_write_configs.insert(write_id.place, write_id.config);
+        self.acked_write_configs.insert(id.place, id.config);
         if self.acked_write_configs.len() > MAX_TRACKED_WRITES {
             self.acked_write_configs.pop_first();
         }
@@ -58,39 +58,33 @@ impl LostWriteDetector {
 
     /// Records that a leader ordered a write, and returns how many acknowledged writes that overwrites. A stale leader overwrites
     /// none.
-    pub fn count_lost_on_write(&mut self, node: ActorId, write_id: WriteId) -> u64 {
-        if write_id.config < self.newest_config_number {
+    pub fn count_lost_on_write(&mut self, node: ActorId, id: WriteId) -> u64 {
+        if id.config < self.newest_config_number {
             return 0;
         }
         if let Some(leader) = &mut self.newest_leader {
-            leader.last_position = write_id.place;
+            leader.last_position = id.place;
         }
-        if self.first_write_per_config.last().is_none_or(|(_, first)| first.config != write_id.config) {
-            self.first_write_per_config.push((node, write_id));
+        if self.first_write_per_config.last().is_none_or(|(_, first)| first.config != id.config) {
+            self.first_write_per_config.push((node, id));
             if self.first_write_per_config.len() > MAX_TRACKED_WRITES {
                 self.first_write_per_config.remove(0);
             }
         }
-        self.acked_write_configs.split_off(&write_id.place).len() as u64
+        self.acked_write_configs.split_off(&id.place).len() as u64
     }
 
     /// Records that a server restarted or adopted a configuration with a log that ends at `last`. No other node saw any later
     /// write that it had ordered. If it is the newest leader, returns how many acknowledged writes it lacks.
-    pub fn count_lost_on_role_change(
-        &mut self,
-        node: ActorId,
-        leads: bool,
-        config: u64,
-        last: WriteId,
-    ) -> u64 {
-        self.first_write_per_config.retain(|(by, first)| *by != node || first.place <= last.place);
-        self.newest_leader.take_if(|leader| leader.node == node && config < self.newest_config_number);
+    pub fn count_lost_on_role_change(&mut self, id: ActorId, leads: bool, config: u64, last: WriteId) -> u64 {
+        self.first_write_per_config.retain(|(by, first)| *by != id || first.place <= last.place);
+        self.newest_leader.take_if(|leader| leader.node == id && config < self.newest_config_number);
         if !leads || config < self.newest_config_number {
             return 0;
         }
         self.newest_config_number = config;
         self.newest_leader =
-            Some(LeaderLogSummary { node, write_at_promotion: last, last_position: last.place });
+            Some(LeaderLogSummary { node: id, write_at_promotion: last, last_position: last.place });
         // Configuration numbers never decrease along a log, so it has no write from a configuration later than that of `last`.
         self.first_write_per_config.retain(|(_, first)| first.config <= last.config);
         let before = self.acked_write_configs.len();

@@ -47,7 +47,7 @@ impl ConfigManager {
         self.last_heartbeat_by_server.iter().map(|(node, told)| (*node, told.log_position))
     }
 
-    fn reported_log_position(&self, node: ActorId) -> u64 {
+    fn reported_position(&self, node: ActorId) -> u64 {
         self.last_heartbeat_by_server.get(&node).map_or(0, |told| told.log_position)
     }
 
@@ -129,11 +129,9 @@ impl ConfigManager {
             }
             return;
         }
-        let has_returned = |&node: &ActorId| {
-            !self.config.has_member(node) && was_heard(&node) && !self.has_timed_out(node, context)
-        };
+        let mut removed = context.settings().server_ids().filter(|node| !self.config.has_member(*node));
         if self.config.fresh.is_none()
-            && let Some(node) = context.settings().server_ids().find(has_returned)
+            && let Some(node) = removed.find(|it| was_heard(it) && !self.has_timed_out(*it, context))
         {
             context.report_fact(Fact::Adds { node });
             context.rule("rejoin", || format!("lets {node} rejoin, because it is sending heartbeats again and no member is silent or copying"));
@@ -154,19 +152,17 @@ impl ConfigManager {
             let promote = context.settings().promote;
             let by_log = topology == Topology::PrimaryBackup && promote == PromotionPolicy::LongestLog;
             let candidates = (0..remaining.len()).filter(|at| Some(remaining[*at]) != self.config.fresh);
-            let position = |at: &usize| self.reported_log_position(remaining[*at]);
+            let position = |at: &usize| self.reported_position(remaining[*at]);
             // In a chain, the next server has everything that its successors have.
             let next = if by_log { candidates.rev().max_by_key(position) } else { candidates.min() };
             let node = remaining.remove(next.unwrap_or_default());
             remaining.insert(0, node);
             self.report_promotion(node, old_leader, context);
             context.rule("remove", || {
-                let reason =
+                let why =
                     if by_log { "it reported the longest log" } else { "it is next in the configuration" };
-                let [position, old] = [node, old_leader].map(|it| self.reported_log_position(it));
-                format!(
-                    "chooses {node}, because {reason} (position {position}; {old_leader} last reported {old})"
-                )
+                let [new, old] = [node, old_leader].map(|it| self.reported_position(it));
+                format!("chooses {node}, because {why} (position {new}; {old_leader} last reported {old})")
             });
         }
         let rejoining = self.config.fresh.filter(|rejoining| remaining.contains(rejoining));
@@ -174,7 +170,7 @@ impl ConfigManager {
     }
 
     fn report_promotion(&self, node: ActorId, before: ActorId, context: &mut Context<'_>) {
-        let lacks = self.reported_log_position(before).saturating_sub(self.reported_log_position(node));
+        let lacks = self.reported_position(before).saturating_sub(self.reported_position(node));
         context.report_fact(Fact::Promotes { node, before, lacks });
     }
 
@@ -182,9 +178,7 @@ impl ConfigManager {
         self.config = ChainConfig { number: self.config.number + 1, members: members.into(), fresh };
         self.persist_config(context);
         context.report_fact(Fact::Configures { config: self.config.clone() });
-        for node in context.settings().server_ids() {
-            self.send_config(node, None, context);
-        }
+        context.settings().server_ids().for_each(|node| self.send_config(node, None, context));
     }
 }
 

@@ -3,7 +3,7 @@
 use super::Invariant::*;
 use super::fact::format_write_count;
 use super::lost_writes::LostWriteDetector;
-use super::{Actor, ChainConfig, ChainLab, Fact, Invariant, ReplicaRole, Settings, Topology};
+use super::{Actor, ChainConfig, ChainLab, Fact, Invariant, ReplicaRole, Settings, Topology, WriteId};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -36,31 +36,27 @@ impl sim::Monitor<ChainLab> for Monitor {
                 let lost = self.detector().count_lost_on_role_change(actor, post.is_leader(), *config, *last);
                 report.violation_if(lost > 0, AckedWriteSurvives, || {
                     let log = format_write_count(last.place);
-                    let missing = pluralize(lost, "acknowledged write");
+                    let lacks = pluralize(lost, "acknowledged write");
                     format!(
-                        "{actor} leads configuration {config} with {log} in its log, but is missing {missing}"
+                        "{actor} leads configuration {config} with {log} in its log, but is missing {lacks}"
                     )
                 });
-                if self.topology == Topology::Chain
-                    && let Some(Actor::Server(server)) = state
-                {
+                if let (Topology::Chain, Some(Actor::Server(server))) = (self.topology, state) {
                     self.check_successor_not_ahead(actor, server.config(), report);
                 }
             }
-            Fact::Takes { id, from, .. } => {
-                let (config, before) = self.progress_by_server.get(&actor).copied().unwrap_or_default();
-                self.progress_by_server.insert(actor, (config, id.place));
-                report.violation_if(id.place != before + 1, ExactlyOnceInOrder, || match id.place {
-                    place if place == before => format!("{actor} applied write {before} twice"),
-                    place => {
+            &Fact::Takes { id: id @ WriteId { place, .. }, from, .. } => {
+                let progress = self.progress_by_server.entry(actor).or_default();
+                let before = std::mem::replace(&mut progress.1, place);
+                report.violation_if(place != before + 1, ExactlyOnceInOrder, || match place == before {
+                    true => format!("{actor} applied write {before} twice"),
+                    false => {
                         format!("{actor} applied write {place} out of order, directly after write {before}")
                     }
                 });
-                if from.is_none() && self.detector().count_lost_on_write(actor, *id) > 0 {
-                    let sentence =
-                        format!("{actor} overwrote an acknowledged write at log position {}", id.place);
-                    report.violation(AckedWriteSurvives, sentence);
-                }
+                let overwrites = from.is_none() && self.detector().count_lost_on_write(actor, id) > 0;
+                let sentence = || format!("{actor} overwrote an acknowledged write at log position {place}");
+                report.violation_if(overwrites, AckedWriteSurvives, sentence);
             }
             Fact::Copied { has, .. } => {
                 self.progress_by_server.entry(actor).or_default().1 = *has;
@@ -103,7 +99,6 @@ impl Monitor {
 
 #[cfg(test)]
 mod tests {
-    use super::super::write_log::WriteId;
     use super::*;
     use sim::Monitor as _;
     use sim::protocol::MonitorEvent;

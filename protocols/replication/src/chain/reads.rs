@@ -47,13 +47,14 @@ impl Server {
             }
             return self.reply_to_client(caller, ClientResponse::Elsewhere(remote_committer), context);
         }
-        let skips_lease = settings.potholes.removed_still_answers;
-        if settings.reads == ReadPolicy::TailOrPrimary && !decides_commits && !skips_lease {
+        let serves_reads = decides_commits || settings.reads == ReadPolicy::AnyReplica;
+        if !serves_reads && !settings.potholes.removed_still_answers {
             context.rule("read", || {
                 format!("redirects {client}'s read, because only the tail or primary serves reads")
             });
             return self.reply_to_client(caller, ClientResponse::Elsewhere(committer), context);
         }
+        let skips_lease = settings.potholes.removed_still_answers;
         context.simulate_processing_time(settings.query);
         let (newest, committed) = (self.log().last_write_position(&key), self.commit_position);
         let positions = || {
@@ -79,12 +80,8 @@ impl Server {
             format!("delays {client}'s read until it knows what is committed: {}", positions())
         });
         self.last_query_id += 1;
-        self.pending_reads.push(PendingRead {
-            client,
-            request_id,
-            key,
-            version_query_id: self.last_query_id,
-        });
+        let version_query_id = self.last_query_id;
+        self.pending_reads.push(PendingRead { client, request_id, key, version_query_id });
         if let Some(judge) = remote_committer {
             context.report_fact(Fact::Asks { client, judge });
         }
@@ -97,20 +94,16 @@ impl Server {
     }
 
     pub(super) fn on_version_query(&self, from: ActorId, query_id: u64, context: &mut Context<'_>) {
-        if self.is_ready_tail_or_primary(context)
-            && self.commit_position >= self.log_end_at_role_change
-            && self.can_serve_reads(context)
-        {
-            let (config, place) = (self.config().number, self.commit_position);
+        let (config, place) = (self.config().number, self.commit_position);
+        if self.can_report_commits(context) && self.can_serve_reads(context) {
             self.send_after_sync(from, Message::Committed { config, ticket: query_id, place }, context);
         }
     }
 
     /// Sends or resends a version query if any reads are waiting for one.
     pub(super) fn send_version_query(&self, context: &mut Context<'_>) {
-        let committer = self.config().tail_or_primary(context.settings().copies);
-        if let Some(committer) = committer.filter(|it| *it != context.me() && !self.pending_reads.is_empty())
-        {
+        let Some(committer) = self.config().tail_or_primary(context.settings().copies) else { return };
+        if committer != context.me() && !self.pending_reads.is_empty() {
             let which = Message::Which { config: self.config().number, ticket: self.last_query_id };
             self.send_after_sync(committer, which, context);
         }

@@ -26,28 +26,24 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ChainLab>) -> Vec<(Invariant
 /// Checks that each server's log has its successor's log as a prefix (section 3.1).
 fn check_log_prefixes(servers: &Servers<'_>, violations: &mut Vec<(Invariant, String)>) {
     for (a, one) in servers.iter().filter(|(a, one)| one.is_caught_up() && one.config().has_member(*a)) {
-        let follows = |(b, other): &&(ActorId, &Server)| {
-            other.config().fresh != Some(*b)
-                && other.config().number == one.config().number
-                && one.config().downstream_of(*a, Topology::Chain).contains(b)
-        };
-        if let Some((b, other)) = servers.iter().find(follows) {
-            let last = other.log().last_write_id();
-            if one.log().write_id_at(last.place) != Some(last) {
-                let sentence = format!("{b} has write {}, but its predecessor {a} does not", last.place);
-                violations.push((Invariant::ExactlyOnceInOrder, sentence));
-            }
+        let Some(b) = one.config().downstream_of(*a, Topology::Chain).first() else { continue };
+        let Some((_, next)) = servers.iter().find(|(id, _)| id == b) else { continue };
+        let is_comparable = next.config().fresh != Some(*b) && next.config().number == one.config().number;
+        let last = next.log().last_write_id();
+        if is_comparable && one.log().write_id_at(last.place) != Some(last) {
+            let sentence = format!("{b} has write {}, but its predecessor {a} does not", last.place);
+            violations.push((Invariant::ExactlyOnceInOrder, sentence));
         }
     }
 }
 
 /// Checks that the head or primary of the newest adopted configuration has each client's latest acknowledged write.
 fn find_lost_writes(cluster: &Cluster<'_, ChainLab>, servers: &Servers<'_>) -> Vec<(Invariant, String)> {
-    let newest = servers.iter().map(|(_, server)| server.config()).max_by_key(|it| it.number);
-    let leads = |(id, server): &&(ActorId, &Server)| {
-        newest.is_some_and(|config| config.head_or_primary() == Some(*id) && server.config() == config)
-    };
-    let Some((first, server)) = servers.iter().find(leads) else { return Vec::new() };
+    let configs = servers.iter().map(|(_, server)| server.config());
+    let Some(newest) = configs.max_by_key(|it| it.number) else { return Vec::new() };
+    let Some(first) = newest.head_or_primary() else { return Vec::new() };
+    let leader = servers.iter().find(|(id, server)| *id == first && server.config() == newest);
+    let Some((_, server)) = leader else { return Vec::new() };
     let clients = cluster.running(Actor::client).map(|(id, client)| (id, client.memory.wrote));
     let lacks = clients.filter(|(_, wrote)| wrote.place > server.log().last_write_id().place);
     let describe = |(client, WriteId { place, .. })| {

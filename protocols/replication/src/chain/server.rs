@@ -11,10 +11,8 @@
 use super::message::ClientOperation::{Get, Put};
 use super::reads::PendingRead;
 use super::write_log::MAX_RETAINED_LOG_ENTRIES;
-use super::{
-    ChainConfig, ClientResponse, Context, DiskRecord, Durable, Event, Fact, LogEntry, Message, ReplicaRole,
-    StandbyAckPolicy, Timer, Topology, WriteId, WriteLog,
-};
+use super::{ChainConfig, ClientResponse, Context, DiskRecord, Durable, Event, Fact, LogEntry, Message};
+use super::{ReplicaRole, StandbyAckPolicy, Timer, Topology, WriteId, WriteLog};
 use crate::caller::Caller;
 use sim::prelude::*;
 use std::sync::Arc;
@@ -159,12 +157,10 @@ impl Server {
             self.apply_and_persist(DiskRecord::Config { config: config.clone(), whole }, context);
             self.assume_role(context);
         }
-        if let Some(sent) = heartbeat_sent_at
-            && config.number == self.config().number
-            && config.has_member(me)
-        {
-            self.lease_expires_at =
-                self.lease_expires_at.max(sent + context.settings().read_lease_duration());
+        let is_member = config.number == self.config().number && config.has_member(me);
+        if let Some(sent) = heartbeat_sent_at.filter(|_| is_member) {
+            let expiry = sent + context.settings().read_lease_duration();
+            self.lease_expires_at = self.lease_expires_at.max(expiry);
         }
     }
 
@@ -189,9 +185,9 @@ impl Server {
     fn restart_replication(&mut self, context: &mut Context<'_>) {
         self.log_end_at_role_change = self.log().last_write_id().place;
         self.followers = SortedMap::new();
-        for follower in self.follower_ids(context) {
-            self.send_updates(follower, true, context);
-        }
+        self.follower_ids(context)
+            .into_iter()
+            .for_each(|follower| self.send_updates(follower, true, context));
         self.try_commit(context);
     }
 
@@ -206,28 +202,31 @@ impl Server {
     }
 
     /// Returns true if this server decides what is committed: it is the tail or primary, and is up to date.
-    pub(super) fn is_ready_tail_or_primary(&self, context: &Context<'_>) -> bool {
+    fn is_ready_tail_or_primary(&self, context: &Context<'_>) -> bool {
         self.is_caught_up() && self.config().tail_or_primary(context.settings().copies) == Some(context.me())
+    }
+
+    /// Returns true if this server decides what is committed, and has committed everything that an earlier leader may have.
+    pub(super) fn can_report_commits(&self, context: &Context<'_>) -> bool {
+        self.is_ready_tail_or_primary(context) && self.commit_position >= self.log_end_at_role_change
     }
 
     fn on_heartbeat_timer(&mut self, context: &mut Context<'_>) {
         let (config, has) = (self.config().number, self.log().last_write_id().place);
-        let alive =
-            Message::Alive { config, has, whole: self.is_caught_up(), sent: context.monotonic_time() };
-        self.send_after_sync(context.settings().manager_id(), alive, context);
+        let (whole, sent, committed) = (self.is_caught_up(), context.monotonic_time(), self.commit_position);
+        let manager = context.settings().manager_id();
+        self.send_after_sync(manager, Message::Alive { config, has, whole, sent }, context);
+        let is_done =
+            |it: &FollowerProgress| it.acked_position >= has && it.sent_commit_position >= committed;
         for follower in self.follower_ids(context) {
-            let committed = self.commit_position;
-            let behind = |it: &FollowerProgress| {
-                it.acked_position < has || committed < has || it.sent_commit_position < committed
-            };
-            let lags_far =
-                |it: &&mut FollowerProgress| it.acked_position + (MAX_RETAINED_LOG_ENTRIES as u64) < has;
-            if let Some(progress) = self.followers.get_mut(&follower).filter(lags_far) {
+            if let Some(progress) = self.followers.get_mut(&follower)
+                && progress.acked_position + (MAX_RETAINED_LOG_ENTRIES as u64) < has
+            {
                 // Resending a long backlog at every heartbeat would take quadratic time. The follower gets only the last
                 // write; if it is up, it notices the gap and asks for the rest.
                 progress.sent_position = has - 1;
                 self.send_updates(follower, false, context);
-            } else if self.followers.get(&follower).is_none_or(behind) {
+            } else if committed < has || !self.followers.get(&follower).is_some_and(is_done) {
                 self.send_updates(follower, true, context);
             }
         }
@@ -288,25 +287,21 @@ impl Server {
 
     /// Forwards new writes to every follower whose log is known to match.
     fn forward_writes(&mut self, context: &mut Context<'_>) {
-        for follower in self.follower_ids(context) {
-            if self.followers.contains_key(&follower) {
-                self.send_updates(follower, false, context);
-            }
-        }
+        let mut followers = self.follower_ids(context);
+        followers.retain(|follower| self.followers.contains_key(follower));
+        followers.into_iter().for_each(|follower| self.send_updates(follower, false, context));
     }
 
     /// Sends a follower the writes not yet sent or, if `resend_unacked` is set, all unacknowledged writes. Sends a snapshot if they were
     /// compacted, and an empty probe if the follower's position is unknown.
     fn send_updates(&mut self, follower: ActorId, resend_unacked: bool, context: &mut Context<'_>) {
         let (config, committed) = (self.config().number, self.commit_position);
-        let last = self.log().last_write_id();
-        let progress = self.followers.get_mut(&follower).map(|it| {
-            let from =
-                if resend_unacked { it.acked_position } else { it.sent_position.max(it.acked_position) };
+        let (last, mut from) = (self.log().last_write_id(), None);
+        if let Some(it) = self.followers.get_mut(&follower) {
+            from = Some(it.acked_position.max(if resend_unacked { 0 } else { it.sent_position }));
             (it.sent_position, it.sent_commit_position) = (last.place, committed);
-            from
-        });
-        let after = progress.and_then(|position| self.log().write_id_at(position)).unwrap_or(last);
+        }
+        let after = from.and_then(|position| self.log().write_id_at(position)).unwrap_or(last);
         let message = match self.log().entries_after(after.place) {
             Some(updates) => Message::Updates { config, after, updates, committed },
             None => self.snapshot_message(),
@@ -326,12 +321,11 @@ impl Server {
             return self.ack_upstream(true, context);
         }
         let unchecked = context.settings().potholes.resend_unchecked;
-        let position = last.place;
-        let new: Arc<[_]> =
-            updates.iter().filter(|it| unchecked || it.id.place > position).cloned().collect();
-        if !unchecked && new.first().is_some_and(|first| first.id.place != position + 1) {
+        let at = last.place;
+        let new: Arc<[_]> = updates.iter().filter(|it| unchecked || it.id.place > at).cloned().collect();
+        if !unchecked && new.first().is_some_and(|first| first.id.place != at + 1) {
             context.rule("replicate", || {
-                format!("finds a gap between its log position, {position}, and the writes that it received")
+                format!("finds a gap between its log position, {at}, and the writes that it received")
             });
             return self.ack_upstream(true, context);
         }
@@ -342,9 +336,8 @@ impl Server {
         let nothing_new = new.is_empty();
         if let Some(first) = new.first() {
             context.rule("replicate", || {
-                let check =
-                    if unchecked { "without comparing it with" } else { "because it directly follows" };
-                format!("accepts write {}, {check} its last write, {}", first.id.place, last.place)
+                let why = if unchecked { "without comparing it with" } else { "because it directly follows" };
+                format!("accepts write {}, {why} its last write, {at}", first.id.place)
             });
             self.apply_and_persist(DiskRecord::Take(new), context);
         }
@@ -365,11 +358,11 @@ impl Server {
     }
 
     fn on_snapshot(&mut self, from: ActorId, log: Arc<WriteLog>, committed: u64, context: &mut Context<'_>) {
-        let (mine, has) = (self.log().last_write_id().place, log.last_write_id().place);
-        if self.working_state.fits && has <= mine && !context.settings().potholes.empty_primary_returns {
+        let (own, has) = (self.log().last_write_id().place, log.last_write_id().place);
+        if self.working_state.fits && has <= own && !context.settings().potholes.empty_primary_returns {
             context.rule("resync", || {
                 format!(
-                    "ignores a snapshot at position {has}, because its own log is already at position {mine}"
+                    "ignores a snapshot at position {has}, because its own log is already at position {own}"
                 )
             });
             return self.ack_upstream(false, context);
@@ -384,11 +377,10 @@ impl Server {
 
     /// Reports this server's log position to its upstream server. `lacks` also requests the following writes.
     fn ack_upstream(&self, lacks: bool, context: &mut Context<'_>) {
-        if let Some(source) = self.config().upstream_of(context.me(), context.settings().copies) {
-            let (config, last) = (self.config().number, self.log().last_write_id());
-            let ack = Message::Has { config, last, committed: self.commit_position, lacks };
-            self.send_after_sync(source, ack, context);
-        }
+        let (config, last) = (self.config(), self.log().last_write_id());
+        let Some(source) = config.upstream_of(context.me(), context.settings().copies) else { return };
+        let ack = Message::Has { config: config.number, last, committed: self.commit_position, lacks };
+        self.send_after_sync(source, ack, context);
     }
 
     fn on_follower_ack(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
@@ -458,11 +450,8 @@ impl Server {
                 for &LogEntry { id, client, number: request_id, .. } in self.log().entries() {
                     let is_new = id.place > before && id.place <= position;
                     if is_new && self.log().last_write_of(client) == Some((request_id, id.place)) {
-                        self.reply_to_client(
-                            Caller { client, request_id },
-                            ClientResponse::Done { id },
-                            context,
-                        );
+                        let caller = Caller { client, request_id };
+                        self.reply_to_client(caller, ClientResponse::Done { id }, context);
                     }
                 }
             }
@@ -471,7 +460,7 @@ impl Server {
             }
             self.compact_log(context);
         }
-        if decides_commits && self.commit_position >= self.log_end_at_role_change {
+        if self.can_report_commits(context) {
             self.complete_pending_reads(self.last_query_id, self.commit_position, context);
         }
     }

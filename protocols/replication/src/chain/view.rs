@@ -12,9 +12,8 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Durabl
         Some(Actor::Manager(manager)) => describe_manager(manager, view),
         Some(Actor::Client(client)) => {
             client.fill_view(view, |request| request.ask.label());
-            if client.memory.wrote.place > 0 {
-                view.add_field("wrote", "last acknowledged write", client.memory.wrote.place, "answered");
-            }
+            let wrote = Some(client.memory.wrote.place).filter(|place| *place > 0);
+            view.add_field_if_some("wrote", "last acknowledged write", wrote, "answered");
         }
         None if durable.config.number > 0 => {
             view.add_field("config", "configuration on disk", durable.config.number, "");
@@ -25,14 +24,11 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Durabl
 }
 
 fn describe_server(server: &Server, view: &mut ActorView) {
-    let (config, has) = (server.config(), server.log().last_write_id().place);
-    let post = server.role();
+    let (config, has, post) = (server.config(), server.log().last_write_id().place, server.role());
     view.role = Some(post.display_role(config.number));
     view.badge = post.display_name().to_owned();
-    view.headline = match post {
-        ReplicaRole::Middle => "Middle replica".to_owned(),
-        _ => sim::kit::capitalized(post.display_name()),
-    };
+    let name = if post == ReplicaRole::Middle { "middle replica" } else { post.display_name() };
+    view.headline = sim::kit::capitalized(name);
     view.subline = match (post, has - server.commit_position().min(has)) {
         (ReplicaRole::Removed, _) => "No longer in the configuration".to_owned(),
         _ if !server.is_caught_up() => "Rejoined and copying the writes that it missed".to_owned(),

@@ -38,7 +38,7 @@ fn mark_lost_write<'a>(
     past.facts::<Fact>(lookback_period(past)).find_map(|(at, client, fact)| {
         let Fact::Answered { text, node, wrote, .. } = fact else { return None };
         if history.write_id_at(wrote.place) == Some(*wrote) {
-            return None;
+        return None;
         }
         let role = config.role_of(first, cluster.settings.copies).display_name();
         requests.anomaly_caption = Some(format!(
@@ -53,8 +53,8 @@ fn draw_replicas_panel(cluster: &Cluster<'_, ChainLab>, config: &ChainConfig, lo
     let settings = cluster.settings;
     let is_chain = settings.copies == Topology::Chain;
     let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
-    let is_asynchronous =
-        settings.potholes.ok_from_head || !is_chain && settings.wait == StandbyAckPolicy::NoStandby;
+    let skips_standbys = !is_chain && settings.wait == StandbyAckPolicy::NoStandby;
+    let is_asynchronous = settings.potholes.ok_from_head || skips_standbys;
     let (label, style) = if is_asynchronous { ("async", Pending) } else { ("writes", Plain) };
     for (index, id) in (0..).zip(config.members.iter()) {
         let (column, row) = if is_chain || index == 0 { (index, 0) } else { (1, index - 1) };
@@ -66,10 +66,9 @@ fn draw_replicas_panel(cluster: &Cluster<'_, ChainLab>, config: &ChainConfig, lo
     }
     let manager = settings.manager_id();
     let style = if cluster.actor_state(manager).is_some() { Plain } else { Down };
-    let mut card = GraphCard::new(DiagramItem::new(&format!("manager {manager}"), style).selecting(manager))
-        .placed_at(0, 1);
-    card.lines.push(DiagramItem::new(&format!("configuration {}", config.number), Faint));
-    graph.cards.push(card);
+    let heading = DiagramItem::new(&format!("manager {manager}"), style).selecting(manager);
+    let lines = vec![DiagramItem::new(&format!("configuration {}", config.number), Faint)];
+    graph.cards.push(GraphCard { lines, ..GraphCard::new(heading).placed_at(0, 1) });
     let first_row = if is_chain { 1 } else { config.members.len().max(1) as u16 - 1 };
     for (index, id) in (0..).zip(settings.server_ids().filter(|id| !config.has_member(*id))) {
         let (column, row) = if is_chain { (1 + index, 1) } else { (1, first_row + index) };
@@ -87,11 +86,11 @@ fn replica_card(
     lost: LostWrite<'_>,
 ) -> GraphCard {
     let post = config.role_of(id, cluster.settings.copies);
-    let (status, style) = match cluster.actor_state(id) {
+    let state = cluster.actor_state(id);
+    let acts_as_leader = matches!(state, Some(Actor::Server(server)) if server.role().is_leader());
+    let (status, style) = match state {
         None => (", down", Down),
-        Some(Actor::Server(server)) if server.role().is_leader() && !post.is_leader() => {
-            (", stale leader", InTransition)
-        }
+        _ if acts_as_leader && !post.is_leader() => (", stale leader", InTransition),
         _ if post == ReplicaRole::Removed => ("", Faint),
         _ if config.fresh == Some(id) => (", copying", InTransition),
         _ => ("", if post.is_leader() { Leader } else { Plain }),
@@ -99,7 +98,7 @@ fn replica_card(
     let heading = DiagramItem::new(&format!("{} {id}{status}", post.display_name()), style);
     let mut card = GraphCard::new(heading.selecting(id));
     if let Some((history, commit_position)) = log_and_commit(cluster, id) {
-        let commit_position = if cluster.actor_state(id).is_some() { commit_position } else { u64::MAX };
+        let commit_position = if state.is_some() { commit_position } else { u64::MAX };
         card.lines = draw_latest_writes(history, commit_position, lost.map(|(id, _)| id));
     }
     if let Some((_, text)) = lost.filter(|_| post.is_leader()) {

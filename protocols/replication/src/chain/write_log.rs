@@ -116,8 +116,7 @@ impl WriteLog {
     /// Returns the writes after position `position`, or `None` if some of them have been compacted.
     pub fn entries_after(&self, position: u64) -> Option<Arc<[LogEntry]>> {
         let first = self.entries.partition_point(|update| update.id.place <= position);
-        let later = || self.entries.range(first..).cloned().collect();
-        (position >= self.last_compacted.place).then(later)
+        (position >= self.last_compacted.place).then(|| self.entries.range(first..).cloned().collect())
     }
 
     /// Returns the value of `key` as of position `max_position`, or as of the compaction point if that is later.
