@@ -12,11 +12,8 @@ pub(crate) fn split_off_target_node(
     arguments: &[Arc<str>],
 ) -> Result<(&[Arc<str>], Option<ActorId>), String> {
     let (arguments, target) = split_target_node(arguments)?;
-    if let Some(start) = arguments
-        .iter()
-        .find(|argument| argument.len() > MAX_ARGUMENT_BYTES)
-        .map(|argument| excerpt(argument))
-    {
+    if let Some(long) = arguments.iter().find(|argument| argument.len() > MAX_ARGUMENT_BYTES) {
+        let start = excerpt(long);
         return Err(format!(
             "“{start}…” is too long; keys and values can have at most {MAX_ARGUMENT_BYTES} characters"
         ));

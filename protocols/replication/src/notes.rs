@@ -23,9 +23,9 @@ impl<'a> SettingNotes<'a> {
     /// If the user has changed `setting_id`, notes that it has no effect because of the setting `overruling_id`.
     pub fn note_if_overridden(&mut self, setting_id: &str, overruling_id: &str, actual_behaviour: &str) {
         if differs_from_default(self.parameters, setting_id) {
-            self.add_note(&format!(
-                "{{{setting_id}}} has no effect with {{{overruling_id}}}: {actual_behaviour}."
-            ));
+            let note =
+                format!("{{{setting_id}}} has no effect with {{{overruling_id}}}: {actual_behaviour}.");
+            self.add_note(&note);
         }
     }
 

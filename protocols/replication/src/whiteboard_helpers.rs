@@ -25,12 +25,9 @@ pub(crate) fn describe_focused_violation(past: &TraceSoFar<'_>) -> Option<String
     let violation = past.shown_violation()?;
     let proof = past.counterexample_operations();
     if !proof.is_empty() {
-        let descriptions =
-            proof.iter().rev().take(3).rev().map(|it| format!("{}'s “{}”", it.client, operation_label(it)));
-        return Some(format!(
-            "A single copy of the data could not have given these results: {}.",
-            join_and(descriptions)
-        ));
+        let last = proof.iter().rev().take(3).rev();
+        let results = join_and(last.map(|it| format!("{}'s “{}”", it.client, operation_label(it))));
+        return Some(format!("A single copy of the data could not have given these results: {results}."));
     }
     let mut reported = past.trace().violations.iter();
     let reported = reported.find(|it| it.at == violation.at && it.event < past.event_count())?;
@@ -103,11 +100,9 @@ impl RequestTimeline {
 
     /// Marks and returns the latest read that missed a write acknowledged more than `allowed_staleness` before it began.
     pub fn mark_stale_read(&mut self, allowed_staleness: Span) -> Option<OperationRecord> {
-        let reads =
-            self.operations.iter().rev().filter(|it| is_read(it) && it.outcome == OperationOutcome::Ok);
-        let (read, write) = reads
-            .take(12)
-            .find_map(|read| Some((read, find_missed_write(&self.operations, read, allowed_staleness)?)))?;
+        let mut reads = self.operations.iter().rev().filter(|it| is_read(it) && it.is_ok()).take(12);
+        let missed_by = |read| find_missed_write(&self.operations, read, allowed_staleness);
+        let (read, write) = reads.find_map(|read| Some((read, missed_by(read)?)))?;
         self.anomaly_caption.get_or_insert(format!(
             "Stale read: {} got {}, although {}'s “{}” had been acknowledged {} before the read began.",
             read.client,
@@ -137,14 +132,13 @@ impl RequestTimeline {
             for operation in self.operations.iter().filter(|it| it.client == client) {
                 let mark = self.flagged_operations.iter().find(|(id, _)| *id == operation.id);
                 let text = operation_label(operation);
-                let item = match (mark, operation.outcome) {
-                    (Some((_, reason)), _) => {
-                        DiagramItem::new(&format!("{text} ({reason})"), ItemStyle::Violation)
-                    }
-                    (None, OperationOutcome::Ok) => DiagramItem::new(&text, ItemStyle::Plain),
-                    (None, OperationOutcome::Pending) => DiagramItem::new(&text, ItemStyle::Pending),
-                    (None, _) => DiagramItem::new(&format!("{text}: failed"), ItemStyle::Down),
+                let (text, style) = match (mark, operation.outcome) {
+                    (Some((_, reason)), _) => (format!("{text} ({reason})"), ItemStyle::Violation),
+                    (None, OperationOutcome::Ok) => (text, ItemStyle::Plain),
+                    (None, OperationOutcome::Pending) => (text, ItemStyle::Pending),
+                    (None, _) => (format!("{text}: failed"), ItemStyle::Down),
                 };
+                let item = DiagramItem::new(&text, style);
                 lane.add_bar(operation.invoked, operation.completed.unwrap_or(past.now()), item);
             }
             if !lane.bars.is_empty() || self.operations.is_empty() {
@@ -153,11 +147,8 @@ impl RequestTimeline {
         }
         let mut lanes = Swimlanes { lanes, ..Swimlanes::new(self.shown_period) };
         past.add_partition_bars(&mut lanes);
-        let mut panel = Panel::new(title, Diagram::Lanes(lanes));
-        if let Some(note) = self.anomaly_caption.clone().or_else(|| describe_focused_violation(past)) {
-            panel.add_note(&note, ItemStyle::Violation);
-        }
-        panel
+        let note = self.anomaly_caption.clone().or_else(|| describe_focused_violation(past));
+        Panel::new(title, Diagram::Lanes(lanes)).with_violation_note(note)
     }
 }
 
@@ -179,12 +170,11 @@ fn format_read_result(read: &OperationRecord) -> String {
 }
 
 fn operation_label(operation: &OperationRecord) -> String {
+    let label = &operation.label;
     match operation.outcome {
-        OperationOutcome::Ok if is_read(operation) => {
-            format!("{}: {}", operation.label, format_read_result(operation))
-        }
-        OperationOutcome::Ok => format!("{}: ok", operation.label),
-        _ => operation.label.to_string(),
+        OperationOutcome::Ok if is_read(operation) => format!("{label}: {}", format_read_result(operation)),
+        OperationOutcome::Ok => format!("{label}: ok"),
+        _ => label.to_string(),
     }
 }
 
@@ -195,9 +185,7 @@ fn find_missed_write<'a>(
     allowed_staleness: Span,
 ) -> Option<&'a OperationRecord> {
     let writes = || operations.iter().filter(|it| it.key == read.key && !is_read(it));
-    let ends_before = |write: &OperationRecord, time| {
-        write.outcome == OperationOutcome::Ok && write.completed.is_some_and(|at| at < time)
-    };
+    let ends_before = |it: &OperationRecord, time| it.is_ok() && it.completed.is_some_and(|at| at < time);
     let missed =
         writes().rfind(|it| ends_before(it, Time(read.invoked.0.saturating_sub(allowed_staleness.0))))?;
     let is_older = |write: &OperationRecord| ends_before(write, missed.invoked);
