@@ -20,9 +20,7 @@ pub(super) fn single_machine_losses(
     let initial = || Model { step: steps.start().saturating_sub(BASELINE_WARM_UP_STEPS), ..Model::default() };
     let mut model = checkpoint.cloned().unwrap_or_else(initial);
     let loss = |step| {
-        while model.step < step {
-            model.train_single_machine_step(&settings);
-        }
+        (model.step..step).for_each(|_| model.train_single_machine_step(&settings));
         (step, model.loss())
     };
     steps.map(loss).collect()

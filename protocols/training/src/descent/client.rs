@@ -84,10 +84,8 @@ impl Requests for TrainingClient {
 /// Returns the command that a user would type to issue the same operation.
 pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
     let client = operation.client;
-    Some(match &operation.input[..] {
-        [steps] => format!("train {client} {steps}"),
-        _ => format!("read {client}"),
-    })
+    let [steps] = &operation.input[..] else { return Some(format!("read {client}")) };
+    Some(format!("train {client} {steps}"))
 }
 
 #[cfg(test)]

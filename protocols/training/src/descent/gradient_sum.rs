@@ -46,9 +46,7 @@ impl GradientSum {
     }
 
     pub fn to_weights(&self) -> Weights {
-        let mut weights = [0; WEIGHT_COUNT];
-        weights.iter_mut().zip(&self.values).for_each(|(weight, value)| *weight = *value);
-        weights
+        std::array::from_fn(|index| self.values.get(index).copied().unwrap_or(0))
     }
 }
 

@@ -63,12 +63,12 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
 
 /// Every actor talks to the server. In a ring, each worker also talks to its neighbours.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
-    let workers = node_ids(2, settings.workers);
+    let (server, workers) = ([Settings::SERVER_NODE], node_ids(2, settings.workers));
     let mut cast = Roster::default()
-        .with_kind("parameter server", ActorIcon::Database, &[Settings::SERVER_NODE])
+        .with_kind("parameter server", ActorIcon::Database, &server)
         .with_kind("worker", ActorIcon::Accelerator, &workers)
-        .with_connections(&[Settings::SERVER_NODE], &client_ids(settings.clients))
-        .with_connections(&[Settings::SERVER_NODE], &workers);
+        .with_connections(&server, &client_ids(settings.clients))
+        .with_connections(&server, &workers);
     if settings.exchange == RingAllReduce {
         for (worker, next) in workers.iter().zip(workers.iter().cycle().skip(1)) {
             cast = cast.with_connections(&[*worker], &[*next]);

@@ -21,10 +21,9 @@ impl Model {
             let change = div_round(sum * rate, divisor);
             *weight = (*weight - change).clamp(-MAX_WEIGHT_MAGNITUDE, MAX_WEIGHT_MAGNITUDE);
         }
-        self.weights_of_recent_steps.push_back(weights);
-        while self.weights_of_recent_steps.len() as u64 > settings.staleness + 1 {
-            self.weights_of_recent_steps.pop_front();
-        }
+        let recent = &mut self.weights_of_recent_steps;
+        recent.push_back(weights);
+        recent.drain(..recent.len().saturating_sub(settings.staleness as usize + 1));
         self.step += 1;
     }
 

@@ -40,10 +40,7 @@ fn count_rolled_back_steps(trace: &Trace) -> u64 {
     for (.., fact) in trace.facts_of_type() {
         match fact {
             Fact::Learns { step, .. } => reached = reached.max(*step),
-            Fact::Begins { step, .. } => {
-                lost += reached.saturating_sub(*step);
-                reached = *step;
-            }
+            Fact::Begins { step, .. } => (lost, reached) = (lost + reached.saturating_sub(*step), *step),
             _ => {}
         }
     }

@@ -26,8 +26,8 @@ pub type Weights = [i64; WEIGHT_COUNT];
 /// the same rate.
 pub(super) fn sample_features_and_label(number: u64) -> (Weights, i64) {
     let kind = usize::try_from(number % 8).unwrap_or_default();
-    let features: Weights =
-        std::array::from_fn(|index| if (index & kind).count_ones() % 2 == 1 { -1 } else { 1 });
+    let sign = |index: usize| if (index & kind).count_ones() % 2 == 1 { -1 } else { 1 };
+    let features: Weights = std::array::from_fn(sign);
     let price: i64 = features.iter().zip(GROUND_TRUTH_WEIGHTS).map(|(feature, right)| feature * right).sum();
     // Noise of up to 8 thousand in either direction.
     let noise = number.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 60;
@@ -52,10 +52,9 @@ pub fn gradient(weights: &Weights, samples: impl Iterator<Item = u64>) -> Weight
 /// The loss: the root mean square error over the first 64 samples, in thousands.
 pub(super) fn loss(weights: &Weights) -> u64 {
     const SAMPLES_PER_LOSS_EVALUATION: u64 = 64;
-    let squares = (0..SAMPLES_PER_LOSS_EVALUATION).map(sample_features_and_label).map(|(features, price)| {
-        let error = prediction_error(weights, &features, price) as f64 / FIXED_POINT_SCALE as f64;
-        error * error
-    });
+    let samples = (0..SAMPLES_PER_LOSS_EVALUATION).map(sample_features_and_label);
+    let errors = samples.map(|(features, price)| prediction_error(weights, &features, price) as f64);
+    let squares = errors.map(|error| error / FIXED_POINT_SCALE as f64).map(|error| error * error);
     (squares.sum::<f64>() / SAMPLES_PER_LOSS_EVALUATION as f64).sqrt().round() as u64
 }
 

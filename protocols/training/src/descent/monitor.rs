@@ -10,6 +10,9 @@ use sim::prelude::*;
 /// The number of recent steps whose sample assignments are remembered.
 const MAX_TRACKED_TRAINING_STEPS: usize = 16;
 
+/// A generation, and a step in it.
+type StepKey = (u32, u64);
+
 #[derive(Clone, Debug)]
 pub struct Monitor {
     settings: Settings,
@@ -20,7 +23,7 @@ pub struct Monitor {
     /// The steps in the server's newest checkpoint.
     newest_checkpoint_step: u64,
     /// The samples that each worker used, as a bit mask, by generation and step.
-    sample_masks_by_step: SortedMap<(u32, u64), SortedMap<ActorId, u64>>,
+    sample_masks_by_step: SortedMap<StepKey, SortedMap<ActorId, u64>>,
     /// The highest step that any client has been told is saved.
     max_acknowledged_step: u64,
     /// The highest step that any worker has finished in this generation.
@@ -70,14 +73,8 @@ impl sim::Monitor<DistributedTraining> for Monitor {
 }
 
 impl Monitor {
-    /// `key` is a generation and a step, and `mask` has a bit set for each sample that worker `id` used in it.
-    fn check_samples_disjoint(
-        &mut self,
-        id: ActorId,
-        key: (u32, u64),
-        mask: u64,
-        report: &mut MonitorReport,
-    ) {
+    /// `mask` has a bit set for each sample that worker `id` used in the step.
+    fn check_samples_disjoint(&mut self, id: ActorId, key: StepKey, mask: u64, report: &mut MonitorReport) {
         report.goal_reached_if(mask == 0, Invariant::EmptyBatchShareObserved);
         let shares = self.sample_masks_by_step.entry(key).or_default();
         // A restarted worker may compute the same share again.
@@ -104,9 +101,8 @@ impl Monitor {
         self.newest_checkpoint_step = model.step;
         let mut compare = |reference: &mut ReferenceTrainer, name, invariant: Invariant| {
             let expected = reference.weights_after(model.step, &self.settings);
-            report.violation_if(*model.weights() != expected, invariant, || {
-                describe_divergence(model, &expected, name)
-            });
+            let describe = || describe_divergence(model, &expected, name);
+            report.violation_if(*model.weights() != expected, invariant, describe);
         };
         compare(&mut self.single_machine_reference, "a single machine", Invariant::WeightsMatchSingleMachine);
         if let Some(delayed) = &mut self.stale_reference_trainer {

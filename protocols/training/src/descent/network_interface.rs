@@ -72,10 +72,9 @@ impl NetworkInterface {
     }
 
     fn start_next_send(&self, context: &mut Context<'_>) {
-        if let Some(transfer) = self.outgoing_transfers.front() {
-            context.send(transfer.peer, transfer.message.clone());
-            context.set_timer(Timer::GradientSendFinished, transfer.transmission_time);
-        }
+        let Some(transfer) = self.outgoing_transfers.front() else { return };
+        context.send(transfer.peer, transfer.message.clone());
+        context.set_timer(Timer::GradientSendFinished, transfer.transmission_time);
     }
 
     /// Sees each event before the node does, and returns the event that the node should handle, if any.
@@ -89,21 +88,20 @@ impl NetworkInterface {
                 if enqueue_deduplicated(&mut self.incoming_transfers, transfer) {
                     context.set_timer(Timer::GradientReceiveFinished, transmission_time);
                 }
-                None
             }
             Event::Timer(Timer::GradientSendFinished) => {
                 self.outgoing_transfers.pop_front();
                 self.start_next_send(context);
-                None
             }
             Event::Timer(Timer::GradientReceiveFinished) => {
                 let GradientTransfer { peer, message, .. } = self.incoming_transfers.pop_front()?;
                 if let Some(next) = self.incoming_transfers.front() {
                     context.set_timer(Timer::GradientReceiveFinished, next.transmission_time);
                 }
-                Some(Event::Message { from: peer, message })
+                return Some(Event::Message { from: peer, message });
             }
-            other => Some(other),
+            other => return Some(other),
         }
+        None
     }
 }

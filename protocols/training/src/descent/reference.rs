@@ -30,9 +30,7 @@ impl ReferenceTrainer {
         if steps < self.steps_taken {
             *self = Self::new(self.staleness_steps);
         }
-        while self.steps_taken < steps {
-            self.train_step(settings);
-        }
+        (self.steps_taken..steps).for_each(|_| self.train_step(settings));
         self.weights
     }
 

@@ -9,10 +9,8 @@ pub(super) fn find_violations(cluster: &Cluster<'_, DistributedTraining>) -> Opt
     let synchronous = Settings { staleness: 0, ..cluster.settings.clone() };
     let mut alone = Model::default();
     (0..saved.step).for_each(|_| alone.train_single_machine_step(&synchronous));
-    (saved.weights() != alone.weights()).then(|| {
-        let step = saved.step;
-        let sentence =
-            format!("the checkpoint at step {step} differs from the model that a single machine would learn");
-        (Invariant::WeightsMatchSingleMachine, sentence)
-    })
+    let (step, differs) = (saved.step, saved.weights() != alone.weights());
+    let sentence =
+        || format!("the checkpoint at step {step} differs from the model that a single machine would learn");
+    differs.then(|| (Invariant::WeightsMatchSingleMachine, sentence()))
 }

@@ -7,7 +7,7 @@ use super::message::{ClientRequest, ServerResponse};
 use super::network_interface::NetworkInterface;
 use super::settings::{MAX_STEPS_PER_REQUEST, QUARANTINE_DURATION};
 use super::store::{PARTS_PER_CHECKPOINT, ServerDiskRecord, ServerDurableState};
-use super::worker::should_discard_gradient;
+use super::worker::should_discard;
 use super::{Context, Event, Fact, GradientSum, Message, Model, Timer};
 use sim::prelude::*;
 use std::sync::Arc;
@@ -172,17 +172,16 @@ impl ParameterServer {
     fn update_active_workers(&mut self, just_checkpointed: bool, context: &mut Context<'_>) {
         let (now, patience) = (context.monotonic_time(), context.settings().patience);
         self.quarantine_end_by_worker.retain(|_, until| *until > now);
-        let is_alive = |worker: &ActorId, heard: &LastHeartbeat| {
-            now.since(heard.received_at) < patience && !self.quarantine_end_by_worker.contains_key(worker)
-        };
-        let alive = self.last_heartbeat_by_worker.iter().filter(|(worker, heard)| is_alive(worker, heard));
-        let alive: SortedMap<_, _> = alive.map(|(worker, heard)| (*worker, heard.incarnation)).collect();
+        let heartbeats = self.last_heartbeat_by_worker.iter();
+        let recent = heartbeats.filter(|(_, heard)| now.since(heard.received_at) < patience);
+        let mut alive: SortedMap<_, _> = recent.map(|(worker, heard)| (*worker, heard.incarnation)).collect();
+        alive.retain(|worker, _| !self.quarantine_end_by_worker.contains_key(worker));
         // If no worker is alive, keep the generation: a worker that was only silent can then simply continue.
         if alive.is_empty() {
             return;
         }
-        let lost = self.active_incarnations.iter().filter(|(worker, life)| alive.get(*worker) != Some(*life));
-        let lost: Vec<ActorId> = lost.map(|(worker, _)| *worker).collect();
+        let has_left = |id: &ActorId| alive.get(id) != self.active_incarnations.get(id);
+        let lost: Vec<ActorId> = self.active_workers().filter(has_left).collect();
         for node in lost.iter().filter(|node| !self.quarantine_end_by_worker.contains_key(*node)) {
             context.report_fact(Fact::Misses { node: *node });
             context.rule("members", || {
@@ -271,13 +270,12 @@ impl ParameterServer {
         let step = model.step;
         context.report_fact(Fact::Saves { model });
         context.rule("checkpoint", || format!("has written all {PARTS_PER_CHECKPOINT} pieces of the checkpoint for step {step}, and reports it once they are durable"));
-        self.active_workers()
-            .for_each(|worker| self.send_after_sync(worker, Message::Saved { step }, context));
+        for worker in self.active_workers() {
+            self.send_after_sync(worker, Message::Saved { step }, context);
+        }
         for client in std::mem::take(&mut self.clients_awaiting_response) {
             match self.stored_state.asked.get(&client) {
-                Some(&(number, Some(until))) if until <= step => {
-                    self.reply_with_progress(client, number, context)
-                }
+                Some(&(id, Some(until))) if until <= step => self.reply_with_progress(client, id, context),
                 _ => drop(self.clients_awaiting_response.insert(client)),
             }
         }
@@ -291,7 +289,7 @@ impl ParameterServer {
 
     /// Adds a worker's gradient to its step's sum, and sends the sum once it is complete.
     fn on_push(&mut self, from: ActorId, step: u64, sum: &Arc<GradientSum>, context: &mut Context<'_>) {
-        if should_discard_gradient(sum, from, step, context) {
+        if should_discard(sum, from, step, context) {
             return self.quarantine_worker(from, context);
         }
         if !self.active_incarnations.contains_key(&from) {
@@ -300,9 +298,8 @@ impl ParameterServer {
         let (members, generation) = (self.active_incarnations.len(), self.stored_state.generation);
         let new = || PartialGradientSum { contributors: SortedSet::new(), sum: Arc::clone(sum) };
         let adding = self.partial_sums_by_step.entry(step).or_insert_with(new);
-        let is_first = adding.contributors.is_empty();
         let is_new = adding.contributors.insert(from);
-        if is_new && !is_first {
+        if is_new && adding.contributors.len() > 1 {
             Arc::make_mut(&mut adding.sum).add(sum);
         }
         let count = adding.contributors.len();

@@ -1,6 +1,6 @@
 //! The lab's settings and potholes, and the values derived from them.
 
-use super::Invariant::{self, WeightsMatchDelayedSgd, WeightsMatchSingleMachine};
+use super::Invariant::*;
 use sim::{ActorId, Span};
 
 /// How the workers' gradients are summed.
@@ -102,13 +102,13 @@ pub struct Potholes {
     /// All workers sample the data with the same seed, so they process the same samples.
     #[breaks(
         "Same seed on every worker",
-        Invariant::SampleProcessedOncePerStep,
+        SampleProcessedOncePerStep,
         WeightsMatchSingleMachine,
         WeightsMatchDelayedSgd
     )]
     pub same_seed: bool,
     /// Each checkpoint overwrites the previous one, so a crash during the write leaves no valid checkpoint.
-    #[breaks("Overwrite the only checkpoint", "interval-counter", Invariant::CheckpointSurvivesCrash)]
+    #[breaks("Overwrite the only checkpoint", "interval-counter", CheckpointSurvivesCrash)]
     pub overwrite_checkpoint: bool,
     /// Nodes do not verify gradient checksums, so silent data corruption reaches the model.
     #[breaks("Gradient checksums not verified", WeightsMatchSingleMachine, WeightsMatchDelayedSgd)]
@@ -142,11 +142,8 @@ impl Settings {
 
     /// An upper bound on the time that one exchange of gradients spends in network interfaces.
     fn max_gradient_exchange_time(&self) -> Span {
-        let gradients = match self.exchange {
-            GradientExchange::RingAllReduce => 2,
-            GradientExchange::ParameterServer => 2 * u64::from(self.workers),
-        };
-        self.gradient_transmission_time() * gradients
+        let is_ring = self.exchange == GradientExchange::RingAllReduce;
+        self.gradient_transmission_time() * if is_ring { 2 } else { 2 * u64::from(self.workers) }
     }
 
     /// How long a worker waits before it asks again. Gradients that are still being transmitted must not count as lost.
@@ -168,24 +165,18 @@ impl Settings {
         let saves = MAX_STEPS_PER_REQUEST * 2 / self.checkpoint + 3;
         let resends = 4 + 2 * (self.staleness + 1) * u64::from(self.workers);
         let disks = Span::millis(500).max(self.sync_max * 100);
-        self.patience
-            + self.beat * 2
-            + QUARANTINE_DURATION
-            + self.resend * 4
-            + self.max_gradient_exchange_time() * (self.staleness + 1) * resends
-            + (self.max_step_time() + self.max_gradient_exchange_time()) * steps
-            + (self.save + self.sync_max * 5) * saves
-            + disks
-            + self.timeout * 2
-            + self.think * 2
+        let membership_change = self.patience + self.beat * 2 + QUARANTINE_DURATION;
+        let exchange = self.max_gradient_exchange_time();
+        let retries = self.resend * 4 + exchange * (self.staleness + 1) * resends;
+        let training = (self.max_step_time() + exchange) * steps + (self.save + self.sync_max * 5) * saves;
+        membership_change + retries + training + disks + self.timeout * 2 + self.think * 2
     }
 
     /// Returns true if clients wait long enough for a response, and a worker that is merely busy cannot time out.
     pub fn timeouts_allow_progress(&self) -> bool {
         let max_silence = self.beat * 2 + self.latency_max * 2 + self.max_step_time() * (self.staleness + 1);
-        self.give_up >= self.recovery_time_bound()
-            && self.patience >= max_silence
-            && self.work * 64 <= self.resend
+        let clients_wait = self.give_up >= self.recovery_time_bound();
+        clients_wait && self.patience >= max_silence && self.work * 64 <= self.resend
     }
 }
 

@@ -2,15 +2,12 @@
 
 use super::message::format_step_count;
 use super::model::{FIXED_POINT_SCALE, GROUND_TRUTH_WEIGHTS, NAMES};
-use super::{Actor, DistributedTraining, Model, ParameterServer, ServerDurableState, Settings, Worker, fact};
+use super::{
+    Actor, DistributedTraining, Model, ParameterServer, ServerDurableState as Disk, Settings, Worker, fact,
+};
 use sim::kit::inspector::*;
 
-pub(super) fn describe_actor(
-    me: ActorId,
-    state: Option<&Actor>,
-    _: &ServerDurableState,
-    view: &mut ActorView,
-) {
+pub(super) fn describe_actor(me: ActorId, state: Option<&Actor>, _: &Disk, view: &mut ActorView) {
     match state {
         Some(Actor::Server(server)) => describe_server(server, view),
         Some(Actor::Worker(worker)) => describe_worker(me, worker, view),
@@ -66,11 +63,11 @@ fn chunk_contributors_strip(cluster: &Cluster<'_, DistributedTraining>) -> State
     let columns = ["steps done".to_owned()].into_iter().chain((1..=all).map(|part| format!("chunk {part}")));
     let rows = cluster.running(Actor::worker).map(|(id, worker)| {
         let mut entries = vec![TableEntry::new(worker.model.step.to_string())];
-        let most = cluster.settings.workers;
-        entries.extend(worker.contributors_per_chunk().map(|of| {
-            let entry = TableEntry::new(format!("{of} of {most}"));
-            entry.emphasised(if of == 1 { Emphasis::Faint } else { Emphasis::InTransition })
-        }));
+        for count in worker.contributors_per_chunk() {
+            let tone = if count == 1 { Emphasis::Faint } else { Emphasis::InTransition };
+            entries
+                .push(TableEntry::new(format!("{count} of {}", cluster.settings.workers)).emphasised(tone));
+        }
         entries.resize(all + 1, TableEntry::default());
         TableRow::for_actor(id, entries)
     });

@@ -39,7 +39,7 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar
     let server = format!("server {}{state}", Settings::SERVER_NODE);
     let saved = store.map_or(0, ServerDurableState::checkpoint_step);
     let mut exchange =
-        if is_ring { round.ring_panel(past) } else { round.parameter_server_panel(past, &server, saved) };
+        if is_ring { round.ring_panel(past) } else { round.server_panel(past, &server, saved) };
     let outside = cluster.settings.worker_ids().filter(|id| round.ring_workers.iter().all(|it| it.id != *id));
     if round.ring_workers.len() < usize::from(cluster.settings.workers) {
         exchange.add_note(&format!("Not taking part: {}.", join_and(outside)), InTransition);
@@ -100,18 +100,18 @@ fn loss_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
     chart.add_curve(workers, SeriesStyle::Line, points(&curve));
     chart.add_curve(DiagramItem::new("single machine", Plain), SeriesStyle::Dashed, points(&expected));
     let mut panel = Panel::new("Training loss", Diagram::Chart(chart));
-    if alone != actual {
-        let stale = if settings.staleness > 0 { ", with stale gradients," } else { "" };
-        let text = format!(
-            "After step {last}{stale} the loss is {actual}. On a single machine it would be {alone}."
-        );
-        panel.add_note(&text, if differs { Violation } else { InTransition });
-    } else if differs {
-        panel
-            .add_note("The weights differ from a single machine's, although the loss is similar.", Violation);
-    } else {
-        panel.add_note(&format!("After step {last} the loss is {actual}, as on a single machine."), Faint);
-    }
+    let stale = if settings.staleness > 0 { ", with stale gradients," } else { "" };
+    let text = match (alone == actual, differs) {
+        (false, _) => {
+            format!("After step {last}{stale} the loss is {actual}. On a single machine it would be {alone}.")
+        }
+        (true, true) => {
+            "The weights differ from a single machine's, although the loss is similar.".to_owned()
+        }
+        (true, false) => format!("After step {last} the loss is {actual}, as on a single machine."),
+    };
+    let usual_style = if alone == actual { Faint } else { InTransition };
+    panel.add_note(&text, if differs { Violation } else { usual_style });
     panel.notes.extend(describe_lost_checkpoint(past).map(|text| DiagramItem::new(&text, Violation)));
     panel
 }
@@ -142,16 +142,18 @@ impl<'a> ShownGradientExchange<'a> {
     fn from_cluster(cluster: &'a Cluster<'_, DistributedTraining>) -> Self {
         let worker = |id| cluster.actor_state(id).and_then(Actor::worker);
         let all: Vec<ActorId> = cluster.settings.worker_ids().collect();
-        let newest =
-            all.iter().filter_map(|id| Some(worker(*id)?.generation_and_ring())).max_by_key(|it| it.0);
-        let (generation, ring) = newest.filter(|(_, ring)| !ring.is_empty()).unwrap_or((0, &all));
-        let current = |id| worker(id).filter(|it| it.generation_and_ring().0 == generation);
+        let newest = all.iter().filter_map(|id| worker(*id)).max_by_key(|it| it.membership_generation);
+        let joined = newest.filter(|it| it.has_joined_generation());
+        let (generation, ring) =
+            joined.map_or((0, &all[..]), |it| (it.membership_generation, &it.ring_members));
+        let current = |id| worker(id).filter(|it| it.membership_generation == generation);
         let active = || ring.iter().filter_map(|id| current(*id));
         let next = active().map(|it| it.model.step).min().unwrap_or(0);
-        let step_number =
-            if active().any(|it| it.steps.contains_key(&next)) { next } else { next.saturating_sub(1) };
+        let has_started = active().any(|it| it.steps.contains_key(&next));
+        let step_number = if has_started { next } else { next.saturating_sub(1) };
         let member = |id: &ActorId| {
-            let step_exchange = current(*id).and_then(|it| it.started_exchange(step_number));
+            let exchange = current(*id).and_then(|it| it.steps.get(&step_number));
+            let step_exchange = exchange.filter(|it| !it.parts.is_empty());
             ShownWorker { id: *id, state_if_running: worker(*id), step_exchange }
         };
         Self { step_number, ring_workers: ring.iter().map(member).collect() }
@@ -161,7 +163,7 @@ impl<'a> ShownGradientExchange<'a> {
         let (state, style) = match (member.state_if_running, member.step_exchange) {
             (None, _) => ("down", Down),
             _ if past.is_paused(member.id) => ("paused", Down),
-            (_, Some(step)) if step.complete_sum().is_some() => ("has the sum", Plain),
+            (_, Some(step)) if step.complete_sum.is_some() => ("has the sum", Plain),
             (_, Some(_)) => ("exchanging", InTransition),
             _ => ("no gradient", Faint),
         };
@@ -180,8 +182,8 @@ impl<'a> ShownGradientExchange<'a> {
         let mut graph = Graph { layout: GraphLayout::Ring, ..Graph::default() };
         for (index, (member, next)) in self.ring_links().enumerate() {
             graph.cards.push(Self::worker_card(member, past));
-            let hop = next.step_exchange.map_or(0, StepExchangeState::received_chunk_count);
-            let item = match member.step_exchange.and_then(|step| step.sent_chunks().get(hop)) {
+            let hop = next.step_exchange.map_or(0, |step| usize::from(step.next_hop_to_receive));
+            let item = match member.step_exchange.and_then(|step| step.sent_chunks.get(hop)) {
                 _ if is_corrupting_link(member, next) => DiagramItem::new("corrupt", Violation),
                 Some(_) => {
                     let chunk = (index + 2 * count - hop) % count;
@@ -196,14 +198,15 @@ impl<'a> ShownGradientExchange<'a> {
     }
 
     /// The workers around the parameter server, each pushing its gradient or holding the sum.
-    fn parameter_server_panel(&self, past: &TraceSoFar<'_>, server: &str, saved_step: u64) -> Panel {
+    fn server_panel(&self, past: &TraceSoFar<'_>, server: &str, saved_step: u64) -> Panel {
         const POSITIONS: [(u16, u16); 8] = [(0, 0), (2, 0), (2, 2), (0, 2), (1, 0), (1, 2), (0, 1), (2, 1)];
         let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
         let head = DiagramItem::new(&format!("parameter {server}\ncheckpoint of step {saved_step}"), Leader);
         graph.cards.push(GraphCard::new(head.selecting(Settings::SERVER_NODE)).placed_at(1, 1));
         for (index, (member, (column, row))) in (1..).zip(self.ring_workers.iter().zip(POSITIONS)) {
             graph.cards.push(Self::worker_card(member, past).placed_at(column, row));
-            match member.step_exchange.map(|it| it.complete_sum().map(|sum| sum.has_valid_checksum())) {
+            match member.step_exchange.map(|it| it.complete_sum.as_ref().map(|sum| sum.has_valid_checksum()))
+            {
                 Some(Some(false)) => graph.add_edge(0, index, DiagramItem::new("corrupt", Violation)),
                 Some(Some(true)) => graph.add_edge(0, index, DiagramItem::new("sum", Plain)),
                 Some(None) => graph.add_edge(index, 0, DiagramItem::new("gradient", InTransition)),
@@ -246,10 +249,9 @@ impl<'a> ShownGradientExchange<'a> {
         if violation.id == "progress" {
             let workers = || self.ring_workers.iter();
             let id = workers().find(|it| it.step_exchange.is_none() && it.state_if_running.is_some())?.id;
-            let is_awaited =
-                violation.at == past.focus_time() && workers().any(|it| it.step_exchange.is_some());
-            return is_awaited
-                .then(|| format!("The others wait forever for worker {id}, which sends no gradient."));
+            let is_current = violation.at == past.focus_time();
+            let sentence = || format!("The others wait forever for worker {id}, which sends no gradient.");
+            return (is_current && workers().any(|it| it.step_exchange.is_some())).then(sentence);
         }
         let computed = past.facts::<Fact>((Time::ZERO, past.now())).rev().take(200);
         let shares = computed.filter_map(|(_, worker, fact)| {
@@ -265,6 +267,6 @@ impl<'a> ShownGradientExchange<'a> {
 /// Whether a chunk that was intact at `sender` was corrupt when `receiver` forwarded it.
 fn is_corrupting_link(sender: &ShownWorker<'_>, receiver: &ShownWorker<'_>) -> bool {
     let (Some(sender), Some(receiver)) = (sender.step_exchange, receiver.step_exchange) else { return false };
-    let mut hops = sender.sent_chunks().iter().zip(receiver.sent_chunks().iter().skip(1));
+    let mut hops = sender.sent_chunks.iter().zip(receiver.sent_chunks.iter().skip(1));
     hops.any(|(sent, next)| sent.has_valid_checksum() && !next.has_valid_checksum())
 }

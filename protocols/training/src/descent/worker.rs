@@ -13,36 +13,21 @@ use super::{Context, Event, Fact, GradientExchange, Message, Settings, Timer};
 use sim::prelude::*;
 use std::sync::Arc;
 
+type SharedSum = Arc<GradientSum>;
+
 /// A worker's state for the gradient exchange of one step.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct StepExchangeState {
     /// The partial sum of each chunk. Empty until the worker has computed its own gradient.
     pub parts: Vec<Arc<GradientSum>>,
     /// The next hop to receive.
-    next_hop_to_receive: u16,
+    pub(super) next_hop_to_receive: u16,
     /// Received chunks that cannot be processed yet, by hop.
     buffered_chunks_by_hop: SortedMap<u16, Arc<GradientSum>>,
     /// The chunks sent so far, by hop, kept for retransmission.
-    sent_chunks: Vec<Arc<GradientSum>>,
+    pub(super) sent_chunks: Vec<Arc<GradientSum>>,
     /// The complete sum, once it is known.
-    complete_sum: Option<Arc<GradientSum>>,
-}
-
-impl StepExchangeState {
-    /// How many chunks the worker has received and handled.
-    pub(super) fn received_chunk_count(&self) -> usize {
-        usize::from(self.next_hop_to_receive)
-    }
-
-    /// The chunks that the worker has sent, by hop.
-    pub(super) fn sent_chunks(&self) -> &[Arc<GradientSum>] {
-        &self.sent_chunks
-    }
-
-    /// The sum of all workers' gradients, once it is complete.
-    pub(super) fn complete_sum(&self) -> Option<&GradientSum> {
-        self.complete_sum.as_deref()
-    }
+    pub(super) complete_sum: Option<Arc<GradientSum>>,
 }
 
 /// What a worker is waiting for: a (step, hop) of the exchange, and the acknowledgement of a checkpoint.
@@ -56,8 +41,9 @@ struct WaitTargets {
 pub struct Worker {
     incarnation: u32,
     /// The generation that the worker last joined, or 0 if it has joined none.
-    membership_generation: u32,
-    ring_members: Arc<[ActorId]>,
+    pub(super) membership_generation: u32,
+    /// The workers of that generation, in ring order.
+    pub(super) ring_members: Arc<[ActorId]>,
     pub model: Model,
     target_step: u64,
     /// The next step whose gradient the worker will compute.
@@ -80,11 +66,6 @@ impl Worker {
         worker
     }
 
-    /// The generation that the worker last joined, and its members in ring order.
-    pub(super) fn generation_and_ring(&self) -> (u32, &[ActorId]) {
-        (self.membership_generation, &self.ring_members)
-    }
-
     pub fn has_joined_generation(&self) -> bool {
         !self.ring_members.is_empty()
     }
@@ -96,11 +77,6 @@ impl Worker {
     /// Returns true if steps remain to be trained, or a checkpoint to be acknowledged.
     fn has_unfinished_work(&self) -> bool {
         !self.is_idle() || self.unacked_checkpoint.is_some()
-    }
-
-    /// The exchange of a step, once the worker has computed its own gradient for it.
-    pub(super) fn started_exchange(&self, step: u64) -> Option<&StepExchangeState> {
-        self.steps.get(&step).filter(|exchange| !exchange.parts.is_empty())
     }
 
     /// The worker that is `offset` positions after `me` in the ring.
@@ -141,8 +117,8 @@ impl Worker {
             Message::Begin { generation, workers, model, goal } if generation > current => {
                 context.report_fact(Fact::Joins { step: model.step, generation });
                 self.network_interface.reset_for_generation(generation, workers.len() as u64, context);
-                (self.membership_generation, self.ring_members, self.target_step) =
-                    (generation, workers, goal);
+                (self.membership_generation, self.ring_members) = (generation, workers);
+                self.target_step = goal;
                 (self.next_step_to_compute, self.model) = (model.step, (*model).clone());
                 self.steps.clear();
                 (self.unacked_checkpoint, self.awaited_at_last_resend) = (None, WaitTargets::default());
@@ -157,9 +133,8 @@ impl Worker {
             }
             Message::Missing { generation, step, hop } if generation == current => {
                 let sent = self.steps.get(&step).and_then(|step| step.sent_chunks.get(usize::from(hop)));
-                if let Some(sum) = sent.cloned() {
-                    self.network_interface.send(from, Message::Part { generation, step, hop, sum }, context);
-                }
+                let Some(sum) = sent.cloned() else { return };
+                self.network_interface.send(from, Message::Part { generation, step, hop, sum }, context);
             }
             Message::Total { generation, step, sum } if generation == current && step >= self.model.step => {
                 self.steps.entry(step).or_default().complete_sum = Some(sum);
@@ -237,18 +212,11 @@ impl Worker {
 
     // --- the ring ---
 
-    fn on_chunk(
-        &mut self,
-        from: ActorId,
-        step: u64,
-        hop: u16,
-        sum: Arc<GradientSum>,
-        context: &mut Context<'_>,
-    ) {
+    fn on_chunk(&mut self, from: ActorId, step: u64, hop: u16, sum: SharedSum, context: &mut Context<'_>) {
         if step < self.model.step || usize::from(hop) >= 2 * self.ring_members.len() {
             return;
         }
-        if should_discard_gradient(&sum, from, step, context) {
+        if should_discard(&sum, from, step, context) {
             let wrong = Message::Wrong { generation: self.membership_generation, node: from };
             return context.send(Settings::SERVER_NODE, wrong);
         }
@@ -263,7 +231,7 @@ impl Worker {
     fn drain_buffered_chunks(&mut self, number: u64, context: &mut Context<'_>) {
         let (me, workers) = (self.ring_index(context.me()), self.ring_members.len());
         while let Some(step) = self.steps.get_mut(&number).filter(|step| !step.parts.is_empty()) {
-            let hop = step.received_chunk_count();
+            let hop = usize::from(step.next_hop_to_receive);
             if hop == 2 * (workers - 1) {
                 if step.complete_sum.is_none() {
                     let values: Vec<i64> = step.parts.iter().flat_map(|it| &it.values).copied().collect();
@@ -282,11 +250,8 @@ impl Worker {
             if hop < workers - 1 {
                 Arc::make_mut(part).add(&got);
                 context.rule("reduce", || {
-                    format!(
-                        "adds its gradient to {}, which then covers {} of {workers} workers",
-                        chunk(),
-                        part.of
-                    )
+                    let (chunk, count) = (chunk(), part.of);
+                    format!("adds its gradient to {chunk}, which then covers {count} of {workers} workers")
                 });
             } else {
                 *part = got;
@@ -336,10 +301,8 @@ impl Worker {
     }
 
     fn request_checkpoint(&self, context: &mut Context<'_>) {
-        if let Some(model) = self.unacked_checkpoint.clone() {
-            let generation = self.membership_generation;
-            context.send(Settings::SERVER_NODE, Message::Save { generation, model });
-        }
+        let Some(model) = self.unacked_checkpoint.clone() else { return };
+        context.send(Settings::SERVER_NODE, Message::Save { generation: self.membership_generation, model });
     }
 
     /// Requests a resend, or resends, for anything that has made no progress since the last timeout.
@@ -376,18 +339,12 @@ impl Worker {
 
     /// For display: the number of workers that have contributed to each chunk of the next step.
     pub fn contributors_per_chunk(&self) -> impl Iterator<Item = u16> {
-        let step = self.steps.get(&self.model.step);
-        step.into_iter().flat_map(|step| step.parts.iter().map(|part| part.of))
+        self.steps.get(&self.model.step).into_iter().flat_map(|step| step.parts.iter().map(|part| part.of))
     }
 }
 
 /// Verifies the checksum of a gradient from another node. Returns true if the gradient must be discarded.
-pub(super) fn should_discard_gradient(
-    sum: &GradientSum,
-    from: ActorId,
-    step: u64,
-    context: &mut Context<'_>,
-) -> bool {
+pub(super) fn should_discard(sum: &GradientSum, from: ActorId, step: u64, context: &mut Context<'_>) -> bool {
     if sum.has_valid_checksum() {
         return false;
     }
