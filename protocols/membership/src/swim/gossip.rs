@@ -44,10 +44,10 @@ impl Member {
     /// Merges another member's full list. After a partition, that list wrongly has many members as dead, so a report of death
     /// only makes a live member suspected, which gives it time to refute.
     pub(super) fn merge_membership_list(&mut self, news: &[MembershipUpdate], context: &mut Context<'_>) {
-        for news in news {
-            let is_alive = self.membership.get(&news.about).is_some_and(|belief| belief.word != Dead);
-            let word = if is_alive { news.word.min(Suspect) } else { news.word };
-            self.apply_update(MembershipUpdate { word, ..*news }, context);
+        for update in news {
+            let is_alive = self.membership.get(&update.about).is_some_and(|belief| belief.word != Dead);
+            let word = if is_alive { update.word.min(Suspect) } else { update.word };
+            self.apply_update(MembershipUpdate { word, ..*update }, context);
         }
     }
 
@@ -74,7 +74,11 @@ impl Member {
             belief.force_alive(update);
             return context.report_fact(Fact::Returns { about: member, number });
         }
-        match belief.apply_update(update, period) {
+        let change = belief.apply_update(update, period);
+        if change == EntryChanged {
+            context.rule("gossip", || format!("accepts the update “{update}”, which overrides “{known}”"));
+        }
+        match change {
             Ignored if (word, number) == (belief.word, belief.number) => return,
             // The sender of a stale update has missed the newer one, so gossip that again.
             Ignored => context.rule("gossip", || {
@@ -83,17 +87,13 @@ impl Member {
             SuspicionConfirmed => context.rule("gossip", || {
                 format!("shortens the suspicion timeout for {member}, because {by} suspects it too")
             }),
-            EntryChanged => {
-                context
-                    .rule("gossip", || format!("accepts the update “{update}”, which overrides “{known}”"));
-                match (before, word) {
-                    (Alive, Alive) => context.report_fact(Fact::Renews { about: member, number }),
-                    (_, Alive) => context.report_fact(Fact::Returns { about: member, number }),
-                    (_, Suspect) => context.report_fact(Fact::HearsSuspect { about: member, number }),
-                    (Dead, Dead) => {}
-                    (_, Dead) => context.report_fact(Fact::HearsDead { about: member, number }),
-                }
-            }
+            EntryChanged => match (before, word) {
+                (Alive, Alive) => context.report_fact(Fact::Renews { about: member, number }),
+                (_, Alive) => context.report_fact(Fact::Returns { about: member, number }),
+                (_, Suspect) => context.report_fact(Fact::HearsSuspect { about: member, number }),
+                (Dead, Dead) => {}
+                (_, Dead) => context.report_fact(Fact::HearsDead { about: member, number }),
+            },
         }
         self.queue_gossip(member, context);
     }

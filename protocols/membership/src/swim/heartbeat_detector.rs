@@ -52,7 +52,7 @@ impl HeartbeatHistory {
 
     /// Whether the member has been silent long enough to be declared dead. With the φ detector, also updates `phi`.
     pub fn has_timed_out(&mut self, now: Time, settings: &Settings) -> bool {
-        let silence = now.since(self.silent_since);
+        let silence = self.silence_duration(now);
         if settings.detector != FailureDetector::PhiAccrual {
             return silence > settings.silence;
         }

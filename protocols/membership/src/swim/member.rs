@@ -64,12 +64,12 @@ impl Member {
     pub fn start(durable: &Durable, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         let (settings, me, now) = (context.settings(), context.me(), context.monotonic_time());
         let (period, forgets) = (settings.period, settings.potholes.restart_at_one);
-        let others: Vec<ActorId> = settings.member_ids().filter(|other| *other != me).collect();
+        let others = settings.member_ids().filter(|other| *other != me);
         let incarnation = if forgets { 0 } else { durable.number };
         let mut member = Self {
             incarnation,
-            membership: others.iter().map(|other| (*other, MembershipEntry::new(*other))).collect(),
-            heartbeat_histories: others.iter().map(|other| (*other, HeartbeatHistory::new(now))).collect(),
+            membership: others.clone().map(|other| (other, MembershipEntry::new(other))).collect(),
+            heartbeat_histories: others.map(|other| (other, HeartbeatHistory::new(now))).collect(),
             last_probe_number: recovery.first_request_number(),
             period_ends_at: now,
             ping_deadline: now,
@@ -83,8 +83,7 @@ impl Member {
         });
         member.raise_incarnation(incarnation + 1, context);
         // Stagger the members' protocol periods.
-        let first = Span(context.new_rng().random_range(0..period.0));
-        member.set_period_timer(first, context);
+        member.set_period_timer(Span(context.new_rng().random_range(0..period.0)), context);
         member
     }
 
@@ -98,9 +97,8 @@ impl Member {
 
     /// The status and incarnation number that this member has for `member`, which may be itself.
     pub(super) fn status_of(&self, member: ActorId) -> (MemberStatus, u64) {
-        self.membership
-            .get(&member)
-            .map_or((MemberStatus::Alive, self.incarnation), |it| (it.word, it.number))
+        let belief = self.membership.get(&member);
+        belief.map_or((MemberStatus::Alive, self.incarnation), |belief| (belief.word, belief.number))
     }
 
     pub(super) fn considers_dead(&self, member: ActorId) -> bool {

@@ -59,14 +59,8 @@ pub struct MembershipEntry {
 impl MembershipEntry {
     /// The initial belief: alive at incarnation 1.
     pub fn new(member: ActorId) -> Self {
-        Self {
-            word: MemberStatus::Alive,
-            number: 1,
-            reported_by: member,
-            died: None,
-            suspected_by: SortedSet::new(),
-            changed_in_protocol_period: 0,
-        }
+        let (word, suspected_by) = (MemberStatus::Alive, SortedSet::new());
+        Self { word, number: 1, reported_by: member, died: None, suspected_by, changed_in_protocol_period: 0 }
     }
 
     /// Applies an update received in protocol period `period`. A higher incarnation wins. At the same incarnation, dead

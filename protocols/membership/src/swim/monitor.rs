@@ -41,9 +41,8 @@ pub struct Monitor {
 
 impl sim::Monitor<Swim> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
-        let members = settings.member_ids().map(|member| (member, MonitoredMember::default())).collect();
-        let settings = Arc::new(settings.clone());
-        Self { settings, members: Arc::new(members), health: ClusterHealth::default() }
+        let members = Arc::new(settings.member_ids().map(|id| (id, MonitoredMember::default())).collect());
+        Self { settings: Arc::new(settings.clone()), members, health: ClusterHealth::default() }
     }
 
     fn on_fact(&mut self, at: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
@@ -51,11 +50,9 @@ impl sim::Monitor<Swim> for Monitor {
         Invariant::report_coverage(fact, report);
         match *fact {
             Looks { .. } => return self.on_period_start(at, id, report),
-            Suspects { about, .. } => {
-                self.check_accuser_not_paused(id, format_args!("suspected {about}"), report)
-            }
+            Suspects { about, .. } => self.check_not_paused(id, format_args!("suspected {about}"), report),
             Buries { about, .. } => {
-                self.check_accuser_not_paused(id, format_args!("declared {about} dead"), report);
+                self.check_not_paused(id, format_args!("declared {about} dead"), report);
                 let is_up = self.members.get(&about).is_some_and(|record| record.is_up);
                 report.goal_reached(if is_up { WronglyDeclaredDeadObserved } else { CrashDetectionObserved });
             }
@@ -75,30 +72,20 @@ impl sim::Monitor<Swim> for Monitor {
                 (belief.is_considered_dead, belief.periods_in_status) = (true, 0);
                 belief.max_dead_incarnation = belief.max_dead_incarnation.max(number);
             }
-            HearsSuspect { about, number } => {
+            HearsSuspect { about, number } | Returns { about, number } | Renews { about, number } => {
                 let belief = record.peer_statuses.entry(about).or_default();
+                let (is_alive, died) = (!matches!(fact, HearsSuspect { .. }), belief.max_dead_incarnation);
+                report.goal_reached_if(is_alive && belief.is_considered_dead, DeadMemberRevivalObserved);
                 (belief.is_considered_dead, belief.periods_in_status) = (false, 0);
-                let died = belief.max_dead_incarnation;
-                report.violation_if(number <= died, NoRevivalByStaleGossip, || {
-                    format!(
-                        "{id} changed {about} from dead to suspected at incarnation {number}, although it knew that \
-                         {about} had been declared dead at incarnation {died}"
-                    )
-                });
-            }
-            Returns { about, number } | Renews { about, number } => {
-                let belief = record.peer_statuses.entry(about).or_default();
-                report.goal_reached_if(belief.is_considered_dead, DeadMemberRevivalObserved);
-                (belief.is_considered_dead, belief.periods_in_status) = (false, 0);
-                let died = belief.max_dead_incarnation;
-                let needs_higher = self.settings.detector == FailureDetector::Swim;
+                let needs_higher = !is_alive || self.settings.detector == FailureDetector::Swim;
                 let is_stale = number < died || (needs_higher && number == died);
                 report.violation_if(is_stale, NoRevivalByStaleGossip, || {
-                    format!(
-                        "{id} marked {about} alive at incarnation {number}, although it knew that {about} had been \
+let (verb, status) = if is_alive { ("marked", "alive") } else { ("changed", "from dead to suspected") };
+format!(
+                        "{id} {verb} {about} {status} at incarnation {number}, although it knew that {about} had been \
                          declared dead at incarnation {died}"
-                    )
-                });
+)
+});
             }
             Takes { client, number } => _ = record.unfinished_jobs.entry((client, number)).or_insert(at),
             Works { client, number } => _ = record.unfinished_jobs.remove(&(client, number)),
@@ -162,8 +149,8 @@ impl Monitor {
         record.period_start_local_and_true = Some((report.actor_monotonic_time(), at));
         for (target, belief) in record.peer_statuses.iter_mut() {
             belief.periods_in_status += 1;
-            let (is_down, seems_dead, periods) =
-                (down.contains(target), belief.is_considered_dead, belief.periods_in_status);
+            let (is_down, seems_dead) = (down.contains(target), belief.is_considered_dead);
+            let periods = belief.periods_in_status;
             report.violation_if(is_down && !seems_dead && periods > limit, CrashesEventuallyDetected, || {
                 format!("{target} crashed {periods} protocol periods ago, but {observer} still has not declared it dead")
             });
@@ -179,7 +166,7 @@ impl Monitor {
     }
 
     /// Checks that `member` was not paused before it `accused` another: its period must not have lasted much longer than usual.
-    fn check_accuser_not_paused(&self, member: ActorId, accused: Arguments<'_>, report: &mut MonitorReport) {
+    fn check_not_paused(&self, member: ActorId, accused: Arguments<'_>, report: &mut MonitorReport) {
         let Some((began, _)) = self.period_start(member) else { return };
         let took = report.actor_monotonic_time().since(began);
         let was_paused = took > self.settings.period + self.settings.max_timer_delay();
@@ -198,13 +185,14 @@ impl Monitor {
         }
         let limit = self.settings.effective_ping_timeout() * 2;
         let is_stuck = |since: Time| since < asked && at.since(since) > limit;
-        if let Some(((client, _), since)) = record.unfinished_jobs.iter().find(|job| is_stuck(*job.1)) {
-            let waits = at.since(*since);
-            let sentence = format!(
-                "{target} acknowledged {id}'s ping, although {client}'s job has been stuck there for {waits}"
-            );
-            report.violation(AckImpliesNoStuckJobs, sentence);
-        }
+        let stuck = record.unfinished_jobs.iter().find(|(_, since)| is_stuck(**since));
+        let Some((client, waits)) = stuck.map(|((client, _), since)| (client, at.since(*since))) else {
+            return;
+        };
+        let sentence = format!(
+            "{target} acknowledged {id}'s ping, although {client}'s job has been stuck there for {waits}"
+        );
+        report.violation(AckImpliesNoStuckJobs, sentence);
     }
 }
 

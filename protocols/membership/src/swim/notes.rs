@@ -6,14 +6,10 @@ use sim::Parameters;
 use sim::names::{DisplayNames, NameKind};
 
 /// The settings that only one detector reads.
-const DETECTOR_SPECIFIC_SETTINGS: [(&str, FailureDetector); 7] = [
-    ("patience", FailureDetector::Swim),
-    ("helpers", FailureDetector::Swim),
-    ("suspicion", FailureDetector::Swim),
-    ("suspicion_min", FailureDetector::Swim),
-    ("silence", FailureDetector::FixedTimeout),
-    ("phi", FailureDetector::PhiAccrual),
-    ("acceptable_pause", FailureDetector::PhiAccrual),
+const DETECTOR_SPECIFIC_SETTINGS: [(FailureDetector, &[&str]); 3] = [
+    (FailureDetector::Swim, &["patience", "helpers", "suspicion", "suspicion_min"]),
+    (FailureDetector::FixedTimeout, &["silence"]),
+    (FailureDetector::PhiAccrual, &["phi", "acceptable_pause"]),
 ];
 
 pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
@@ -21,16 +17,16 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let is_changed = |id: &str| {
         // Runs from earlier revisions of the lab have its earlier defaults, which nobody chose.
         let is_set_to = |value| parameters.get(id) == Some(value);
-        !parameters
-            .find(id)
-            .is_ok_and(|(_, it)| is_set_to(it.default) || is_set_to(it.default_at_revision(1)))
+        let Ok((_, spec)) = parameters.find(id) else { return true };
+        !is_set_to(spec.default) && !is_set_to(spec.default_at_revision(1))
     };
     let is_swim = used.detector == FailureDetector::Swim;
     let others = u64::from(used.nodes).saturating_sub(2);
     let detector = if is_swim { "swim" } else { parameters.get_choice("detector") };
-    let ignored = DETECTOR_SPECIFIC_SETTINGS.iter().filter(|(id, by)| *by != used.detector && is_changed(id));
-    let ignored: Vec<&str> =
-        ignored.map(|(id, _)| DisplayNames::new(NAMES).alias_or_id(NameKind::Setting, id)).collect();
+    let unused = DETECTOR_SPECIFIC_SETTINGS.iter().filter(|(reader, _)| *reader != used.detector);
+    let ignored = unused.flat_map(|(_, ids)| *ids).filter(|id| is_changed(id));
+    let ignored: Vec<_> =
+        ignored.map(|id| DisplayNames::new(NAMES).alias_or_id(NameKind::Setting, id)).collect();
     let notes = [
         (set.detector != used.detector).then(|| {
             "reset_incarnation, stale_gossip_revives and ping_as_health_check are bugs in SWIM, so the run uses \

@@ -47,15 +47,15 @@ impl Member {
         self.current_probe = None;
         let Some(target) = next else { return };
         self.last_probe_number += 1;
-        let probe_number = self.last_probe_number;
-        self.current_probe = Some(ProbeAttempt::new(target, probe_number));
+        self.current_probe = Some(ProbeAttempt::new(target, self.last_probe_number));
         context.report_fact(Fact::Pings { about: target });
         context.rule("probe", || match interrupted_target {
             Some(_) => format!("pings {target} again, because its own pause interrupted the last probe"),
             None => format!("pings {target}, the next member in its shuffled list"),
         });
         let news = self.take_piggyback_updates(target, context);
-        context.send(target, Message::Ping { probe: ProbeId { by: me, number: probe_number }, news });
+        context
+            .send(target, Message::Ping { probe: ProbeId { by: me, number: self.last_probe_number }, news });
         self.ping_deadline = context.monotonic_time() + wait;
         context.set_timer(Timer::PingTimeout, wait);
     }
@@ -65,13 +65,10 @@ impl Member {
     fn try_reconnect(&mut self, context: &mut Context<'_>) {
         let dead = self.membership.keys().copied().filter(|target| self.considers_dead(*target));
         let after = dead.clone().find(|target| Some(*target) > self.last_reconnect_target);
-        if let Some(next) = after.or_else(|| dead.clone().next()) {
-            self.last_reconnect_target = Some(next);
-            context.rule("reconnect", || {
-                format!("sends its membership list to {next}, which it considers dead")
-            });
-            context.send(next, Message::Call { news: self.membership_list(context.me()) });
-        }
+        let Some(next) = after.or_else(|| dead.clone().next()) else { return };
+        self.last_reconnect_target = Some(next);
+        context.rule("reconnect", || format!("sends its membership list to {next}, which it considers dead"));
+        context.send(next, Message::Call { news: self.membership_list(context.me()) });
     }
 
     /// The highest φ among the members that are not considered dead.
@@ -105,15 +102,14 @@ impl Member {
     }
 
     pub(super) fn on_ack(&mut self, probe: ProbeId, is_indirect: bool, context: &mut Context<'_>) {
-        let attempt = self.current_probe.as_mut().filter(|attempt| attempt.probe_number == probe.number);
-        if let Some(attempt) = attempt.filter(|attempt| !attempt.is_acknowledged) {
-            attempt.is_acknowledged = true;
-            context.report_fact(Fact::Reaches { about: attempt.target, helped: is_indirect });
-            context.rule("ack", || {
-                let (target, kind) = (attempt.target, if is_indirect { "indirect" } else { "direct" });
-                format!("will not suspect {target} in this period, because its {kind} ack arrived in time")
-            });
-        }
+        let is_awaited = |it: &&mut ProbeAttempt| it.probe_number == probe.number && !it.is_acknowledged;
+        let Some(attempt) = self.current_probe.as_mut().filter(is_awaited) else { return };
+        attempt.is_acknowledged = true;
+        let (target, kind) = (attempt.target, if is_indirect { "indirect" } else { "direct" });
+        context.report_fact(Fact::Reaches { about: target, helped: is_indirect });
+        context.rule("ack", || {
+            format!("will not suspect {target} in this period, because its {kind} ack arrived in time")
+        });
     }
 }
 

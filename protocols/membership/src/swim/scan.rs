@@ -9,9 +9,8 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Swim>) -> impl Iterator<Item
     let margin = u64::from(cluster.settings.detector == FailureDetector::Swim);
     cluster.running(Actor::member).flat_map(move |(id, member)| {
         member.membership().filter_map(move |(about, belief)| {
-            let died = belief
-                .died
-                .filter(|died| belief.word == MemberStatus::Alive && belief.number < *died + margin)?;
+            let is_revived = |died: &u64| belief.word == MemberStatus::Alive && belief.number < died + margin;
+            let died = belief.died.filter(is_revived)?;
             let sentence = format!(
                 "{id} considers {about} alive at incarnation {}, although it knows that {about} was \
                  declared dead at incarnation {died}",

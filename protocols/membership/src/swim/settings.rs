@@ -159,10 +159,9 @@ impl Settings {
 
     /// Whether the timeouts are long enough that replies arrive in time when there are no faults.
     pub fn timeouts_cover_rtt(&self) -> bool {
-        let (once, period, ping_timeout) =
-            (self.max_round_trip(), self.period, self.effective_ping_timeout());
+        let (once, period, ping) = (self.max_round_trip(), self.period, self.effective_ping_timeout());
         let heard = match self.detector {
-            FailureDetector::Swim => ping_timeout > once && period - ping_timeout > once * 2,
+            FailureDetector::Swim => ping > once && period - ping > once * 2,
             FailureDetector::FixedTimeout => self.silence > period * 2 + once,
             FailureDetector::PhiAccrual => self.phi >= 8 && period > once * 4,
         };

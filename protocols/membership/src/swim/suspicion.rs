@@ -2,9 +2,10 @@
 //! dead.
 
 use super::FailureDetector::{FixedTimeout, PhiAccrual, Swim};
+use super::MemberStatus::{Dead, Suspect};
 use super::member::ProbeAttempt;
 use super::member_status::{MembershipEntry, MembershipUpdateEffect};
-use super::{Context, Fact, Member, MemberStatus, MembershipUpdate, Settings};
+use super::{Context, Fact, Member, MembershipUpdate, Settings};
 use sim::prelude::*;
 
 /// The maximum number of missed periods that the `judge_after_pause` pothole replays.
@@ -23,11 +24,10 @@ impl Member {
             });
         }
         self.end_period(context);
-        if late > slack {
-            for _ in 0..(late.0 / period.0).min(MAX_MISSED_PERIODS) {
-                self.current_probe = self.next_probe_target(context).map(|id| ProbeAttempt::new(id, 0));
-                self.end_period(context);
-            }
+        let missed_periods = if late > slack { (late.0 / period.0).min(MAX_MISSED_PERIODS) } else { 0 };
+        for _ in 0..missed_periods {
+            self.current_probe = self.next_probe_target(context).map(|id| ProbeAttempt::new(id, 0));
+            self.end_period(context);
         }
         self.start_period(None, context);
     }
@@ -78,7 +78,7 @@ impl Member {
         };
         if let Some(ProbeAttempt { target, is_acknowledged: false, .. }) = self.current_probe.take()
             && let Some(belief) = self.membership.get_mut(&target)
-            && accuse(belief, target, MemberStatus::Suspect) != MembershipUpdateEffect::Ignored
+            && accuse(belief, target, Suspect) != MembershipUpdateEffect::Ignored
         {
             let number = belief.number;
             context.report_fact(Fact::Suspects { about: target, number });
@@ -88,19 +88,16 @@ impl Member {
             self.queue_gossip(target, context);
         }
         let (settings, heard) = (context.settings(), &mut self.heartbeat_histories);
-        let expired = |(member, belief): (&ActorId, &MembershipEntry)| {
-            let is_gone = match settings.detector {
-                Swim => belief.has_suspicion_expired(period, settings),
-                _ => heard.get_mut(member).is_some_and(|heard| heard.has_timed_out(now, settings)),
-            };
-            (is_gone && belief.word != MemberStatus::Dead).then_some((*member, belief.number))
+        let mut has_expired = |member, belief: &MembershipEntry| match settings.detector {
+            Swim => belief.has_suspicion_expired(period, settings),
+            _ => heard.get_mut(&member).is_some_and(|heard| heard.has_timed_out(now, settings)),
         };
-        let expired: Vec<(ActorId, u64)> = self.membership.iter().filter_map(expired).collect();
+        let expired = self.membership.iter().filter(|(id, it)| has_expired(**id, it) && it.word != Dead);
+        let expired: Vec<_> = expired.map(|(member, belief)| (*member, belief.number)).collect();
         for (member, number) in expired {
             self.explain_declaring_dead(member, context);
-            if let Some(belief) = self.membership.get_mut(&member) {
-                accuse(belief, member, MemberStatus::Dead);
-            }
+            let Some(belief) = self.membership.get_mut(&member) else { continue };
+            accuse(belief, member, Dead);
             context.report_fact(Fact::Buries { about: member, number });
             self.queue_gossip(member, context);
         }

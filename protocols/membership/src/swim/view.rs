@@ -21,11 +21,9 @@ pub(super) fn describe_actor(actor: ActorId, state: Option<&Actor>, durable: &Du
 }
 
 fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
-    let with_status = |word| {
-        let beliefs = member.membership().filter(move |(_, belief)| belief.word == word);
-        beliefs.map(|(about, _)| about).collect::<Vec<_>>()
-    };
-    let (alive, suspects, dead) = (member.live_members(actor), with_status(Suspect), with_status(Dead));
+    let with_status = |word| member.membership().filter(move |(_, it)| it.word == word).map(|(id, _)| id);
+    let [suspects, dead]: [Vec<_>; 2] = [Suspect, Dead].map(|word| with_status(word).collect());
+    let alive = member.live_members(actor);
     view.role = Some(fact::member_role(member.incarnation()));
     view.badge = format!("{} alive", alive.len());
     view.headline = match &alive[..] {
@@ -39,19 +37,14 @@ fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
         _ => format!("Suspects {}; considers {} dead", join_and(&suspects), join_and(&dead)),
     };
     view.add_field("alive", "live members", join_with(&alive, " "), "returns");
-    if !suspects.is_empty() {
-        view.add_field("suspects", "suspected members", join_with(&suspects, " "), "suspects");
-    }
-    if !dead.is_empty() {
-        view.add_field("dead", "dead members", join_with(&dead, " "), "buries");
-    }
+    let listed = |members: &[ActorId]| (!members.is_empty()).then(|| join_with(members, " "));
+    view.add_field_if_some("suspects", "suspected members", listed(&suspects), "suspects");
+    view.add_field_if_some("dead", "dead members", listed(&dead), "buries");
     view.add_field("number", "incarnation", member.incarnation(), "refutes");
     view.add_field_if_some("pinged", "waiting for an ack from", member.awaited_probe_target(), "pings");
     let rising = member.phi_by_member().filter(|(_, phi)| *phi > 0);
-    let phis: Vec<String> = rising.map(|(about, phi)| format!("{about} {phi}")).collect();
-    if !phis.is_empty() {
-        view.add_field("phi", "φ at the last check", phis.join(", "), "looks");
-    }
+    let phis = join_with(rising.map(|(about, phi)| format!("{about} {phi}")), ", ");
+    view.add_field_if_some("phi", "φ at the last check", Some(phis).filter(|it| !it.is_empty()), "looks");
 }
 
 /// A table with one row for each member's list and one column for each member listed.
@@ -77,10 +70,8 @@ pub(super) fn state_strips(cluster: &Cluster<'_, Swim>) -> Vec<StatePanel> {
         let tooltip = format!("{actor} lists {subject} as {word}, with incarnation {number}");
         TableEntry::new(format!("{word} {number}")).emphasised(tone).with_tooltip(tooltip)
     };
-    let rows = all.iter().map(|actor| {
-        let entries = all.iter().zip(&majority).map(|(about, majority)| entry(*actor, *about, *majority));
-        TableRow::for_actor(*actor, entries)
-    });
+    let entries = |actor| all.iter().zip(&majority).map(move |(about, common)| entry(actor, *about, *common));
+    let rows = all.iter().map(|actor| TableRow::for_actor(*actor, entries(*actor)));
     let legend = "Each row is one member's view of the cluster, with incarnation numbers. Outlined entries differ from \
         the majority.";
     vec![StatePanel::table("Who believes what", legend, &all, rows)]

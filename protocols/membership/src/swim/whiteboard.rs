@@ -1,12 +1,14 @@
 //! The lab's picture: a matrix of who believes what, beside the probes or the verdicts that led to it.
 
-use super::{Actor, Fact, FailureDetector, Invariant, MemberStatus, Settings, Swim};
+use super::Invariant::{self, *};
+use super::{Actor, Fact, FailureDetector, MemberStatus, Settings, Swim};
 use ItemStyle::{Down, Faint, InTransition, Plain, Violation};
 use sim::prelude::drawing::*;
 use sim::timeline_data::TimelineState;
 
 /// How many protocol periods the history of verdicts covers.
 const SHOWN_PROTOCOL_PERIODS: u64 = 40;
+const MAX_LANE_MARKERS: usize = 24;
 /// The colour of a member that is believed to be alive.
 const ALIVE_STYLE: ItemStyle = ItemStyle::SeriesColour(3);
 
@@ -15,9 +17,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Whiteb
     let is_stuck = |lane: &Lane| lane.bars.iter().any(|it| it.item.style == Violation && it.to == past.now());
     let stuck = cluster.settings.member_ids().zip(&lanes.lanes).find(|(_, lane)| is_stuck(lane));
     let mut beliefs = status_matrix_panel(cluster, past, stuck.map(|(member, _)| member));
-    if let Some(note) = note {
-        beliefs.notes = vec![DiagramItem::new(&note, Violation)];
-    }
+    beliefs.notes = note.map_or(beliefs.notes, |note| vec![DiagramItem::new(&note, Violation)]);
     let history = if lanes.lanes.iter().all(|lane| lane.points.is_empty() && lane.bars.is_empty()) {
         probes_panel(cluster, past)
     } else {
@@ -27,7 +27,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Whiteb
 }
 
 /// Whether the picture is about a violation of this invariant.
-fn is_showing_violation_of(past: &TraceSoFar<'_>, invariant: Invariant) -> bool {
+fn shows_violation(past: &TraceSoFar<'_>, invariant: Invariant) -> bool {
     past.shown_violation().is_some_and(|violation| violation.id == invariant.name())
 }
 
@@ -46,7 +46,7 @@ fn status_matrix_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>, stuck
     let actual_states = truth.iter().map(|it| DiagramItem::new(it, state_style(it)));
     grid.push_row(DiagramItem::new("actual state", Plain), actual_states);
     let mut mistake = None;
-    let crash_is_overdue = is_showing_violation_of(past, Invariant::CrashesEventuallyDetected);
+    let crash_is_overdue = shows_violation(past, CrashesEventuallyDetected);
     for (member, own_state) in members.clone().zip(&truth) {
         let heading = DiagramItem::new(&format!("member {member}"), state_style(own_state));
         let mut row = GridRow::new(heading.selecting(member));
@@ -54,10 +54,9 @@ fn status_matrix_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>, stuck
             let Some(state) = cluster.actor_state(member).and_then(Actor::member) else { break };
             let (word, incarnation) = state.status_of(about);
             let style = match (word, *actual) {
-                (MemberStatus::Dead, "running") => Violation,
+                (MemberStatus::Dead, "running") | (MemberStatus::Alive, "stuck") => Violation,
                 (MemberStatus::Dead, _) => Down,
                 (_, "crashed") if crash_is_overdue => Violation,
-                (MemberStatus::Alive, "stuck") => Violation,
                 (MemberStatus::Suspect, _) => InTransition,
                 (MemberStatus::Alive, _) => ALIVE_STYLE,
             };
@@ -69,14 +68,13 @@ fn status_matrix_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>, stuck
         }
         grid.rows.push(row);
     }
-    let (note, style) = match mistake {
-        Some(mistake) if is_showing_violation_of(past, Invariant::HealthyMembersRejoin) => {
-            (format!("Long after all faults healed, {mistake}"), Violation)
-        }
-        Some(mistake) => (format!("False belief: {mistake}"), Violation),
-        None => ("Each row is one member's list. The numbers are incarnations.".to_owned(), Faint),
-    };
-    Panel::new("Membership lists: who believes what", Diagram::Grid(grid)).with_note(&note, style)
+    let panel = Panel::new("Membership lists: who believes what", Diagram::Grid(grid));
+    let is_lasting = shows_violation(past, HealthyMembersRejoin);
+    let prefix = if is_lasting { "Long after all faults healed," } else { "False belief:" };
+    match mistake {
+        Some(mistake) => panel.with_note(&format!("{prefix} {mistake}"), Violation),
+        None => panel.with_note("Each row is one member's list. The numbers are incarnations.", Faint),
+    }
 }
 
 fn member_lanes(settings: &Settings, past: &TraceSoFar<'_>, period: (Time, Time)) -> Swimlanes {
@@ -92,7 +90,7 @@ fn lane_index(member: ActorId) -> usize {
 fn probes_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Panel {
     let period = past.time_window(cluster.settings.period);
     let mut lanes = member_lanes(cluster.settings, past, period);
-    for (message, kind) in past.messages(period) {
+    for (message, kind) in past.messages(period).into_iter().filter(|(it, _)| it.ended <= past.now()) {
         let (label, style) = match kind {
             "ping" => ("ping", ItemStyle::SeriesColour(0)),
             "ack" | "reached" => ("ack", ALIVE_STYLE),
@@ -102,9 +100,7 @@ fn probes_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Panel {
         };
         let style = if message.end.is_lost() { Down } else { style };
         let (from, to) = ((lane_index(message.from), message.sent), (lane_index(message.to), message.ended));
-        if message.ended <= past.now() {
-            lanes.arrows.push(LaneArrow { from, to, item: DiagramItem::new(label, style) });
-        }
+        lanes.arrows.push(LaneArrow { from, to, item: DiagramItem::new(label, style) });
     }
     let sent = if cluster.settings.detector == FailureDetector::Swim { "Probes" } else { "Heartbeats" };
     Panel::new(&format!("{sent} in the last protocol period"), Diagram::Lanes(lanes))
@@ -118,11 +114,9 @@ fn suspicion_timeline(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> (Sw
     for (at, member, fact) in past.facts::<Fact>(period) {
         use Fact::*;
         let Some(lane) = lanes.lanes.get_mut(lane_index(member)) else { continue };
-        let violates = |invariant| at == past.focus_time() && is_showing_violation_of(past, invariant);
+        let violates = |invariant| at == past.focus_time() && shows_violation(past, invariant);
         let (text, style) = match fact {
-            Suspects { about, .. } | Buries { about, .. }
-                if violates(Invariant::NoAccusationAfterOwnPause) =>
-            {
+            Suspects { about, .. } | Buries { about, .. } if violates(NoAccusationAfterOwnPause) => {
                 if note.is_some() {
                     continue;
                 }
@@ -136,7 +130,7 @@ fn suspicion_timeline(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> (Sw
                 (label, Violation)
             }
             Returns { about, number } | Renews { about, number } | HearsSuspect { about, number }
-                if violates(Invariant::NoRevivalByStaleGossip) && note.is_none() =>
+                if violates(NoRevivalByStaleGossip) && note.is_none() =>
             {
                 note = Some(format!(
                     "Stale gossip with incarnation {number} made {member} revive {about}, which it knew to be dead."
@@ -157,7 +151,11 @@ fn suspicion_timeline(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> (Sw
         }
     }
     note = add_disk_stall_bars(cluster.settings, past, &mut lanes).or(note);
-    lanes.lanes.iter_mut().for_each(|lane| truncate_to_latest_markers(&mut lane.points));
+    // Keep each lane's latest points, and those that mark a violation.
+    for Lane { points, .. } in &mut lanes.lanes {
+        let oldest = points.len().checked_sub(MAX_LANE_MARKERS).map_or(Time::ZERO, |index| points[index].0);
+        points.retain(|(at, item)| *at >= oldest || item.style == Violation);
+    }
     (lanes, note)
 }
 
@@ -167,21 +165,14 @@ fn with_partition_lane(past: &TraceSoFar<'_>, mut lanes: Swimlanes) -> Swimlanes
     blocked.lanes.extend(lanes.lanes.iter().map(|lane| Lane::new(lane.heading.clone())));
     past.add_partition_bars(&mut blocked);
     let duration = |lane: &Lane| lane.bars.iter().map(|bar| bar.to.since(bar.from).0).sum::<u64>();
-    if let Some(mut lane) = blocked.lanes.into_iter().max_by_key(duration).filter(|it| !it.bars.is_empty()) {
-        for bar in &mut lane.bars {
-            bar.item = DiagramItem::new("partition", Down)
-                .tooltip(&format!("{} is {}", lane.heading.text, bar.item.text));
-        }
-        lanes.lanes.push(Lane { heading: DiagramItem::new("network", Plain), ..lane });
+    let longest = blocked.lanes.into_iter().max_by_key(duration);
+    let Some(mut lane) = longest.filter(|it| !it.bars.is_empty()) else { return lanes };
+    for bar in &mut lane.bars {
+        let detail = format!("{} is {}", lane.heading.text, bar.item.text);
+        bar.item = DiagramItem::new("partition", Down).tooltip(&detail);
     }
+    lanes.lanes.push(Lane { heading: DiagramItem::new("network", Plain), ..lane });
     lanes
-}
-
-/// Keeps a lane's latest points, and those that mark a violation.
-fn truncate_to_latest_markers(points: &mut Vec<(Time, DiagramItem)>) {
-    const MAX_LANE_MARKERS: usize = 24;
-    let oldest = points.len().checked_sub(MAX_LANE_MARKERS).map_or(Time::ZERO, |index| points[index].0);
-    points.retain(|(at, item)| *at >= oldest || item.style == Violation);
 }
 
 /// The members that `member` declared dead at the moment of the violation.
@@ -202,13 +193,11 @@ fn add_disk_stall_bars(settings: &Settings, past: &TraceSoFar<'_>, lanes: &mut S
     let mut stalls: Vec<(ActorId, Time, Option<Time>)> = Vec::new();
     let is_long = |from: Time, to: Time| to.since(from) > settings.effective_ping_timeout() * 2;
     for (at, member, fact) in facts.clone() {
-        let open = || stalls.iter().position(|(who, _, end)| *who == member && end.is_none());
-        match fact {
-            Fact::Takes { .. } if open().is_none() => stalls.push((member, at, None)),
-            Fact::Works { .. } | Fact::Begins { .. } => match open() {
-                Some(index) if is_long(stalls[index].1, at) => stalls[index].2 = Some(at),
-                Some(index) => drop(stalls.remove(index)),
-                None => {}
+        match (fact, stalls.iter().position(|(who, _, end)| *who == member && end.is_none())) {
+            (Fact::Takes { .. }, None) => stalls.push((member, at, None)),
+            (Fact::Works { .. } | Fact::Begins { .. }, Some(open)) => match is_long(stalls[open].1, at) {
+                true => stalls[open].2 = Some(at),
+                false => _ = stalls.remove(open),
             },
             _ => {}
         }
@@ -219,28 +208,23 @@ fn add_disk_stall_bars(settings: &Settings, past: &TraceSoFar<'_>, lanes: &mut S
         let states = past.actor_states(member, (from, to));
         let stopped = states.iter().find(|it| matches!(it.2, TimelineState::Down | TimelineState::Paused));
         let to = stopped.map_or(to, |(since, ..)| *since);
-        let is_gray = is_showing_violation_of(past, Invariant::AckImpliesNoStuckJobs)
-            && (from..=to).contains(&past.focus_time());
+        let is_gray =
+            shows_violation(past, AckImpliesNoStuckJobs) && (from..=to).contains(&past.focus_time());
         let lane = lanes.lanes.get_mut(lane_index(member))?;
         if is_gray || is_long(from, to) {
-            lane.add_bar(
-                from,
-                to,
-                DiagramItem::new("jobs stuck on disk", if is_gray { Violation } else { Down }),
-            );
+            let style = if is_gray { Violation } else { Down };
+            lane.add_bar(from, to, DiagramItem::new("jobs stuck on disk", style));
         }
         let is_ack = |fact: &Fact| matches!(fact, Fact::Reaches { about, .. } if *about == member);
         let acks = facts.clone().filter(|(at, _, fact)| is_gray && (from..=to).contains(at) && is_ack(fact));
         let acks: Vec<Time> = acks.map(|(at, ..)| at).collect();
-        if let Some(last) = acks.last() {
-            let label = |at| DiagramItem::new(if at == last { "acks pings" } else { "" }, ALIVE_STYLE);
-            lane.points.extend(acks.iter().map(|at| (*at, label(at))));
-            note = Some(format!(
-                "Gray failure: {member} could not finish a job for {:.1} s, but it acknowledged {} and so appeared healthy.",
-                to.since(from).seconds(),
-                pluralize(acks.len() as u64, "ping")
-            ));
-        }
+        let Some(last) = acks.last() else { continue };
+        let label = |at| DiagramItem::new(if at == last { "acks pings" } else { "" }, ALIVE_STYLE);
+        lane.points.extend(acks.iter().map(|at| (*at, label(at))));
+        let (seconds, pings) = (to.since(from).seconds(), pluralize(acks.len() as u64, "ping"));
+        note = Some(format!(
+            "Gray failure: {member} could not finish a job for {seconds:.1} s, but it acknowledged {pings} and so appeared healthy."
+        ));
     }
     note
 }
