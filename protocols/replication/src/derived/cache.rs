@@ -114,8 +114,8 @@ impl Cache {
 
     /// Evicts a changed document and revokes its lease, because a fetch in progress may have read the old version.
     fn invalidate(&mut self, document: DocumentId, changed_row: &VersionedRow, context: &mut Context<'_>) {
-        let (version, newest) =
-            (changed_row.version, self.newest_version_by_document.entry(document).or_default());
+        let version = changed_row.version;
+        let newest = self.newest_version_by_document.entry(document).or_default();
         *newest = version.max(*newest);
         if context.settings().potholes.drop_if_older
             && self.cached_row(document).is_some_and(|row| row.version >= version)

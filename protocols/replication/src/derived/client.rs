@@ -16,7 +16,8 @@ const MAX_DOCUMENT_TEXT_BYTES: usize = 200;
 /// The prefix of the value that a deletion writes in the history. A unique number follows it.
 const DELETION_VALUE_PREFIX: &str = "deleted";
 
-type DocumentClient = Client<ClientState>;
+/// A client with its open request and the versions that it has seen.
+type Session = Client<ClientState>;
 type Open = OpenRequest<DocumentRequest>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -235,7 +236,7 @@ impl Requests for ClientState {
 }
 
 /// Retries the cache lookup, since the lease holder may have filled the cache by now.
-pub(super) fn retry_cache_lookup(client: &mut DocumentClient, context: &mut Context<'_>) {
+pub(super) fn retry_cache_lookup(client: &mut Session, context: &mut Context<'_>) {
     if client.memory.read_target == ReadTarget::DerivedCopy {
         client.send_open_request(false, context);
     }
@@ -243,7 +244,7 @@ pub(super) fn retry_cache_lookup(client: &mut DocumentClient, context: &mut Cont
 
 /// Redirects the open read to the store. With a `lease`, the client then fills the cache.
 fn read_from_store(
-    client: &mut DocumentClient,
+    client: &mut Session,
     lease: Option<u64>,
     why: StoreReadReason,
     context: &mut Context<'_>,
@@ -258,7 +259,7 @@ fn read_from_store(
 
 /// Handles a read response from a copy or the store: enforces session guarantees and fills the cache if the client holds a lease.
 fn on_read_response(
-    client: &mut DocumentClient,
+    client: &mut Session,
     from: ActorId,
     source: DocumentId,
     mut row: VersionedRow,
@@ -293,7 +294,7 @@ fn on_read_response(
 }
 
 fn complete_request(
-    client: &mut DocumentClient,
+    client: &mut Session,
     from: ActorId,
     source: DocumentId,
     row: VersionedRow,

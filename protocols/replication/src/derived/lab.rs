@@ -83,9 +83,8 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 
 /// Lays out three columns in the direction of requests: clients, derived copies, store.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
-    let (store, copies) =
-        (node_id_of(ServiceKind::PrimaryStore), ServiceKind::DERIVED_COPIES.map(node_id_of));
-    ClusterLayout::Columns(vec![client_ids(settings.clients), copies.to_vec(), vec![store]])
+    let (store, copies) = (node_id_of(ServiceKind::PrimaryStore), ServiceKind::DERIVED_COPIES);
+    ClusterLayout::Columns(vec![client_ids(settings.clients), copies.map(node_id_of).to_vec(), vec![store]])
 }
 
 pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {

@@ -59,7 +59,7 @@ mod whiteboard;
 
 use assistant::RetrievalAugmentedAssistant;
 use cache::Cache;
-use client::ClientState;
+use client::{ClientState, retry_cache_lookup};
 use document::{DocumentId, VersionedRow};
 pub use fact::Fact;
 use fact::ServiceKind;
@@ -127,9 +127,7 @@ impl Protocol for DerivedDataLab {
 
     fn handle(actor: &mut Actor, event: Event, context: &mut Context<'_>) {
         match (actor, event) {
-            (Actor::Client(client), Event::Timer(Timer::RetryCacheLookup)) => {
-                client::retry_cache_lookup(client, context)
-            }
+            (Actor::Client(it), Event::Timer(Timer::RetryCacheLookup)) => retry_cache_lookup(it, context),
             (actor, event) => actor.handle(event, context),
         }
     }

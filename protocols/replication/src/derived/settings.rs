@@ -139,9 +139,8 @@ impl Settings {
     /// Returns true if clients wait long enough for a response and the store can keep up with its load, so that progress can be
     /// claimed.
     pub fn can_guarantee_progress(&self) -> bool {
-        self.give_up >= self.max_recovery_time()
-            && self.max_queueing_delay() * 4 <= self.timeout
-            && self.work * 100 <= self.poll
+        let store_keeps_up = self.max_queueing_delay() * 4 <= self.timeout && self.work * 100 <= self.poll;
+        store_keeps_up && self.give_up >= self.max_recovery_time()
     }
 }
 

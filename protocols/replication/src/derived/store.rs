@@ -99,12 +99,8 @@ impl PrimaryStore {
                     None
                 } else {
                     let version = self.working_state.last_position + 1;
-                    self.commit_change(
-                        (from, number),
-                        document,
-                        VersionedRow { version, text, gone },
-                        context,
-                    );
+                    let row = VersionedRow { version, text, gone };
+                    self.commit_change((from, number), document, row, context);
                     Some(version)
                 };
                 Message::Done { number, version, known: self.working_state.row_or_default(document).version }

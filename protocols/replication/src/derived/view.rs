@@ -61,18 +61,14 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &Durable
     view.add_field("place", "change log position", position, "");
 }
 
-/// Returns a node's version of `document`, or `None` if the node is a crashed copy or the document is not cached.
-pub(super) fn row_on_node(
-    cluster: &Nodes<'_>,
-    kind: ServiceKind,
-    document: DocumentId,
-) -> Option<VersionedRow> {
+/// Returns a node's version of document `id`, or `None` if the node is a crashed copy or the document is not cached.
+pub(super) fn row_on_node(cluster: &Nodes<'_>, kind: ServiceKind, id: DocumentId) -> Option<VersionedRow> {
     match cluster.actor_state(node_id_of(kind)) {
-        Some(Actor::Store(store)) => Some(store.working_state().row_or_default(document)),
-        Some(Actor::Cache(cache)) => cache.cached_row(document).cloned(),
-        Some(Actor::Index(index)) => Some(index.row_or_default(document)),
-        Some(Actor::Assistant(assistant)) => Some(assistant.index.row_or_default(document)),
-        None if kind == PrimaryStore => Some(cluster.disk(node_id_of(kind))?.row_or_default(document)),
+        Some(Actor::Store(store)) => Some(store.working_state().row_or_default(id)),
+        Some(Actor::Cache(cache)) => cache.cached_row(id).cloned(),
+        Some(Actor::Index(index)) => Some(index.row_or_default(id)),
+        Some(Actor::Assistant(assistant)) => Some(assistant.index.row_or_default(id)),
+        None if kind == PrimaryStore => Some(cluster.disk(node_id_of(kind))?.row_or_default(id)),
         _ => None,
     }
 }

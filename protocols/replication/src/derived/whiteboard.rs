@@ -39,8 +39,8 @@ pub(super) fn draw(cluster: &Nodes<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     });
     // Under load, following the latest request would switch documents too fast to read.
     let latest = latest.filter(|_| !cluster.settings.load);
-    let document =
-        bad_read.map(|it| it.requested).or(latest).unwrap_or(DocumentId { customer: 0, subject: 0 });
+    let first = DocumentId { customer: 0, subject: 0 };
+    let document = bad_read.map(|it| it.requested).or(latest).unwrap_or(first);
     let history = draw_value_history_panel(cluster, past, document, &reads, bad_read);
     Whiteboard { panels: vec![draw_copies_panel(cluster, document, bad_read), history] }
 }
@@ -163,11 +163,9 @@ fn draw_value_history_panel(
             // The same value has the same colour on every node.
             let hash = value.bytes().map(u64::from).sum();
             let colour = if value == "deleted" { Plain } else { ItemStyle::series_colour_for(hash) };
-            let split = if is_stale {
-                find_superseding_write(&store_history, value, to).map_or(*from, |(at, _)| *at.max(from))
-            } else {
-                to
-            };
+            let stale_since =
+                || find_superseding_write(&store_history, value, to).map_or(*from, |it| it.0.max(*from));
+            let split = if is_stale { stale_since() } else { to };
             if split > *from {
                 lane.add_bar(*from, split, DiagramItem::new(value, colour));
             }
@@ -218,11 +216,8 @@ fn describe_violating_read(read: &Read<'_>, store_history: &[TimedValue]) -> Str
     let Read { received_at, client, node, requested, source, content } = *read;
     let server = ServiceKind::of_node(node).map_or("node", ServiceKind::display_name);
     if source != requested {
-        let kind = if source.customer == requested.customer {
-            "Wrong document"
-        } else {
-            "Data leak between tenants"
-        };
+        let is_leak = source.customer != requested.customer;
+        let kind = if is_leak { "Data leak between tenants" } else { "Wrong document" };
         return format!(
             "{kind}: {client} asked about {requested}, but the {server} answered “{content}” from {source}."
         );
