@@ -111,32 +111,25 @@ fn recent_changes<'a>(past: &TraceSoFar<'a>) -> Vec<&'a Change> {
     made.take(MAX_EXAMINED_CHANGES).collect()
 }
 
-/// Describes how a device's document fails to reflect a change that the device has applied, if it does.
-fn find_invisible(
-    device: ActorId,
-    replica: &Replica,
-    change: &Change,
-    recent: &[&Change],
-) -> Option<Anomaly> {
+/// Describes how a device's document fails to reflect a change that the device has applied, if it does. `all` holds
+/// the recent changes of all devices.
+fn find_invisible(device: ActorId, replica: &Replica, change: &Change, all: &[&Change]) -> Option<Anomaly> {
     use Edit::*;
     let (document, id, author) = (&replica.document, change.id, change.id.device());
     let shown = |id: ChangeId| document.list.get(id).and_then(|item| item.visible_text());
-    let lost_because =
-        |text: &str, reason| Anomaly::on_own_line(device, id, format!("{text} (lost)"), reason);
+    let lost_because = |text: &str, why| Anomaly::on_own_line(device, id, format!("{text} (lost)"), why);
     let lost = |text: &str| {
         let edit = change.edit.label();
-        lost_because(
-            text,
-            format!(
-                "Lost edit: “{edit}”, made on {author}, is missing from {device}'s document, although no user undid it."
-            ),
-        )
+        let reason = format!(
+            "Lost edit: “{edit}”, made on {author}, is missing from {device}'s document, although no user undid it."
+        );
+        lost_because(text, reason)
     };
-    let edits = || recent.iter().map(|it| &it.edit);
+    let edits = || all.iter().map(|it| &it.edit);
     let is_deleted = || edits().any(|edit| matches!(edit, Delete { item, .. } if *item == id));
     let is_untagged = || edits().any(|edit| matches!(edit, Untag { marks, .. } if marks.contains(&id)));
     let increments = || {
-        let applied = recent.iter().filter(|it| replica.have.contains(it.id));
+        let applied = all.iter().filter(|it| replica.have.contains(it.id));
         applied.map(|it| if let Count { by } = it.edit { by } else { 0 }).sum::<u64>()
     };
     let revived = |location, text: &str| {

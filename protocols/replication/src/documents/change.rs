@@ -49,9 +49,8 @@ impl VersionVector {
     }
 
     pub fn include(&mut self, id: ChangeId) {
-        if let Some(last) = self.0.get_mut(device_index(id.device())) {
-            *last = id.number.max(*last);
-        }
+        let Some(last) = self.0.get_mut(device_index(id.device())) else { return };
+        *last = id.number.max(*last);
     }
 
     /// Returns the union of the two vectors (their element-wise maximum).

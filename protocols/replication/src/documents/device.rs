@@ -8,6 +8,8 @@ use super::{Context, Event, Fact, Settings, Timer, explain};
 use sim::prelude::*;
 use std::sync::Arc;
 
+type Snapshot = Arc<DocumentSnapshot>;
+
 /// The maximum number of list items, including tombstones.
 const MAX_LIST_ITEMS: u64 = 400;
 /// The maximum number of changes in one message, and in the causal delivery buffer.
@@ -251,13 +253,7 @@ impl Device {
     }
 
     /// Merges another device's full document. If that device `wants` it, sends the result back.
-    fn on_snapshot(
-        &mut self,
-        from: ActorId,
-        file: Arc<DocumentSnapshot>,
-        wants: bool,
-        context: &mut Context<'_>,
-    ) {
+    fn on_snapshot(&mut self, from: ActorId, file: Snapshot, wants: bool, context: &mut Context<'_>) {
         let (potholes, replica) = (context.settings().potholes, &self.replica);
         let (how, is_needed) = match (potholes.newest_file_wins, potholes.forget_deletes_by_age) {
             (true, _) => (LastModifiedWins, !replica.have.dominates(&file.have)),
@@ -314,24 +310,20 @@ impl Device {
             let count = before - self.replica.document.list.len();
             context.report_fact(Fact::Forgets { count, early });
             context.rule("collect", || {
-                let reason = if early {
-                    "based on age alone"
-                } else {
-                    "because every device has confirmed that the deletion is stable"
-                };
-                format!("discards {}, {reason}", pluralize(count, "tombstone"))
+                let tombstones = pluralize(count, "tombstone");
+                let stable = "because every device has confirmed that the deletion is stable";
+                format!("discards {tombstones}, {}", if early { "based on age alone" } else { stable })
             });
         }
     }
 
     /// Returns the changes that this device has held for at least the tombstone lifetime.
     fn poll_expired_changes(&mut self, settings: &Settings, now: Time) -> VersionVector {
-        let (last, since, old) = self.tombstone_age_marks;
+        let (last, since, _) = self.tombstone_age_marks;
         if now.since(since) >= settings.forget_after {
             self.tombstone_age_marks = (self.replica.have, now, last);
-            return last;
         }
-        old
+        self.tombstone_age_marks.2
     }
 }
 

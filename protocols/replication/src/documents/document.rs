@@ -3,7 +3,6 @@
 use super::list::ListItem;
 use super::{Change, ChangeId, Edit, ListCrdt, VersionVector};
 use sim::prelude::*;
-use std::fmt::Write;
 use std::sync::Arc;
 
 /// A register's value, with the timestamp and ID of the change that wrote it.
@@ -43,12 +42,10 @@ impl Document {
                 self.put_if_newer(key, &RegisterEntry { stamp: *stamp, id, value: Arc::clone(value) });
             }
             Edit::Tag { tag } => self.addition_ids_by_tag.entry(Arc::clone(tag)).or_default().push(id),
-            Edit::Untag { tag, marks } => {
-                if let Some(all) = self.addition_ids_by_tag.get_mut(tag) {
-                    all.retain(|mark| !marks.contains(mark));
-                }
-                self.addition_ids_by_tag.retain(|_, marks| !marks.is_empty());
-            }
+            Edit::Untag { tag, marks } => self.addition_ids_by_tag.retain(|name, additions| {
+                additions.retain(|id| name != tag || !marks.contains(id));
+                !additions.is_empty()
+            }),
             Edit::Count { by } => *self.counter_by_device.entry(id.device()).or_default() += by,
         }
         self.edited = self.edited.max((change.wall, id.device().number()));
@@ -98,17 +95,11 @@ impl Document {
 
     /// Formats the visible contents on one line: `milk, tea; shop: corner; tags: party; count: 2`.
     pub fn format_contents(&self) -> String {
-        let mut text = format_list(&self.visible_texts());
-        for (key, entry) in self.map.iter() {
-            let _ = write!(text, "; {key}: {}", entry.value);
-        }
-        if !self.addition_ids_by_tag.is_empty() {
-            let _ = write!(text, "; tags: {}", join_with(self.tags(), ", "));
-        }
-        if self.counter_value() > 0 {
-            let _ = write!(text, "; count: {}", self.counter_value());
-        }
-        text
+        let mut parts = vec![format_list(&self.visible_texts())];
+        parts.extend(self.map.iter().map(|(key, entry)| format!("{key}: {}", entry.value)));
+        parts.extend(self.tags().next().map(|_| format!("tags: {}", join_with(self.tags(), ", "))));
+        parts.extend((self.counter_value() > 0).then(|| format!("count: {}", self.counter_value())));
+        parts.join("; ")
     }
 }
 

@@ -32,9 +32,8 @@ impl<T: Clone> ChangesByAuthor<T> {
     }
 
     fn roll_back(&mut self, author: ActorId, applied: &VersionVector) {
-        if let Some(changes) = self.0.get_mut(&author) {
-            changes.truncate(count_applied_changes(changes, applied));
-        }
+        let Some(changes) = self.0.get_mut(&author) else { return };
+        changes.truncate(count_applied_changes(changes, applied));
     }
 }
 
@@ -54,6 +53,10 @@ pub(super) struct ExpectedDocumentContents {
 }
 
 impl ExpectedDocumentContents {
+    fn tag_history(&mut self, tag: &Arc<str>) -> &mut TagHistory {
+        self.tags.entry(Arc::clone(tag)).or_default()
+    }
+
     pub fn record_change(&mut self, change: &Arc<Change>) {
         let id = change.id;
         match &change.edit {
@@ -61,12 +64,10 @@ impl ExpectedDocumentContents {
                 let earlier = self.counter_totals_by_author.0.get(&id.device()).and_then(ChunkedVec::last);
                 self.counter_totals_by_author.push(id, earlier.map_or(0, |(_, total)| *total) + by);
             }
-            Edit::Tag { tag } => self.tags.entry(Arc::clone(tag)).or_default().additions.push(id, ()),
-            Edit::Untag { tag, .. } => {
-                self.tags.entry(tag.clone()).or_default().removals.push(id, change.seen)
-            }
+            Edit::Tag { tag } => self.tag_history(tag).additions.push(id, ()),
+            Edit::Untag { tag, .. } => self.tag_history(tag).removals.push(id, change.seen),
             Edit::Put { key, .. } => {
-                self.puts_by_key.entry(key.clone()).or_default().push(id, change.clone())
+                self.puts_by_key.entry(Arc::clone(key)).or_default().push(id, Arc::clone(change))
             }
             Edit::Insert { .. } | Edit::Delete { .. } => {}
         }

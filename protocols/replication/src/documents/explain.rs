@@ -7,14 +7,14 @@ use sim::kit::pluralize;
 pub(super) fn explain_delivery(
     have: &VersionVector,
     change: &Change,
-    applies: bool,
+    ready: bool,
     context: &mut Context<'_>,
 ) {
     context.rule("deliver", || {
         let missing = change.seen.count_missing_from(have);
         let change = format!("change {} (“{}”)", change.id, change.edit.label());
         let lacks = format!("it lacks {} that the author had seen", pluralize(missing, "change"));
-        match (applies, missing) {
+        match (ready, missing) {
             (true, 0) => format!("applies {change}, because it has every change that the author had seen"),
             (true, _) => format!("applies {change}, although {lacks}"),
             (false, _) => format!("buffers {change}, because {lacks}"),

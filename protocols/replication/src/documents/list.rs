@@ -48,9 +48,8 @@ impl ListItem {
         continues_run: bool,
     ) -> Self {
         let device = u64::from(id.device().number());
-        let (age, rank) =
-            if spot.newest_first { (u64::MAX - lamport_time, u64::MAX - device) } else { (0, device) };
-        let sibling_sort_key = (age, rank, id);
+        let newest_first = (u64::MAX - lamport_time, u64::MAX - device, id);
+        let sibling_sort_key = if spot.newest_first { newest_first } else { (0, device, id) };
         Self { text, spot, sibling_sort_key, seen, goes_on: continues_run, deleted_by: Vec::new() }
     }
 
@@ -112,11 +111,10 @@ impl ListCrdt {
     }
 
     pub fn delete(&mut self, id: ChangeId, deleting_change: ChangeId) {
-        if let Some(item) = self.items.get_mut(&id) {
-            Arc::make_mut(item).deleted_by.push(deleting_change);
-            if let Some((_, own_version)) = self.ordered_items.iter_mut().find(|(it, _)| *it == id) {
-                own_version.clone_from(item);
-            }
+        let Some(item) = self.items.get_mut(&id) else { return };
+        Arc::make_mut(item).deleted_by.push(deleting_change);
+        if let Some((_, cached)) = self.ordered_items.iter_mut().find(|(it, _)| *it == id) {
+            cached.clone_from(item);
         }
     }
 
@@ -175,10 +173,9 @@ impl ListCrdt {
         let items = &self.ordered_items;
         let after = items.iter().position(|(id, _)| Some(*id) == predecessor).map_or(0, |index| index + 1);
         let next = items[after..].iter().find(|(_, item)| !item.is_deleted_as_of(stable)).map(|(id, _)| *id);
-        match next.filter(|next| self.is_descendant(*next, predecessor)) {
-            Some(next) => TreePosition { parent: Some(next), side: ChildSide::Left, newest_first: false },
-            None => TreePosition { parent: predecessor, side: ChildSide::Right, newest_first: false },
-        }
+        let descendant = next.filter(|next| self.is_descendant(*next, predecessor));
+        let side = if descendant.is_some() { ChildSide::Left } else { ChildSide::Right };
+        TreePosition { parent: descendant.or(predecessor), side, newest_first: false }
     }
 
     /// Returns true if `id` is a descendant of `ancestor`. `None` stands for the root.
@@ -205,12 +202,8 @@ impl ListCrdt {
 
     /// Removes tombstones until none is removable. A tombstone's child takes its place, which preserves the list order.
     pub fn remove_tombstones(&mut self, version: &VersionVector) {
-        loop {
-            let loose = self.removable_tombstones(version);
-            if loose.is_empty() {
-                return;
-            }
-            for id in &loose {
+        while let loose @ [_, ..] = &self.removable_tombstones(version)[..] {
+            for id in loose {
                 let Some(gone) = self.items.remove(id) else { continue };
                 if let Some(child) = self.items.values_mut().find(|item| item.spot.parent == Some(*id)) {
                     let child = Arc::make_mut(child);
@@ -218,8 +211,9 @@ impl ListCrdt {
                 }
             }
             // The remaining items keep their order.
-            self.ordered_items
-                .retain_mut(|(id, cached)| self.items.get(id).map(|it| cached.clone_from(it)).is_some());
+            self.ordered_items.retain_mut(|(id, cached)| {
+                self.items.get(id).inspect(|item| cached.clone_from(item)).is_some()
+            });
         }
     }
 
@@ -255,9 +249,8 @@ impl ListCrdt {
                 continue;
             }
             let Some(other) = shown.iter().position(|(it, _)| *it == near) else { continue };
-            let [(_, first), between @ .., (_, last)] = &shown[index.min(other)..=index.max(other)] else {
-                continue;
-            };
+            let ((_, first), (_, last)) = (shown[index.min(other)], shown[index.max(other)]);
+            let between = &shown[index.min(other) + 1..index.max(other)];
             let intruder = between.iter().find(|(_, it)| !it.seen.contains(near) && !it.seen.contains(*id));
             if let Some((_, intruder)) = intruder {
                 return Some([&first.text, &intruder.text, &last.text]);

@@ -8,6 +8,9 @@ use sim::kit::monitor::DeadlineQueue;
 use sim::prelude::*;
 use std::sync::Arc;
 
+/// An actor's state, if it is running.
+type State<'a> = Option<&'a Actor>;
+
 /// An inserted list item, and the changes that deleted it.
 #[derive(Clone, Debug)]
 struct TrackedListItem {
@@ -76,14 +79,7 @@ impl sim::Monitor<DocumentsLab> for Monitor {
         }
     }
 
-    fn on_fact(
-        &mut self,
-        at: Time,
-        id: ActorId,
-        fact: &Fact,
-        state: Option<&Actor>,
-        report: &mut MonitorReport,
-    ) {
+    fn on_fact(&mut self, at: Time, id: ActorId, fact: &Fact, state: State<'_>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         self.on_due(at, report);
         match (fact, state) {
@@ -199,11 +195,11 @@ impl Monitor {
         };
         let items = Arc::make_mut(&mut self.tracked_items);
         items.retain(|id, TrackedListItem { deleted_by, .. }| {
-            let Some(by) = deleted_by.first().filter(|_| deleted_by.iter().all(|by| heard(*by))) else {
-                return true;
-            };
-            self.collected_tombstones.push((*id, *by));
-            false
+            let is_collected = !deleted_by.is_empty() && deleted_by.iter().all(|by| heard(*by));
+            if is_collected {
+                self.collected_tombstones.push((*id, deleted_by[0]));
+            }
+            !is_collected
         });
         if let Edit::Insert { text, .. } = &change.edit {
             items.insert(change.id, TrackedListItem { text: Arc::clone(text), deleted_by: Vec::new() });
@@ -275,10 +271,8 @@ impl Monitor {
         }
         let untracked = document.list.in_list_order().filter(|(id, _)| !self.tracked_items.contains_key(id));
         for (id, text) in untracked.filter_map(|(id, item)| Some((id, item.visible_text()?))) {
-            let mut deletions = self.collected_tombstones.iter().rev();
-            let Some((_, by)) = deletions.find(|(item, by)| *item == id && have.contains(*by)) else {
-                continue;
-            };
+            let is_deletion = |(item, by): &&(ChangeId, ChangeId)| *item == id && have.contains(*by);
+            let Some((_, by)) = self.collected_tombstones.iter().rev().find(is_deletion) else { continue };
             let sentence = format!(
                 "“{text}” has reappeared on {actor}'s list, although every device had received {}'s deletion of it",
                 by.device()

@@ -5,14 +5,11 @@ use sim::prelude::*;
 
 /// Returns the invariants that the current state violates.
 pub(super) fn find_violations(cluster: &Cluster<'_, DocumentsLab>) -> Vec<(Invariant, String)> {
-    let devices: Vec<(ActorId, &Replica)> =
-        cluster.running(Actor::device).map(|(id, it)| (id, it.replica())).collect();
+    let devices: Vec<_> = cluster.running(Actor::device).map(|(id, it)| (id, it.replica())).collect();
     let mut violations = Vec::new();
     for (at, (a, one)) in devices.iter().enumerate() {
-        let others = devices[at + 1..].iter().filter(|(_, other)| other.have == one.have);
-        for (b, _) in
-            others.filter(|(_, other)| other.document.format_contents() != one.document.format_contents())
-        {
+        let differs = |other: &Replica| other.document.format_contents() != one.document.format_contents();
+        for (b, _) in devices[at + 1..].iter().filter(|(_, other)| other.have == one.have && differs(other)) {
             let sentence = format!("{a} and {b} have received the same changes but show different documents");
             violations.push((Invariant::StrongConvergence, sentence));
         }

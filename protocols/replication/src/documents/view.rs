@@ -3,7 +3,7 @@
 //! Conditions can refer to these fields: `list`, `changes`, `only`, `buffered_change_count` and `first_deleting_change` on a device; `asks`, `waits` and
 //! `queue` on a user.
 
-use super::document::format_list;
+use super::document::{RegisterEntry, format_list};
 use super::{Actor, Device, DocumentsLab, Replica, Settings};
 use sim::kit::inspector::*;
 use std::ops::RangeInclusive;
@@ -29,20 +29,16 @@ fn describe_device(device: &Device, view: &mut ActorView) {
     view.badge = if only == 0 { "in sync".to_owned() } else { format!("{only} unshared") };
     view.headline = match only {
         0 => "Device whose changes have all been shared".to_owned(),
-        1 => "Device with 1 change that no other device has".to_owned(),
-        _ => format!("Device with {only} changes that no other device has"),
+        _ => format!("Device with {} that no other device has", pluralize(only, "change")),
     };
     view.subline = format!("List: {}", replica.document.format_contents());
     view.add_field("list", "list", format_list(&replica.document.visible_texts()), "takes");
     view.add_field("changes", "changes applied", replica.have.change_count(), "takes");
     view.add_field("only", "unshared changes", only, "");
-    if device.buffered_change_count() > 0 {
-        view.add_field("waiting", "buffered changes", device.buffered_change_count(), "waits");
-    }
+    let buffered = device.buffered_change_count();
+    view.add_field_if_some("waiting", "buffered changes", (buffered > 0).then_some(buffered), "waits");
     let deleted = replica.document.list.len() - replica.document.visible_texts().len() as u64;
-    if deleted > 0 {
-        view.add_field("deleted", "tombstones", deleted, "forgets");
-    }
+    view.add_field_if_some("deleted", "tombstones", (deleted > 0).then_some(deleted), "forgets");
 }
 
 /// Places each user next to their own device. More than two devices in a column would hide the links between them.
@@ -96,15 +92,13 @@ fn tags_and_registers_strip(cluster: &Cluster<'_, DocumentsLab>) -> StatePanel {
     let keys: SortedSet<_> = keys.cloned().collect();
     let row = |(id, replica): (ActorId, &Replica)| {
         let document = &replica.document;
-        let value = |key: &Arc<str>| match document.map.get(key) {
-            Some(super::document::RegisterEntry { value, id, .. }) => {
-                TableEntry::new(Arc::clone(value)).with_tooltip(format!("{value}, set by {}", id.device()))
-            }
-            None => TableEntry::default(),
+        let value = |key: &Arc<str>| {
+            let RegisterEntry { value, id, .. } = document.map.get(key)?;
+            Some(TableEntry::new(Arc::clone(value)).with_tooltip(format!("{value}, set by {}", id.device())))
         };
-        let own =
-            [join_with(document.tags(), ", "), document.counter_value().to_string()].map(TableEntry::new);
-        TableRow::for_actor(id, own.into_iter().chain(keys.iter().map(value)))
+        let own = [join_with(document.tags(), ", "), document.counter_value().to_string()];
+        let values = keys.iter().map(|key| value(key).unwrap_or_default());
+        TableRow::for_actor(id, own.into_iter().map(TableEntry::new).chain(values))
     };
     let columns = ["tags", "count"].into_iter().chain(keys.iter().map(|key| &**key));
     let legend = "The tags, the counter and the key-value pairs, as each device shows them.";

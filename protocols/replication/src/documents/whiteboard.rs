@@ -18,16 +18,13 @@ pub(super) fn draw(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSoFar<'_>) -
     let anomalies = anomalies::find_anomalies(cluster, past);
     let cards = view::device_replicas(cluster).map(|(device, replica)| {
         let own: Vec<&Anomaly> = anomalies.iter().filter(|it| it.device == device).collect();
-        draw_device_card(device, cluster.actor_state(device), replica, &own)
+        device_card(device, cluster.actor_state(device), replica, &own)
     });
     let graph = Graph { cards: cards.collect(), ..Graph::default() };
     let mut documents = Panel::new("Document on each device", Diagram::Graph(graph));
-    match anomalies.first() {
-        Some(anomaly) => documents.add_note(&anomaly.explanation, Violation),
-        None => {
-            documents.add_note("Click an item to delete it. Its colour shows which device added it.", Faint)
-        }
-    }
+    let hint = "Click an item to delete it. Its colour shows which device added it.";
+    let (note, style) = anomalies.first().map_or((hint, Faint), |it| (&it.explanation, Violation));
+    documents.add_note(note, style);
     Whiteboard { panels: vec![documents, draw_history_panel(cluster.settings, past, anomalies.first())] }
 }
 
@@ -41,16 +38,9 @@ fn is_alphanumeric(text: &str) -> bool {
 }
 
 /// Draws one device's screen.
-fn draw_device_card(
-    id: ActorId,
-    state: Option<&Actor>,
-    replica: &Replica,
-    anomalies: &[&Anomaly],
-) -> GraphCard {
-    let (status, style) = match state {
-        Some(Actor::Device(state)) if state.unreplicated_change_count() > 0 => {
-            (format!(", {} unshared", state.unreplicated_change_count()), Pending)
-        }
+fn device_card(id: ActorId, state: Option<&Actor>, replica: &Replica, anomalies: &[&Anomaly]) -> GraphCard {
+    let (status, style) = match state.and_then(Actor::device).map(|it| it.unreplicated_change_count()) {
+        Some(unshared @ 1..) => (format!(", {unshared} unshared"), Pending),
         Some(_) => (String::new(), Plain),
         None => (", down".to_owned(), Down),
     };
@@ -76,7 +66,7 @@ fn draw_device_card(
     let counter = DiagramItem::new(&format!("counter: {}", document.counter_value()), Plain);
     let increment = ClickAction::RunCommand(format!("count {user}"));
     rest.push(counter.tooltip("Increment the counter").with_click_action(increment));
-    let mut lines = draw_list_lines(replica, user, anomalies, MAX_LINES_PER_CARD - rest.len());
+    let mut lines = list_lines(replica, user, anomalies, MAX_LINES_PER_CARD - rest.len());
     lines.append(&mut rest);
     if lines.len() + 2 <= MAX_LINES_PER_CARD {
         lines.push(ask("+ add tag", "Tag to add", "tag", ""));
@@ -87,12 +77,7 @@ fn draw_device_card(
 }
 
 /// Returns at most `limit` lines of the list, centred on its first anomaly. Tombstones are included if everything fits.
-fn draw_list_lines(
-    replica: &Replica,
-    user: ActorId,
-    anomalies: &[&Anomaly],
-    limit: usize,
-) -> Vec<DiagramItem> {
+fn list_lines(replica: &Replica, user: ActorId, anomalies: &[&Anomaly], limit: usize) -> Vec<DiagramItem> {
     let list = &replica.document.list;
     let items =
         if list.len() <= limit as u64 { list.in_list_order().collect() } else { list.visible_items() };
@@ -109,9 +94,10 @@ fn draw_list_lines(
             (_, None) => DiagramItem::new(&format!("{text} (tombstone)"), Faint),
         };
         if item.visible_text().is_some() && is_alphanumeric(text) {
+            let delete = ClickAction::RunCommand(format!("delete {user} {text}"));
             line = line
                 .tooltip(&format!("Delete “{text}”, which {} added", id.device()))
-                .with_click_action(ClickAction::RunCommand(format!("delete {user} {text}")));
+                .with_click_action(delete);
         }
         lines.push(line);
     }
