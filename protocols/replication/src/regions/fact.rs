@@ -119,21 +119,16 @@ pub(super) fn acked_write(wrote: WriteId, wrote_bound: WriteId) -> (RowRange, Wr
     if wrote.place > 0 { (RowRange::Unrestricted, wrote) } else { (RowRange::EuOnly, wrote_bound) }
 }
 
-fn describe_role(role: ReplicaRole) -> &'static str {
-    match role {
-        ReplicaRole::Leader => "the leader",
-        ReplicaRole::Voter => "a voter",
-        ReplicaRole::NonVoter => "a non-voter",
-    }
+fn describe_role(role: ReplicaRole) -> String {
+    format!("{} {}", if role == ReplicaRole::Leader { "the" } else { "a" }, role.display_name())
 }
 
 fn describe_follower_read(me: ActorId, client: ActorId, age_ms: Option<u64>) -> String {
-    match age_ms.map(Span::millis) {
-        Some(age) => {
-            format!("{me} serves {client}'s read from its own replica, which is at most {age} out of date")
-        }
-        None => format!("{me} serves {client}'s read from its own replica, without knowing how stale it is"),
-    }
+    let staleness = match age_ms.map(Span::millis) {
+        Some(age) => &format!("which is at most {age} out of date"),
+        None => "without knowing how stale it is",
+    };
+    format!("{me} serves {client}'s read from its own replica, {staleness}")
 }
 
 fn describe_snapshot(me: ActorId, range: RowRange, from: ActorId, copied: u64, discarded: u64) -> String {

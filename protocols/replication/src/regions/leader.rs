@@ -111,14 +111,9 @@ impl Replica {
 
     // --- requests ---
 
-    pub fn on_client_request(
-        &mut self,
-        from: RequestOrigin,
-        ask: &ClientOperation,
-        context: &mut Context<'_>,
-    ) {
+    pub fn on_client_request(&mut self, by: RequestOrigin, ask: &ClientOperation, context: &mut Context<'_>) {
         use ClientOperation::{Get, Put};
-        let RequestOrigin { client, number, .. } = from;
+        let RequestOrigin { client, number, .. } = by;
         let wants = match (ask, self.log().last_write_of(client)) {
             (Get { key }, _) => ReadResponseForKey(Arc::clone(key)),
             (Put { .. }, Some((newest, _))) if newest > number => {
@@ -139,7 +134,7 @@ impl Replica {
         };
         let Some(leading) = &mut self.leader_state else { return };
         leading.pending_replies.retain(|(other, _)| other.client != client);
-        leading.pending_replies.push((from, wants));
+        leading.pending_replies.push((by, wants));
         if self.has_lease_expired(context) {
             context.report_fact(Fact::NoLease { rows: self.range });
             context.rule("commit", || {
@@ -156,8 +151,8 @@ impl Replica {
         self.apply_and_persist(RangeUpdate::Take([entry].into()), context);
         self.replicate_to_followers(false, context);
         let range = self.range.display_name();
-        context
-            .rule("write", || format!("sends write {} to the other replicas of the {range} rows", id.place));
+        let position = id.place;
+        context.rule("write", || format!("sends write {position} to the other replicas of the {range} rows"));
         if is_new && self.range == RowRange::EuOnly && context.settings().potholes.keys_in_global_map {
             context.rule("write", || format!("sends the new key “{key}” to the metadata on every node"));
             for node in (1..=context.node_count()).map(ActorId::node) {
@@ -170,17 +165,17 @@ impl Replica {
     pub(super) fn commit_and_reply(&mut self, context: &mut Context<'_>) {
         let Some(leading) = &self.leader_state else { return };
         let settings = context.settings();
+        let stored_by = |voter: &ActorId| match leading.followers.get(voter) {
+            _ if *voter == context.me() => self.durable_log_position,
+            Some(known) if known.log_matches_leader => known.acked_position,
+            _ => 0,
+        };
         let position = if settings.acks_without_replication(self.range) {
             self.durable_log_position
         } else {
-            let has = |voter: &ActorId| match leading.followers.get(voter) {
-                _ if *voter == context.me() => self.durable_log_position,
-                Some(known) if known.log_matches_leader => known.acked_position,
-                _ => 0,
-            };
-            let mut has: Vec<u64> = settings.voter_nodes(self.range).iter().map(has).collect();
-            has.sort_unstable_by(|one, other| other.cmp(one));
-            has[settings.majority_size(self.range) - 1]
+            let mut positions: Vec<u64> = settings.voter_nodes(self.range).iter().map(stored_by).collect();
+            positions.sort_unstable_by(|one, other| other.cmp(one));
+            positions[settings.majority_size(self.range) - 1]
         };
         self.commit_position = self.commit_position.max(position);
         self.send_ready_replies(context);
@@ -224,16 +219,14 @@ impl Replica {
     fn compact_log(&mut self, context: &mut Context<'_>) {
         let Some(leading) = &self.leader_state else { return };
         let needed = leading.followers.values().map(|known| known.acked_position).min().unwrap_or_default();
-        if let Some(upto) = self.log().compaction_point(self.commit_position, needed) {
-            self.apply_and_persist(RangeUpdate::Fold(upto), context);
-        }
+        let Some(upto) = self.log().compaction_point(self.commit_position, needed) else { return };
+        self.apply_and_persist(RangeUpdate::Fold(upto), context);
     }
 
     // --- replication ---
 
     fn replicate_to_followers(&mut self, resend_unacked: bool, context: &mut Context<'_>) {
-        let me = context.me();
-        let mut copies = context.settings().replica_nodes(self.range);
+        let (me, mut copies) = (context.me(), context.settings().replica_nodes(self.range));
         copies.extend(self.leader_state.as_ref().and_then(|leading| leading.replacement_replica));
         for follower in copies.into_iter().filter(|follower| *follower != me) {
             self.send_log_entries_to(follower, resend_unacked, context);
@@ -244,8 +237,8 @@ impl Replica {
     /// compacted, and an empty probe if the follower's position is unknown.
     fn send_log_entries_to(&mut self, follower: ActorId, resend_unacked: bool, context: &mut Context<'_>) {
         let (rows, epoch, committed) = (self.range, self.epoch(), self.commit_position);
-        let (last, sent, lag) =
-            (self.log().last_write_id(), context.monotonic_time(), context.settings().close_after);
+        let (sent, lag) = (context.monotonic_time(), context.settings().close_after);
+        let last = self.log().last_write_id();
         let Some(leading) = &mut self.leader_state else { return };
         let oldest = leading.commit_position_samples.front().filter(|sample| sample.taken_at + lag <= sent);
         let closed = oldest.and_then(|sample| {
@@ -342,13 +335,12 @@ impl Replica {
             it.can_reach_majority && is_up_to_date && it.last_acked_send_time.is_some_and(is_recent)
         };
         let mut at_home = voters.iter().copied().filter(|node| self.is_in_home_region(*node));
-        if let Some(node) = at_home.find(|node| leading.followers.get(node).is_some_and(is_ready)) {
-            context.report_fact(Fact::HandsOver { rows: self.range, node });
-            context.rule("transfer", || format!("steps down for {node}, which is in the home region and has every write up to the commit position, {needed}"));
-            self.send_after_sync(node, Message::TakeOver { rows: self.range, epoch: self.epoch() }, context);
-            self.leader_last_heard_at = now;
-            self.step_down_to_follower(context);
-        }
+        let Some(node) = at_home.find(|id| leading.followers.get(id).is_some_and(is_ready)) else { return };
+        context.report_fact(Fact::HandsOver { rows: self.range, node });
+        context.rule("transfer", || format!("steps down for {node}, which is in the home region and has every write up to the commit position, {needed}"));
+        self.send_after_sync(node, Message::TakeOver { rows: self.range, epoch: self.epoch() }, context);
+        self.leader_last_heard_at = now;
+        self.step_down_to_follower(context);
     }
 
     /// The `repair_abroad` pothole: replaces an unresponsive replica of the EU-only rows with one outside Europe. Every European
@@ -365,12 +357,10 @@ impl Replica {
             **voter != me && now.since(answered.unwrap_or(leading.elected_at)) > election_timeout
         };
         let missing = voters.iter().find(is_silent).copied();
-        if let Some(missing) = missing.filter(|_| leading.replacement_replica.is_none()) {
-            let node = ActorId::node(4);
-            leading.replacement_replica = Some(node);
-            context.report_fact(Fact::Repairs { rows: self.range, node, missing });
-            context.rule("heartbeat", || format!("picks {node} without checking its region, because {missing} has been silent for more than {election_timeout}"));
-        }
+        let (Some(missing), None) = (missing, leading.replacement_replica) else { return };
+        let node = *leading.replacement_replica.insert(ActorId::node(4));
+        context.report_fact(Fact::Repairs { rows: self.range, node, missing });
+        context.rule("heartbeat", || format!("picks {node} without checking its region, because {missing} has been silent for more than {election_timeout}"));
     }
 }
 

@@ -42,12 +42,11 @@ impl sim::Monitor<MultiRegionLab> for Monitor {
                 report.violation_if(*has > 0 && abroad(*rows), Invariant::DataResidency, sentence);
                 report.goal_reached_if(*dropped > 0, Invariant::DivergenceObserved);
             }
-            Fact::Lists { key } => {
-                report.violation_if(abroad(RowRange::of_key(key)), Invariant::DataResidency, || {
-                    format!(
-                        "{id}, in {region}, stores the EU-only key “{key}” in its copy of the global metadata"
-                    )
-                })
+            Fact::Lists { key } if abroad(RowRange::of_key(key)) => {
+                let sentence = format!(
+                    "{id}, in {region}, stores the EU-only key “{key}” in its copy of the global metadata"
+                );
+                report.violation(Invariant::DataResidency, sentence);
             }
             Fact::Stands { rows, post: ReplicaRole::Leader, .. } => {
                 let is_away = |node| Region::of_actor(node) != rows.home_region();
@@ -87,9 +86,8 @@ impl Monitor {
             }
             _ => None,
         };
-        if let Some(sentence) = sentence {
-            report.violation(Invariant::AckedWriteSurvives, sentence);
-        }
+        let Some(sentence) = sentence else { return };
+        report.violation(Invariant::AckedWriteSurvives, sentence);
     }
 }
 

@@ -36,8 +36,7 @@ impl Replica {
             self.pre_votes.insert(from, PreVoteResponse { requested_at, is_granted });
         }
         let since = self.election_deadline;
-        let is_fresh_grant =
-            |response: &PreVoteResponse| response.is_granted && response.requested_at >= since;
+        let is_fresh_grant = |it: &PreVoteResponse| it.is_granted && it.requested_at >= since;
         if !self.is_leader() && self.has_pre_vote_majority(is_fresh_grant, context) {
             self.start_election(context);
         }

@@ -16,12 +16,15 @@ use crate::chain::write_log::{LogEntry, WriteId, WriteLog};
 use sim::prelude::*;
 use std::sync::Arc;
 
+/// A copy of a replica's whole log.
+type Snapshot = Arc<WriteLog>;
+
 /// A candidate's election in progress.
 #[derive(Clone, Debug, Serialize)]
 struct Candidacy {
     epoch: u64,
     /// The votes received: each voter's history, and the latest epoch in which it matched the leader's.
-    epoch_and_log_by_voter: SortedMap<ActorId, (u64, Arc<WriteLog>)>,
+    epoch_and_log_by_voter: SortedMap<ActorId, (u64, Snapshot)>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -147,11 +150,9 @@ impl Replica {
     pub fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
         self.unsynced_writes.on_synced(sync);
         let done = self.pending_syncs.partition_point(|(other, _)| *other <= sync);
-        let last = self.pending_syncs.drain(..done).next_back();
-        if let Some((_, place)) = last {
-            self.durable_log_position = place;
-            self.commit_and_reply(context);
-        }
+        let Some((_, position)) = self.pending_syncs.drain(..done).next_back() else { return };
+        self.durable_log_position = position;
+        self.commit_and_reply(context);
     }
 
     // --- elections ---
@@ -259,17 +260,10 @@ impl Replica {
     }
 
     /// Counts a vote. `fits` is the latest epoch in which the voter's `log` matched the leader's.
-    pub fn on_vote(
-        &mut self,
-        from: ActorId,
-        epoch: u64,
-        fits: u64,
-        log: Arc<WriteLog>,
-        context: &mut Context<'_>,
-    ) {
+    pub fn on_vote(&mut self, by: ActorId, epoch: u64, fits: u64, log: Snapshot, context: &mut Context<'_>) {
         let needed = context.settings().majority_size(self.range);
         let Some(bid) = self.candidacy.as_mut().filter(|bid| bid.epoch == epoch) else { return };
-        bid.epoch_and_log_by_voter.insert(from, (fits, log));
+        bid.epoch_and_log_by_voter.insert(by, (fits, log));
         if bid.epoch_and_log_by_voter.len() + 1 < needed {
             return;
         }
@@ -278,7 +272,7 @@ impl Replica {
             let voters = join_and(promises.keys());
             format!("wins epoch {epoch}, because it needs {needed} votes and has its own as well as those of {voters}")
         });
-        let recency = |(fits, log): &(u64, Arc<WriteLog>)| (*fits, log.last_write_id().place);
+        let recency = |(fits, log): &(u64, Snapshot)| (*fits, log.last_write_id().place);
         self.apply_and_persist(RangeUpdate::Promise(epoch), context);
         if let Some((from, vote)) = promises.iter().max_by_key(|(_, vote)| recency(vote))
             && recency(vote) > (self.working_state.fits, self.log_end())
@@ -354,9 +348,8 @@ impl Replica {
         }
         let new: Arc<[_]> = updates.iter().filter(|update| update.id.place > last.place).cloned().collect();
         let has_appended = !new.is_empty();
-        for update in new.iter() {
-            let (id, key, text) = (update.id, Arc::clone(&update.key), Arc::clone(&update.value));
-            context.report_fact(Fact::Takes { id, key, text, from: Some(from) });
+        for LogEntry { id, key, value, .. } in new.iter().cloned() {
+            context.report_fact(Fact::Takes { id, key, text: value, from: Some(from) });
         }
         if has_appended {
             let is_abroad = !self.range.may_be_stored_on(context.me());
@@ -370,7 +363,7 @@ impl Replica {
         if !self.matches_leader_log() {
             self.apply_and_persist(RangeUpdate::Fits, context);
         }
-        self.advance_commit_position(commit_position, closed_timestamp, context);
+        self.advance_commit(commit_position, closed_timestamp, context);
         self.send_ack(from, sent_at, false, has_appended, context);
     }
 
@@ -378,7 +371,7 @@ impl Replica {
         &mut self,
         from: ActorId,
         epoch: u64,
-        history: Arc<WriteLog>,
+        history: Snapshot,
         commit_position: u64,
         sent_at: Time,
         context: &mut Context<'_>,
@@ -388,13 +381,13 @@ impl Replica {
         }
         if !self.matches_leader_log() || history.last_write_id().place > self.log_end() {
             self.install_snapshot(from, history, context);
-            self.advance_commit_position(commit_position, None, context);
+            self.advance_commit(commit_position, None, context);
         }
         self.send_ack(from, sent_at, false, true, context);
     }
 
     /// Replaces the replica's history with a snapshot received from `from`.
-    fn install_snapshot(&mut self, from: ActorId, history: Arc<WriteLog>, context: &mut Context<'_>) {
+    fn install_snapshot(&mut self, from: ActorId, history: Snapshot, context: &mut Context<'_>) {
         let (has, dropped) = (history.last_write_id().place, self.log().count_missing_from(&history));
         context.report_fact(Fact::Copied { rows: self.range, from, has, dropped });
         // Pending fsyncs belong to the old history, so they make no position of the new one durable.
@@ -403,16 +396,10 @@ impl Replica {
         self.apply_and_persist(RangeUpdate::Copy(history), context);
     }
 
-    fn advance_commit_position(
-        &mut self,
-        to: u64,
-        closed: Option<ClosedTimestamp>,
-        context: &mut Context<'_>,
-    ) {
+    fn advance_commit(&mut self, to: u64, closed: Option<ClosedTimestamp>, context: &mut Context<'_>) {
         self.commit_position = self.commit_position.max(to.min(self.log_end()));
-        let is_newer =
-            |it: &ClosedTimestamp| self.closed_timestamp.is_none_or(|known| known.since < it.since);
-        self.closed_timestamp = closed.filter(is_newer).or(self.closed_timestamp);
+        let known = self.closed_timestamp;
+        self.closed_timestamp = closed.filter(|new| known.is_none_or(|old| old.since < new.since)).or(known);
         if self.log().is_worth_compacting(self.commit_position) {
             self.apply_and_persist(RangeUpdate::Fold(self.commit_position), context);
         }
@@ -420,8 +407,8 @@ impl Replica {
 
     /// Acknowledges the message sent at `answers`. `wants` requests the missing entries, and `took` says that some were stored.
     fn send_ack(&self, leader: ActorId, answers: Time, wants: bool, took: bool, context: &mut Context<'_>) {
-        let (rows, epoch, last, fits) =
-            (self.range, self.epoch(), self.log().last_write_id(), self.matches_leader_log());
+        let (rows, epoch, last) = (self.range, self.epoch(), self.log().last_write_id());
+        let fits = self.matches_leader_log();
         let (spoke, able) = (context.monotonic_time(), self.can_reach_majority(context));
         let has = Message::Has { rows, epoch, last, fits, wants, took, able, answers, spoke };
         self.send_after_sync(leader, has, context);

@@ -164,8 +164,8 @@ impl Settings {
     /// An upper bound on a client's response time after all faults have healed. It allows for two elections, a leadership
     /// transfer to the home region, and the client's retries.
     pub fn max_recovery_time(&self) -> Span {
-        let (slowest_disk, client_retries) =
-            (self.sync_max * 100, self.timeout * 4 + self.give_up + self.think * 2);
+        let slowest_disk = self.sync_max * 100;
+        let client_retries = self.timeout * 4 + self.give_up + self.think * 2;
         self.patience * 10 + self.max_round_trip() * 10 + client_retries + slowest_disk
     }
 }

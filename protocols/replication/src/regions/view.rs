@@ -9,7 +9,7 @@ use crate::chain::write_log::WriteLog;
 use sim::prelude::*;
 use sim::view::{Emphasis, Gauge, StatePanel, TableEntry, TableRow};
 
-pub(super) type RegionsCluster<'a> = Cluster<'a, MultiRegionLab>;
+pub(super) type Nodes<'a> = Cluster<'a, MultiRegionLab>;
 
 pub(super) fn all_nodes() -> impl Iterator<Item = ActorId> {
     (1..=NODE_COUNT).map(ActorId::node)
@@ -37,8 +37,8 @@ fn is_empty_non_voter(replica: &Replica) -> bool {
 }
 
 fn fill_node_view(me: ActorId, node: &Node, view: &mut ActorView) {
-    let [open, bound] =
-        RowRange::ALL.map(|range| node.replicas.get(&range).map(|it| (it, it.current_role())));
+    let with_role = |range| node.replicas.get(&range).map(|it| (it, it.current_role()));
+    let [open, bound] = RowRange::ALL.map(with_role);
     let bound = bound.filter(|(replica, _)| !is_empty_non_voter(replica));
     view.badge = match (open, bound) {
         (Some((_, ReplicaRole::Leader)), _) => "leader",
@@ -55,8 +55,8 @@ fn fill_node_view(me: ActorId, node: &Node, view: &mut ActorView) {
     };
     // Show the range that this node leads first.
     let ranges = if matches!(bound, Some((_, ReplicaRole::Leader))) { [bound, open] } else { [open, bound] };
-    let (mut lines, region) =
-        (ranges.into_iter().flatten().map(describe), Region::of_actor(me).display_name());
+    let mut lines = ranges.into_iter().flatten().map(describe);
+    let region = Region::of_actor(me).display_name();
     view.headline = lines.next().unwrap_or_else(|| "Stores no rows and only forwards requests".to_owned());
     view.subline = lines.next().unwrap_or_else(|| format!("Accepts client requests in {region}"));
     if let Some((replica, post)) = open {
@@ -68,15 +68,13 @@ fn fill_node_view(me: ActorId, node: &Node, view: &mut ActorView) {
         view.add_field("bound", "role for EU-only rows", post.display_name(), "stands");
         view.add_field("bound_has", "writes to EU-only rows", replica.log_end(), "takes");
     }
-    if !node.replicated_eu_keys.is_empty() {
-        let keys = join_with(&node.replicated_eu_keys, " ");
-        view.add_field("listed", "keys in global metadata", keys, "lists");
-    }
+    let keys = (!node.replicated_eu_keys.is_empty()).then(|| join_with(&node.replicated_eu_keys, " "));
+    view.add_field_if_some("listed", "keys in global metadata", keys, "lists");
 }
 
 /// Returns a node's replica of `range`, if the node is up and has one.
 pub(super) fn running_replica<'a>(
-    cluster: &'a RegionsCluster<'_>,
+    cluster: &'a Nodes<'_>,
     id: ActorId,
     range: RowRange,
 ) -> Option<&'a Replica> {
@@ -84,17 +82,19 @@ pub(super) fn running_replica<'a>(
 }
 
 /// Returns the leader of `range` in the highest epoch, and its replica.
-pub(super) fn newest_leader<'a>(
-    cluster: &'a RegionsCluster<'_>,
-    range: RowRange,
-) -> Option<(ActorId, &'a Replica)> {
+pub(super) fn newest_leader<'a>(cluster: &'a Nodes<'_>, range: RowRange) -> Option<(ActorId, &'a Replica)> {
     let replicas = cluster.running(Actor::node).filter_map(|(id, it)| Some((id, it.replicas.get(&range)?)));
     replicas.filter(|(_, replica)| replica.is_leader()).max_by_key(|(_, replica)| replica.epoch())
 }
 
+/// How old a replica's closed timestamp is on the clock of its node, `id`.
+pub(super) fn closed_timestamp_age(cluster: &Nodes<'_>, id: ActorId, replica: &Replica) -> Option<Span> {
+    Some(cluster.monotonic_and_wall_time(id)?.0.since(replica.closed_timestamp()?.since))
+}
+
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &RegionsCluster<'_>) -> Vec<StatePanel> {
+pub(super) fn state_strips(cluster: &Nodes<'_>) -> Vec<StatePanel> {
     let legend = "The number and colour show the epoch in which a write was made. Filled writes are known to be committed.";
     let logs = |title, rows| StatePanel::cells(title, legend, log_rows(cluster, rows));
     let (open, bound) = (logs("Open rows", RowRange::Unrestricted), logs("Bound rows", RowRange::EuOnly));
@@ -103,9 +103,9 @@ pub(super) fn state_strips(cluster: &RegionsCluster<'_>) -> Vec<StatePanel> {
 
 /// Builds the RPO and RTO gauges: the writes that losing the leader's region now would lose, and the length of the current write
 /// outage.
-fn rpo_rto_gauges(cluster: &RegionsCluster<'_>) -> StatePanel {
-    let all =
-        || all_nodes().filter_map(|id| Some((id, running_replica(cluster, id, RowRange::Unrestricted)?)));
+fn rpo_rto_gauges(cluster: &Nodes<'_>) -> StatePanel {
+    let open_replica = |id| running_replica(cluster, id, RowRange::Unrestricted);
+    let all = || all_nodes().filter_map(|id| Some((id, open_replica(id)?)));
     let ago = |id, at| cluster.monotonic_and_wall_time(id).map_or(Span::ZERO, |(now, _)| now.since(at));
     let leader = newest_leader(cluster, RowRange::Unrestricted);
     let mut gauges = Vec::new();
@@ -133,7 +133,7 @@ fn rpo_rto_gauges(cluster: &RegionsCluster<'_>) -> StatePanel {
 
 /// Returns a node's history of `range` and its known commit position, read from disk if the node is down.
 pub(super) fn log_and_commit<'a>(
-    cluster: &'a RegionsCluster<'_>,
+    cluster: &'a Nodes<'_>,
     id: ActorId,
     range: RowRange,
 ) -> Option<(&'a WriteLog, u64)> {
@@ -143,7 +143,7 @@ pub(super) fn log_and_commit<'a>(
     cluster.disk(id)?.logs.get(&range).map(|log| (&log.history, log.history.last_compacted().place))
 }
 
-fn log_rows(cluster: &RegionsCluster<'_>, range: RowRange) -> Vec<sim::view::LogRow> {
+fn log_rows(cluster: &Nodes<'_>, range: RowRange) -> Vec<sim::view::LogRow> {
     let row = |(id, _, durable): &sim::protocol::ActorSnapshot<'_, MultiRegionLab>| {
         let (history, committed) = log_and_commit(cluster, *id, range)?;
         let nothing = WriteLog::default();
@@ -154,10 +154,10 @@ fn log_rows(cluster: &RegionsCluster<'_>, range: RowRange) -> Vec<sim::view::Log
 }
 
 /// A node's role in `range` and its latest writes, if it has a replica to show.
-fn replica_entry(cluster: &RegionsCluster<'_>, id: ActorId, range: RowRange) -> Option<TableEntry> {
+fn replica_entry(cluster: &Nodes<'_>, id: ActorId, range: RowRange) -> Option<TableEntry> {
     let replica = running_replica(cluster, id, range);
-    let (history, _) =
-        log_and_commit(cluster, id, range).filter(|_| !replica.is_some_and(is_empty_non_voter))?;
+    let is_shown = !replica.is_some_and(is_empty_non_voter);
+    let (history, _) = log_and_commit(cluster, id, range).filter(|_| is_shown)?;
     let role = replica.map_or("down", |replica| replica.current_role().display_name());
     let tone = match replica {
         _ if !range.may_be_stored_on(id) => Emphasis::Divergent,
@@ -176,16 +176,15 @@ fn replica_entry(cluster: &RegionsCluster<'_>, id: ActorId, range: RowRange) -> 
 }
 
 /// The age of a node's closed timestamp for the unrestricted rows, if it has one.
-fn staleness_entry(cluster: &RegionsCluster<'_>, id: ActorId) -> Option<TableEntry> {
-    let closed = running_replica(cluster, id, RowRange::Unrestricted)?.closed_timestamp()?;
-    let age = cluster.monotonic_and_wall_time(id)?.0.since(closed.since);
+fn staleness_entry(cluster: &Nodes<'_>, id: ActorId) -> Option<TableEntry> {
+    let age = closed_timestamp_age(cluster, id, running_replica(cluster, id, RowRange::Unrestricted)?)?;
     let rounded = Span::millis(age.0 / 100_000_000 * 100);
     let text = if rounded == Span::ZERO { "now".to_owned() } else { format!("{rounded} ago") };
     let tone = if age > cluster.settings.max_age { Emphasis::InTransition } else { Emphasis::Plain };
     Some(TableEntry::new(text).emphasised(tone))
 }
 
-fn replica_placement_strip(cluster: &RegionsCluster<'_>) -> StatePanel {
+fn replica_placement_strip(cluster: &Nodes<'_>) -> StatePanel {
     let any_listed = cluster.running(Actor::node).any(|(_, node)| !node.replicated_eu_keys.is_empty());
     let row = |id: ActorId| {
         let [open, bound] = RowRange::ALL.map(|range| replica_entry(cluster, id, range).unwrap_or_default());

@@ -1,12 +1,12 @@
 //! The lab's whiteboard: the three regions with each replica's data, next to the clients' requests and the leader changes.
 
-use super::view::{RegionsCluster, all_nodes, log_and_commit, newest_leader, running_replica};
+use super::view::{Nodes, all_nodes, closed_timestamp_age, log_and_commit, newest_leader, running_replica};
 use super::{Actor, Fact, Region, Replica, ReplicaRole, RowRange};
 use crate::whiteboard_helpers::{RequestTimeline, draw_leadership_lane, lookback_period};
 use ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 use sim::prelude::drawing::*;
 
-pub(super) fn draw(cluster: &RegionsCluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
+pub(super) fn draw(cluster: &Nodes<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     let settings = cluster.settings;
     let mut requests = RequestTimeline::new(past, settings.load);
     // The node that lacks an acknowledged write or served a stale read, and the rows in question.
@@ -36,7 +36,7 @@ fn region_label(region: Region) -> &'static str {
 
 /// Marks an acknowledged write that the current leader lacks, and returns that leader.
 fn mark_lost_write(
-    cluster: &RegionsCluster<'_>,
+    cluster: &Nodes<'_>,
     past: &TraceSoFar<'_>,
     requests: &mut RequestTimeline,
 ) -> Option<(ActorId, RowRange)> {
@@ -59,7 +59,7 @@ fn mark_lost_write(
 }
 
 /// Draws the regions with the leader's in the middle, and arrows to the regions that it replicates to.
-fn draw_regions_panel(cluster: &RegionsCluster<'_>, culprit: Option<(ActorId, RowRange)>) -> Panel {
+fn draw_regions_panel(cluster: &Nodes<'_>, culprit: Option<(ActorId, RowRange)>) -> Panel {
     let settings = cluster.settings;
     let order = match newest_leader(cluster, RowRange::Unrestricted).map(|(id, _)| Region::of_actor(id)) {
         Some(Region::West) => [Region::East, Region::West, Region::Europe],
@@ -94,7 +94,7 @@ fn draw_regions_panel(cluster: &RegionsCluster<'_>, culprit: Option<(ActorId, Ro
 /// Adds a replica's role and latest write to its region's box.
 fn add_replica_lines(
     card: &mut GraphCard,
-    cluster: &RegionsCluster<'_>,
+    cluster: &Nodes<'_>,
     id: ActorId,
     range: RowRange,
     is_culprit: bool,
@@ -122,14 +122,10 @@ fn add_replica_lines(
     let detail = format!("A replica of the {} rows.", range.display_name());
     card.lines.push(DiagramItem::new(&format!("{id}{role}: {data}"), style).tooltip(&detail).selecting(id));
 
-    let serves_reads = range == RowRange::Unrestricted
-        && cluster.settings.allows_follower_reads()
-        && Region::of_actor(id).gateway_preference_order()[0] == id;
-    if serves_reads
-        && let Some(closed) = replica.filter(|it| !it.is_leader()).and_then(Replica::closed_timestamp)
-        && let Some((now, _)) = cluster.monotonic_and_wall_time(id)
-    {
-        let age = now.since(closed.since);
+    let is_nearest = Region::of_actor(id).gateway_preference_order()[0] == id;
+    let serves_reads = range == RowRange::Unrestricted && cluster.settings.allows_follower_reads();
+    let follower = replica.filter(|it| is_nearest && serves_reads && !it.is_leader());
+    if let Some(age) = follower.and_then(|it| closed_timestamp_age(cluster, id, it)) {
         let style = if age > cluster.settings.max_age { InTransition } else { Faint };
         card.lines.push(DiagramItem::new(&format!("{id} is up to {:.1} s stale", age.seconds()), style));
     }
