@@ -18,9 +18,9 @@ use ::check::{Outcome, Value};
 use serde::{Serialize, Serializer};
 use sim::kit::pluralize;
 
-use super::args::CheckArgs;
 use super::terminal::Console;
 use super::{CliError, EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIOLATION, run_spec, wording};
+use args::CheckArgs;
 
 /// The most checker steps between two reads of the clock. A slice shrinks if it takes too long.
 const MAX_CHECKER_STEPS_PER_SLICE: u64 = 4_000;

@@ -8,16 +8,16 @@ use sim::kit::pluralize;
 use sim::{ActorId, Time};
 use yours::external::{self, ProcessIncarnation};
 
-use super::args::DebugArgs;
 use super::terminal::Console;
 use super::{CliError, EXIT_OK, EXIT_VIOLATION, truncate_for_error_message};
+use args::DebugArgs;
 
 /// How long a process may keep working after its last input, before its standard input is closed.
 const STDIN_CLOSE_DELAY: Duration = Duration::from_millis(500);
 
 /// Runs `potholes debug` and returns its exit code.
 pub(super) fn run_debug_command(args: &DebugArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
-    let run = args.what.build_run()?;
+    let run = super::run_spec::run_from_spec(&args.what)?;
     if !run.has_external_program() {
         return Err(CliError::Other(
             "this run has no external program. Pass a run that was saved with --bin".to_owned(),

@@ -11,42 +11,39 @@ use ::run::Run;
 use sim::{ProgramSource, RunPosition, Time};
 use yours::external::{self, ProgramDescription};
 
-use super::args::ProgramOptions;
 use super::terminal::{Console, escape_control_chars};
 use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, atomic_write};
+use args::ProgramOptions;
 use launcher::SupervisedLauncher;
 
 /// How long a program is watched to see whether it uses its disk.
 const DISK_USE_PROBE_DURATION: Time = Time::millis(2_000);
 
-impl ProgramOptions {
-    /// Makes the run's nodes run the program, if `--bin` names one. A run that had an external program keeps its node IDs and
-    /// topology.
-    pub(super) fn attach_program_to(&self, run: &mut Run) -> Result<(), CliError> {
-        let Some(program) = &self.bin else { return Ok(()) };
-        if run.lab_id() != "yours" {
-            return Err(CliError::Other(format!(
-                "--bin applies only to the lab “yours”, not to “{}”",
-                run.lab_id()
-            )));
-        }
-        let launcher = SupervisedLauncher::new(resolve_program(program), &self.arguments)
-            .map_err(|error| CliError::Other(error.to_string().trim_end_matches('.').to_owned()))?;
-        let program = program.to_string_lossy().into_owned();
-        let mut description =
-            run.parameters.code().and_then(ProgramDescription::from_source).unwrap_or_default();
-        description.topology = self.topology.unwrap_or(description.topology);
-        description.name = [std::slice::from_ref(&program), &self.arguments].concat().join(" ");
-        description.has_zero_based_ids |= self.zero_based_ids;
-        let mut options = vec!["--bin".to_owned(), program];
-        options.extend(self.arguments.iter().flat_map(|argument| ["--arg".to_owned(), argument.clone()]));
-        options.extend(description.has_zero_based_ids.then(|| "--zero-based-ids".to_owned()));
-        if description.topology != workload::Topology::default() {
-            options.extend(["--topology".to_owned(), description.topology_name()]);
-        }
-        run.parameters.set_code(Some(external::register_program(&description, options, Box::new(launcher))));
-        Ok(())
+/// Makes the run's nodes run the program, if `--bin` names one. A run that had an external program keeps its node IDs and
+/// topology.
+pub(super) fn attach_program(given: &ProgramOptions, run: &mut Run) -> Result<(), CliError> {
+    let Some(program) = &given.bin else { return Ok(()) };
+    if run.lab_id() != "yours" {
+        return Err(CliError::Other(format!(
+            "--bin applies only to the lab “yours”, not to “{}”",
+            run.lab_id()
+        )));
     }
+    let launcher = SupervisedLauncher::new(resolve_program(program), &given.arguments)
+        .map_err(|error| CliError::Other(error.to_string().trim_end_matches('.').to_owned()))?;
+    let program = program.to_string_lossy().into_owned();
+    let mut description = run.parameters.code().and_then(ProgramDescription::from_source).unwrap_or_default();
+    description.topology = given.topology.unwrap_or(description.topology);
+    description.name = [std::slice::from_ref(&program), &given.arguments].concat().join(" ");
+    description.has_zero_based_ids |= given.zero_based_ids;
+    let mut options = vec!["--bin".to_owned(), program];
+    options.extend(given.arguments.iter().flat_map(|argument| ["--arg".to_owned(), argument.clone()]));
+    options.extend(description.has_zero_based_ids.then(|| "--zero-based-ids".to_owned()));
+    if description.topology != workload::Topology::default() {
+        options.extend(["--topology".to_owned(), description.topology_name()]);
+    }
+    run.parameters.set_code(Some(external::register_program(&description, options, Box::new(launcher))));
+    Ok(())
 }
 
 /// Returns the file's absolute path, so that a run does not depend on how the path was spelled. Any other name is left to `PATH`.

@@ -10,7 +10,6 @@ use serde_json::{Value, json};
 use sim::Lab;
 use sim::figure::Figure;
 
-use super::args::FigureArgs;
 use super::table::Table;
 use super::terminal::Console;
 use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, atomic_write, run_spec, truncate_for_error_message};
@@ -22,6 +21,7 @@ use crate::plot::svg::svg_with_provenance;
 use crate::plot::titles::CurveTitles;
 use crate::raster::{self, ScreenshotOptions};
 use crate::theme::{self, Palette};
+use args::FigureArgs;
 
 /// The picture's size, in points.
 const FIGURE_IMAGE_SIZE: Vec2 = Vec2::new(760.0, 380.0);

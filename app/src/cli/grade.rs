@@ -18,7 +18,6 @@ use rayon::prelude::*;
 use serde_json::json;
 use sim::kit::pluralize;
 
-use super::args::GradeArgs;
 use super::marking::{AssignmentFile, GradingResult};
 use super::terminal::Console;
 use super::wording::to_sentence;
@@ -27,6 +26,7 @@ use super::{
     CliError, EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIOLATION, receipt, run_spec,
     truncate_for_error_message,
 };
+use args::GradeArgs;
 
 /// The result of grading one submission.
 struct GradedSubmission {

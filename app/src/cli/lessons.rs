@@ -10,13 +10,13 @@ use ::lessons::{
 use serde_json::json;
 use sim::kit::pluralize;
 
-use super::args::LessonCommand;
 use super::terminal::Console;
 use super::{CliError, EXIT_OK, EXIT_VIOLATION, atomic_write, run_spec, truncate_for_error_message};
 use crate::action::WindowLayoutMode;
 use crate::lesson_files;
 use crate::state::lecture;
 use crate::state::lesson::find_lesson;
+use args::LessonCommand;
 
 /// Runs a `potholes lesson` subcommand and returns its exit code.
 pub(crate) fn run_lesson_command(command: &LessonCommand, out: &mut Console<'_, '_>) -> Result<u8, CliError> {

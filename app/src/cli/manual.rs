@@ -6,8 +6,8 @@ use clap::{Command, CommandFactory};
 use clap_mangen::Man;
 use clap_mangen::roff::{Roff, roman};
 
-use super::args::Cli;
 use super::{CliError, EXIT_OK};
+use args::Cli;
 
 /// Writes `potholes.1`, `potholes-run.1` and so on.
 pub(crate) fn write_man_pages(folder: &Path) -> Result<u8, CliError> {

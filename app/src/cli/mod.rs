@@ -22,7 +22,6 @@
 //! | `external`, `debug` | runs real programs in virtual time, and replays one node's inputs |
 //! | `manual` | the manual pages |
 
-mod args;
 mod atomic_write;
 mod card_content;
 mod check;

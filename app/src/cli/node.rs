@@ -16,11 +16,11 @@ use check::check::CitedOperation;
 use check::names::Guarantee;
 use sim::kit::{capitalized, pluralize};
 
-use super::args::NodeArgs;
 use super::check::verdicts;
 use super::table::Table;
 use super::terminal::{Console, escape_control_chars};
 use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, EXIT_VIOLATION, atomic_write};
+use args::NodeArgs;
 
 /// The maximum number of findings in the text report.
 const MAX_PRINTED_FINDINGS: usize = 10;

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::CliError;
-use super::args::{CliCommand, LessonCommand, RunOptions, RunOutputOptions};
+use args::{CliCommand, LessonCommand, RunOptions, RunOutputOptions};
 
 /// Fails if an output of the command is the same file as one of its inputs, under any name.
 pub(super) fn ensure_inputs_not_overwritten(command: &CliCommand) -> Result<(), CliError> {

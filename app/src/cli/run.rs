@@ -10,10 +10,10 @@ use ::run::{Playback, Run};
 use eframe::egui::Theme;
 use sim::RunPosition;
 
-use super::args::{RunOutputOptions, RunSpecArgs};
 use super::terminal::Console;
 use super::{CliError, atomic_write, external, history, run_spec};
 use crate::export;
+use args::{RunOutputOptions, RunSpecArgs};
 
 /// The number of events between progress updates.
 const SIMULATED_EVENTS_PER_SLICE: u64 = 200_000;
@@ -24,7 +24,7 @@ pub(crate) fn run_lab_command(
     output_options: &RunOutputOptions,
     out: &mut Console<'_, '_>,
 ) -> Result<u8, CliError> {
-    let run = run_spec.build_run()?;
+    let run = super::run_spec::run_from_spec(&run_spec)?;
     validate_output_options(output_options)?;
     let execution = simulate_and_check(&run, out);
     write_outputs_and_report(&run, &execution, None, output_options, out)

@@ -11,80 +11,75 @@ use lessons::{Assignment, Lesson, TeachingFileKind, session};
 use sim::kit::capitalized;
 use sim::{Lab, ProgramSource, RunPosition, TimedCommand};
 
-use super::args::{CliCommand, LessonCommand, RunOptions, RunSpecArgs};
 use super::terminal::Console;
 use super::{CliError, truncate_for_error_message};
 use crate::state::link_params::ParsedLinkParams;
+use args::{CliCommand, LessonCommand, RunOptions, RunSpecArgs};
 
 /// The size limit for run files and scripts.
 const MAX_INPUT_FILE_BYTES: u64 = ::run::text_format::MAX_TEXT_BYTES as u64;
 
-impl RunSpecArgs {
-    /// Builds the run that these arguments describe.
-    pub(super) fn build_run(&self) -> Result<Run, CliError> {
-        self.how.build_run(&self.lab)
-    }
+/// Builds the run that these arguments describe.
+pub(super) fn run_from_spec(spec: &RunSpecArgs) -> Result<Run, CliError> {
+    build_run(&spec.how, &spec.lab)
 }
 
-impl RunOptions {
-    /// Builds a run from a lab's ID, a file or a link. The script is applied first, and the other options override it.
-    pub(super) fn build_run(&self, lab_or_source: &str) -> Result<Run, CliError> {
-        let given = match find_lab(lab_or_source) {
-            Ok(lab) => Run::new(lab),
-            Err(_) if is_file_or_link(lab_or_source) => open_run(lab_or_source)?.run,
-            Err(unknown) => return Err(unknown),
-        };
-        let lab = given.lab();
-        let script = self.script.as_deref().map(|path| ScriptFileContents::read(path, lab)).transpose()?;
-        let (base, script) = match script {
-            Some(ScriptFileContents::Run(run)) => (*run, Vec::new()),
-            Some(ScriptFileContents::Commands(commands)) => (given, commands),
-            None => (given, Vec::new()),
-        };
-        let request = RunRequest {
-            lab: lab.about().id.to_owned(),
-            seed: self.seed,
-            length: self.length.clone(),
-            set: self
-                .workload
-                .iter()
-                .map(|name| format!("workload={name}"))
-                .chain(self.set.clone())
-                .collect(),
-            at: self.at.clone(),
-            chaos: self.chaos.clone(),
-            code: self.code.as_deref().map(read_program).transpose()?,
-        };
-        let is_new_program = self.program.bin.is_some() && base == Run::new(lab);
-        let mut run = request.apply_to(base)?;
-        let is_set =
-            |id: &str| request.set.iter().any(|set| set.split('=').next().map(str::trim) == Some(id));
-        if is_new_program && run.lab_id() == "yours" && !is_set("workload") {
-            return Err(CliError::Other(
-                "--bin needs the program's workload. Add an option such as -w broadcast".to_owned(),
-            ));
-        }
-        self.program.attach_program_to(&mut run)?;
-        if is_new_program && !is_set("fault_model") {
-            super::external::select_tolerated_faults(&mut run)?;
-        }
-        let (locations, commands): (Vec<String>, Vec<TimedCommand>) = script.into_iter().unzip();
-        let before = run.commands.len();
-        run.commands.extend(commands);
-        for (location, timed) in locations.iter().zip(&run.commands[before..]) {
-            lab.check_in(&timed.command, &run.parameters, &run.commands)
-                .map_err(|error| CliError::Other(format!("{location}: {error}")))?;
-        }
-        if run.commands.len() > ::run::run::MAX_COMMANDS {
-            return Err(CliError::from_display(::run::text_format::ParseRunErrorKind::TooManyCommands));
-        }
-        if !run.fits_size_limit(0) {
-            return Err(CliError::from_display(::run::text_format::ParseRunErrorKind::TextTooLong));
-        }
-        run.resolve_aliases();
-        run.sort_commands();
-        Ok(run)
+/// Builds a run from a lab's ID, a file or a link. The script is applied first, and the other options override it.
+pub(super) fn build_run(options: &RunOptions, lab_or_source: &str) -> Result<Run, CliError> {
+    let given = match find_lab(lab_or_source) {
+        Ok(lab) => Run::new(lab),
+        Err(_) if is_file_or_link(lab_or_source) => open_run(lab_or_source)?.run,
+        Err(unknown) => return Err(unknown),
+    };
+    let lab = given.lab();
+    let script = options.script.as_deref().map(|path| ScriptFileContents::read(path, lab)).transpose()?;
+    let (base, script) = match script {
+        Some(ScriptFileContents::Run(run)) => (*run, Vec::new()),
+        Some(ScriptFileContents::Commands(commands)) => (given, commands),
+        None => (given, Vec::new()),
+    };
+    let request = RunRequest {
+        lab: lab.about().id.to_owned(),
+        seed: options.seed,
+        length: options.length.clone(),
+        set: options
+            .workload
+            .iter()
+            .map(|name| format!("workload={name}"))
+            .chain(options.set.clone())
+            .collect(),
+        at: options.at.clone(),
+        chaos: options.chaos.clone(),
+        code: options.code.as_deref().map(read_program).transpose()?,
+    };
+    let is_new_program = options.program.bin.is_some() && base == Run::new(lab);
+    let mut run = request.apply_to(base)?;
+    let is_set = |id: &str| request.set.iter().any(|set| set.split('=').next().map(str::trim) == Some(id));
+    if is_new_program && run.lab_id() == "yours" && !is_set("workload") {
+        return Err(CliError::Other(
+            "--bin needs the program's workload. Add an option such as -w broadcast".to_owned(),
+        ));
     }
+    super::external::attach_program(&options.program, &mut run)?;
+    if is_new_program && !is_set("fault_model") {
+        super::external::select_tolerated_faults(&mut run)?;
+    }
+    let (locations, commands): (Vec<String>, Vec<TimedCommand>) = script.into_iter().unzip();
+    let before = run.commands.len();
+    run.commands.extend(commands);
+    for (location, timed) in locations.iter().zip(&run.commands[before..]) {
+        lab.check_in(&timed.command, &run.parameters, &run.commands)
+            .map_err(|error| CliError::Other(format!("{location}: {error}")))?;
+    }
+    if run.commands.len() > ::run::run::MAX_COMMANDS {
+        return Err(CliError::from_display(::run::text_format::ParseRunErrorKind::TooManyCommands));
+    }
+    if !run.fits_size_limit(0) {
+        return Err(CliError::from_display(::run::text_format::ParseRunErrorKind::TextTooLong));
+    }
+    run.resolve_aliases();
+    run.sort_commands();
+    Ok(run)
 }
 
 /// Reads a learner's program from a file.

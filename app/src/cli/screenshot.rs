@@ -7,7 +7,6 @@ use eframe::egui::{Theme, Vec2};
 use sim::names::NameKind;
 use sim::{ActorId, RunPosition};
 
-use super::args::{RunOptions, ScreenshotArgs};
 use super::terminal::Console;
 use super::window::{self, LaunchTarget};
 use super::{CliError, EXIT_OK, atomic_write, lessons, truncate_for_error_message};
@@ -19,6 +18,7 @@ use crate::state::State;
 use crate::state::lesson::ActiveLesson;
 use crate::state::link_params;
 use crate::state::saved_state::SavedState;
+use args::{RunOptions, ScreenshotArgs};
 
 /// The smallest width or height that can show anything, in points.
 const MIN_IMAGE_SIDE_POINTS: u16 = 64;
@@ -147,7 +147,7 @@ fn parse_screenshot_options(args: &ScreenshotArgs) -> Result<ScreenshotOptions, 
 /// Builds the window's state at the requested moment.
 fn build_app_state(args: &ScreenshotArgs, out: &mut Console<'_, '_>) -> Result<State, CliError> {
     let Some(lab) = &args.lab else { return build_lesson_or_link_state(args) };
-    let run = args.how.build_run(lab)?;
+    let run = super::run_spec::build_run(&args.how, lab)?;
     let end = run.end;
     let mut saved = SavedState::default();
     saved.layout.reveal_all_panels();

@@ -13,7 +13,6 @@ use std::time::Duration;
 use ::lessons::folder::COURSE_FILE_NAME;
 use server::{GeneratedResponse, PageRequest, ResponseGenerator, Server, StaticFiles, Website};
 
-use super::args::ServeArgs;
 use super::submissions::SubmissionCollector;
 use super::terminal::Console;
 use super::{CliError, EXIT_OK, link_previews, run_spec};
@@ -21,6 +20,7 @@ use crate::lesson_files;
 use crate::state::link_params::percent_encode;
 use crate::state::user_lessons::UserLessonContent;
 use crate::widgets::qr::{self, QUIET_ZONE_MODULES};
+use args::ServeArgs;
 
 /// The location of an installed web app, relative to the executable's folder.
 const INSTALLED_APP_PATH: &str = "../share/potholes/page";

@@ -14,9 +14,9 @@ use ::run::sweep::{self, SeedRange, SeedResult, SweepSummary, SweepViolationReco
 use ::run::{Run, guarantees, randomize};
 use sim::Lab;
 
-use super::args::{RunOutputOptions, SweepArgs};
 use super::terminal::Console;
 use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, external, run, truncate_for_error_message, wording};
+use args::{RunOutputOptions, SweepArgs};
 
 /// The IDs under which nondeterminism and panics are reported, as if they were invariants.
 const DETERMINISM_INVARIANT_ID: &str = "the same run twice is the same";
@@ -83,7 +83,10 @@ pub(crate) fn run_sweep_command(args: &SweepArgs, out: &mut Console<'_, '_>) -> 
     if args.what.how.seed.is_some() {
         return Err(CliError::Other("a sweep uses --seeds A..B instead of --seed".to_owned()));
     }
-    let plan = SweepPlan { base_run: args.what.build_run()?, varies_settings_per_seed: args.vary };
+    let plan = SweepPlan {
+        base_run: super::run_spec::run_from_spec(&args.what)?,
+        varies_settings_per_seed: args.vary,
+    };
     external::ensure_program_available(&plan.base_run)?;
     let seeds: SeedRange = args
         .seeds

@@ -11,13 +11,13 @@ use sim::kit::{capitalized, pluralize};
 use sim::names::NameKind;
 use sim::{RunPosition, Span};
 
-use super::args::ViolationSearchArgs;
 use super::run::trace_digest_at;
 use super::table::Table;
 use super::terminal::Console;
 use super::wording::{self, to_sentence};
 use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, EXIT_VIOLATION, external};
 use crate::background::{BackgroundFailureSearch, FailureSearchStatus};
+use args::ViolationSearchArgs;
 
 /// The released JSON value for `--guarantee any`, which scripts may compare against.
 const ANY_GUARANTEE_JSON_VALUE: &str = "any promise";
@@ -31,7 +31,7 @@ pub(crate) fn run_violation_search(
     args: &ViolationSearchArgs,
     out: &mut Console<'_, '_>,
 ) -> Result<u8, CliError> {
-    let mut base_run = args.what.build_run()?;
+    let mut base_run = super::run_spec::run_from_spec(&args.what)?;
     external::ensure_program_available(&base_run)?;
     if args.what.how.program.bin.is_some()
         && args.what.how.length.is_none()

@@ -5,13 +5,13 @@ use std::path::{Path, PathBuf};
 use eframe::egui::ViewportBuilder;
 use eframe::icon_data::from_png_bytes;
 
-use super::args::ProgramOptions;
 use super::terminal::Console;
 use super::{CliError, EXIT_OK, run_spec, truncate_for_error_message};
 use crate::lesson_files;
 use crate::shell::App;
 use crate::state::history::ImportedHistorySession;
 use crate::state::user_lessons::UserLessonContent;
+use args::ProgramOptions;
 
 /// Suggestions for when there is no display.
 const HEADLESS_COMMANDS_HELP: &str = "\
@@ -65,7 +65,7 @@ fn open_run_with_program(
         )
     })?;
     let mut opened = run_spec::open_run(file_or_link)?;
-    program.attach_program_to(&mut opened.run)?;
+    super::external::attach_program(program, &mut opened.run)?;
     Ok(opened)
 }
 

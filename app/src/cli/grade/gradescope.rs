@@ -9,12 +9,12 @@ use ::lessons::assignment::similarity::SubmissionFingerprint;
 use serde_json::{Value, json};
 
 use super::{GradedSubmission, grade_submission, list_submissions, read_submission, unique_display_names};
-use crate::cli::args::GradeArgs;
 use crate::cli::marking::AssignmentFile;
 use crate::cli::terminal::escape_control_chars;
 use crate::cli::wording::to_sentence;
 use crate::cli::worker::ResourceLimits;
 use crate::cli::{CliError, atomic_write};
+use args::GradeArgs;
 
 const UPLOAD_INSTRUCTIONS_TEXT: &str = "Upload one text file that contains the link from “Submit”";
 

@@ -9,8 +9,8 @@ use sim::RunPosition;
 
 use super::GradedSubmission;
 use crate::cli::CliError;
-use crate::cli::args::GradeArgs;
 use crate::cli::marking::AssignmentFile;
+use args::GradeArgs;
 
 /// The number of events between checks of the time limit.
 const SIM_EVENTS_PER_SLICE: u64 = 4_000;
@@ -34,18 +34,22 @@ pub(super) fn grade_program(
             ))
         })?;
     supervisor::check_platform_support().map_err(CliError::from_display)?;
-    let grade = args.program.attach_program_to(&mut run).map_err(|error| error.to_string()).map(|()| {
-        let deadline = Instant::now() + Duration::from_secs(args.time_limit.into());
-        let mut grader = Grader::new(&assignment, &run, RunPosition::end_of(run.end));
-        while !grader.advance(SIM_EVENTS_PER_SLICE) {
-            if Instant::now() > deadline {
-                let why =
-                    format!("grading took more than {} s; raise --time-limit and try again", args.time_limit);
-                return Grade { done: None, why: vec![why], ..Grade::default() };
+    let grade = crate::cli::external::attach_program(&args.program, &mut run)
+        .map_err(|error| error.to_string())
+        .map(|()| {
+            let deadline = Instant::now() + Duration::from_secs(args.time_limit.into());
+            let mut grader = Grader::new(&assignment, &run, RunPosition::end_of(run.end));
+            while !grader.advance(SIM_EVENTS_PER_SLICE) {
+                if Instant::now() > deadline {
+                    let why = format!(
+                        "grading took more than {} s; raise --time-limit and try again",
+                        args.time_limit
+                    );
+                    return Grade { done: None, why: vec![why], ..Grade::default() };
+                }
             }
-        }
-        grader.grade().clone()
-    });
+            grader.grade().clone()
+        });
     Ok(GradedSubmission {
         name: name.to_owned(),
         task_title: assignment.title,

@@ -9,10 +9,10 @@ use ::run::report::OperationCounts;
 use sim::random::{KeyedRng, RandomPurpose};
 use sim::{ActorId, Span};
 
-use crate::cli::args::{NodeArgs, ProgramOptions, RunOutputOptions};
 use crate::cli::terminal::Console;
 use crate::cli::{CliError, EXIT_VIOLATION, run, run_spec};
 use crate::within::Within;
+use args::{NodeArgs, ProgramOptions, RunOutputOptions};
 
 /// The lab's limits on the size of a cluster.
 const MAX_NODES: usize = 9;
@@ -126,7 +126,7 @@ fn build_run(args: &NodeArgs, config: &RunConfig) -> Result<Run, CliError> {
         zero_based_ids: args.node_count.is_some(),
         topology: Some(args.topology),
     };
-    program.attach_program_to(&mut run)?;
+    crate::cli::external::attach_program(program, &mut run)?;
     Ok(run)
 }
 

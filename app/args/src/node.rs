@@ -11,7 +11,7 @@ use workload::{Topology, Workload};
 
 /// Real programs as nodes.
 #[derive(Debug, Clone, Args)]
-pub(in crate::cli) struct NodeArgs {
+pub struct NodeArgs {
     /// Accepted and ignored, so that `maelstrom test` command lines work unchanged.
     #[arg(value_name = "test", value_parser = parse_test_keyword, hide = true)]
     pub test: Option<String>,
@@ -139,7 +139,7 @@ fn parse_consistency_model(text: &str) -> Result<Model, String> {
 }
 
 /// Returns advice for an option that `maelstrom test` has and `potholes node` does not support.
-pub(in crate::cli) fn maelstrom_option_hint(option: &str) -> Option<&'static str> {
+pub fn maelstrom_option_hint(option: &str) -> Option<&'static str> {
     Some(match option {
         "--node" | "-n" | "--nodes-file" => "To name the nodes, use --nodes n1,n2,n3.",
         "--leave-db-running" => "The nodes are always stopped when the run ends.",
@@ -158,7 +158,7 @@ pub(in crate::cli) fn maelstrom_option_hint(option: &str) -> Option<&'static str
 
 /// Restores `--` in the options of a `potholes node` command that was copied from a web page, where two hyphens have become
 /// a dash: –nemesis, —nemesis, –-nemesis.
-pub(in crate::cli) fn normalize_option_dashes(args: Vec<OsString>) -> Vec<OsString> {
+pub fn normalize_option_dashes(args: Vec<OsString>) -> Vec<OsString> {
     if args.get(1).is_none_or(|command| command != "node") {
         return args;
     }

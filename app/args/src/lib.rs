@@ -1,4 +1,7 @@
 //! The commands and their options. The doc comments here are the text of `--help`.
+//!
+//! This is a separate crate because the parser that clap generates is large and runs only once. The `dev` profile optimises
+//! the app, but need not optimise this. It is an implementation detail of `potholes`, with no stable API.
 
 mod node;
 mod version;
@@ -9,13 +12,13 @@ use clap::builder::ArgPredicate;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Args, Parser, Subcommand};
 
-pub(super) use node::{NodeArgs, normalize_option_dashes};
+pub use node::{NodeArgs, normalize_option_dashes};
 
 /// Learn distributed systems by breaking them. Run without a command to open the desktop app.
 #[derive(Debug, Parser)]
 #[command(name = "potholes", version = version::VERSION_TEXT.as_str(), long_about = None, args_conflicts_with_subcommands = true,
     max_term_width = 100, after_help = EXIT_CODES_HELP)]
-pub(super) struct Cli {
+pub struct Cli {
     /// The file or link to open in the desktop app. It can be a saved run, a history recorded from any cluster, a
     /// lesson or a folder of lessons. A lesson is reloaded whenever you save it. You can also give the ID of a lab or a
     /// lesson.
@@ -128,7 +131,7 @@ Example:
   potholes node -w broadcast --bin ./broadcast.py --node-count 5 --time-limit 20 --nemesis partition";
 
 #[derive(Debug, Subcommand)]
-pub(super) enum CliCommand {
+pub enum CliCommand {
     /// List the labs.
     Labs {
         /// Print the result as JSON.
@@ -218,7 +221,7 @@ pub(super) enum CliCommand {
 }
 
 #[derive(Debug, Subcommand)]
-pub(super) enum LessonCommand {
+pub enum LessonCommand {
     /// Check lessons and assignments by replaying their recorded solutions.
     Check {
         /// The lessons or assignments to check, given as files, folders or names of built-in lessons [default: all
@@ -257,7 +260,7 @@ pub(super) enum LessonCommand {
 
 /// Grading what was handed in.
 #[derive(Debug, Args)]
-pub(super) struct GradeArgs {
+pub struct GradeArgs {
     /// Grade against this assignment file, ignoring any task or goal in the submitted links.
     #[arg(long, value_name = "FILE")]
     pub assignment: Option<PathBuf>,
@@ -288,7 +291,7 @@ pub(super) struct GradeArgs {
 
 /// Serving the page.
 #[derive(Debug, Args)]
-pub(super) struct ServeArgs {
+pub struct ServeArgs {
     /// The folder that contains the web app [default: the installed copy, or the output of `cargo web build`]
     #[arg(long, value_name = "FOLDER")]
     pub folder: Option<PathBuf>,
@@ -310,7 +313,7 @@ pub(super) struct ServeArgs {
 
 /// A run, in words.
 #[derive(Debug, Clone, Default, Args)]
-pub(super) struct RunSpecArgs {
+pub struct RunSpecArgs {
     /// The ID of the lab to run (see `potholes labs`). To start from an existing run instead, pass a link, a saved run,
     /// an assignment or a lesson. With --bin, the default is the `yours` lab.
     #[arg(
@@ -325,7 +328,7 @@ pub(super) struct RunSpecArgs {
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Args)]
-pub(super) struct RunOptions {
+pub struct RunOptions {
     /// Random seed, below 2^53 [default: 1]
     #[arg(long, value_name = "N", allow_hyphen_values = true)]
     pub seed: Option<u64>,
@@ -358,7 +361,7 @@ pub(super) struct RunOptions {
 
 /// The options that select an external program.
 #[derive(Debug, Clone, Default, PartialEq, Args)]
-pub(super) struct ProgramOptions {
+pub struct ProgramOptions {
     /// An executable for the nodes of the `yours` lab to run, in virtual time. It must speak Maelstrom's protocol. This
     /// needs Linux on x86-64, and is not a sandbox.
     #[arg(long, value_name = "PROGRAM")]
@@ -376,7 +379,7 @@ pub(super) struct ProgramOptions {
 }
 
 #[derive(Debug, Clone, Args)]
-pub(super) struct DebugArgs {
+pub struct DebugArgs {
     #[command(flatten)]
     pub what: RunSpecArgs,
     /// The node whose inputs to replay, such as n2.
@@ -393,7 +396,7 @@ pub(super) struct DebugArgs {
 
 /// Where what was found goes.
 #[derive(Debug, Clone, Default, Args)]
-pub(super) struct RunOutputOptions {
+pub struct RunOutputOptions {
     /// Print the result as JSON. `potholes sweep` prints one JSON document per line.
     #[arg(long)]
     pub json: bool,
@@ -421,7 +424,7 @@ pub(super) struct RunOutputOptions {
 }
 
 #[derive(Debug, Clone, Args)]
-pub(super) struct SweepArgs {
+pub struct SweepArgs {
     #[command(flatten)]
     pub what: RunSpecArgs,
     /// The range of seeds to run, from A up to but not including B.
@@ -445,7 +448,7 @@ pub(super) struct SweepArgs {
 }
 
 #[derive(Debug, Clone, Args)]
-pub(super) struct ViolationSearchArgs {
+pub struct ViolationSearchArgs {
     #[command(flatten)]
     pub what: RunSpecArgs,
     /// The guarantee to violate, as listed by `potholes lab LAB`, or "any".
@@ -463,7 +466,7 @@ pub(super) struct ViolationSearchArgs {
 }
 
 #[derive(Debug, Clone, Args)]
-pub(super) struct FigureArgs {
+pub struct FigureArgs {
     /// The lab's ID, as listed by `potholes labs`.
     #[arg(value_name = "LAB")]
     pub lab: String,
@@ -485,7 +488,7 @@ pub(super) struct FigureArgs {
 }
 
 #[derive(Debug, Clone, Args)]
-pub(super) struct CheckArgs {
+pub struct CheckArgs {
     /// The history files. Use - for standard input.
     #[arg(value_name = "FILE", required = true)]
     pub files: Vec<PathBuf>,
@@ -537,7 +540,7 @@ fn parse_byte_size(text: &str) -> Result<u64, String> {
 }
 
 #[derive(Debug, Clone, Args)]
-pub(super) struct ScreenshotArgs {
+pub struct ScreenshotArgs {
     /// The lab to show. If you give no lab and use neither --open nor --lesson, the start screen is shown.
     #[arg(value_name = "LAB")]
     pub lab: Option<String>,
@@ -582,7 +585,7 @@ pub(super) struct ScreenshotArgs {
 }
 
 /// Suggests a replacement for an unsupported option that users may know from another tool.
-pub(super) fn unsupported_option_hint(error: &clap::Error) -> Option<&'static str> {
+pub fn unsupported_option_hint(error: &clap::Error) -> Option<&'static str> {
     let option = error.get(ContextKind::InvalidArg).filter(|_| error.kind() == ErrorKind::UnknownArgument)?;
     let ContextValue::String(option) = option else { return None };
     node::maelstrom_option_hint(option.split(['=', ' ']).next()?)
