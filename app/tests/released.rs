@@ -196,3 +196,11 @@ fn saved_progress_is_restored() {
         assert_eq!(step, old["lesson"][1].as_u64(), "{release}: the open step");
     }
 }
+
+/// Compiles only while these public types have the auto traits that they were released with.
+const _: () = {
+    const fn is_sync<T: Sync>() {}
+    const fn is_unwind_safe<T: std::panic::UnwindSafe + std::panic::RefUnwindSafe>() {}
+    is_sync::<potholes::state::search::SearchPanelState>();
+    is_unwind_safe::<potholes::panels::command_palette::CommandPalette>();
+};

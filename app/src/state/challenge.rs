@@ -3,6 +3,8 @@
 //! The run on screen is often a shrunken failure, with fewer nodes and no load. A challenge therefore never searches from that
 //! run. It uses its own settings, and first replays the failures found so far with the new program.
 
+use std::sync::{Mutex, PoisonError};
+
 use run::Run;
 use run::failure_search::{FoundViolation, GoalCheckedExecution, SearchGoal};
 
@@ -43,19 +45,22 @@ impl ExerciseFailingRuns {
     }
 }
 
-/// Earlier failures that are being replayed with a new program.
+/// Earlier failures that are being replayed with a new program. The mutex is never contended: it only keeps the public types
+/// that contain this one `Sync`, which a running simulation is not.
 #[derive(Default)]
-pub(super) struct RegressionReplays(Vec<GoalCheckedExecution>);
+pub(super) struct RegressionReplays(Mutex<Vec<GoalCheckedExecution>>);
 
 impl RegressionReplays {
     pub fn is_done(&self) -> bool {
-        self.0.is_empty()
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).is_empty()
     }
 
     /// Does one frame's work. Returns a run that still fails, once there is one.
     pub fn poll_failing_run(&mut self) -> Option<(Run, FoundViolation)> {
         let (run, violation) = self
             .0
+            .get_mut()
+            .unwrap_or_else(PoisonError::into_inner)
             .pop_if(|replay| replay.advance_and_check_done(REPLAY_EVENTS_PER_FRAME))?
             .into_run_and_violation();
         Some((run, violation?))
@@ -94,9 +99,9 @@ impl State {
             run.parameters.set_code(challenge.parameters.code().cloned());
             GoalCheckedExecution::new(run, SearchGoal::AnyViolation)
         };
-        RegressionReplays(
+        RegressionReplays(Mutex::new(
             failures.runs_for_exercise(&exercise_id).iter().chain(on_screen).map(retest).collect(),
-        )
+        ))
     }
 }
 

@@ -1,5 +1,6 @@
 //! Ranks the entries for a query.
 
+use std::panic::AssertUnwindSafe;
 use std::sync::OnceLock;
 
 use sim::Lab;
@@ -25,7 +26,8 @@ const INITIALS_MATCH_SCORE: f32 = 0.9;
 pub struct SearchIndex {
     entries: Vec<SearchEntry>,
     /// The lab that was open when the entries were made.
-    open_lab: &'static dyn Lab,
+    /// A lab is immutable, so a panic cannot leave it inconsistent. The wrapper keeps the command palette unwind-safe.
+    open_lab: AssertUnwindSafe<&'static dyn Lab>,
     matcher: OnceLock<QueryMatcher>,
     /// Whether the lessons, failures and definitions had been downloaded when the index was built.
     was_built_after_download: bool,
@@ -36,7 +38,7 @@ impl SearchIndex {
     pub fn new(state: &State, entries: Vec<SearchEntry>) -> Self {
         Self {
             entries,
-            open_lab: state.lab(),
+            open_lab: AssertUnwindSafe(state.lab()),
             matcher: OnceLock::new(),
             was_built_after_download: downloads::are_texts_available(),
         }
@@ -67,7 +69,7 @@ impl SearchIndex {
     }
 
     fn ranked_entries(&self, query: &str) -> Vec<&SearchEntry> {
-        let matcher = self.matcher.get_or_init(|| build_matcher(&self.entries, self.open_lab));
+        let matcher = self.matcher.get_or_init(|| build_matcher(&self.entries, self.open_lab.0));
         let query_letters: String = words::split_lowercase_words(query).collect();
         let scored = matcher.score_documents(query).into_iter().zip(&self.entries);
         let mut results: Vec<(f32, &SearchEntry)> = scored
