@@ -4,12 +4,14 @@ use std::error::Error;
 use std::io::Write;
 use std::process::ExitCode;
 
-use sim::LabList;
+use check::names::Guarantee;
+use sim::{Lab, LabList, Parameters};
 
 /// Runs Potholes with these labs added to the built-in ones. With no command-line arguments, it opens the window.
 ///
 /// The labs work wherever a built-in lab does on the desktop: on the home page, and in search, links, run files, sweeps and
-/// lesson files. If a lab's ID is invalid or already in use, this prints an error and returns exit code 2.
+/// lesson files. If a lab's ID is invalid or already in use, or the lab claims a guarantee that nothing checks, this prints an
+/// error and returns exit code 2.
 ///
 /// Call it first thing in `main`, because `grade` and `serve` start the same executable again as a worker process. The
 /// documentation of the `sim` crate explains how to write a lab.
@@ -39,6 +41,31 @@ pub fn main_with_labs_and_lessons(labs: &LabList, lessons: &[(&str, &str)]) -> E
 
 fn register_labs_and_lessons(labs: &LabList, lessons: &[(&str, &str)]) -> Result<(), Box<dyn Error>> {
     catalog::register_labs(labs)?;
+    labs.iter().try_for_each(|lab| check_guarantee_ids(*lab))?;
     labs.iter().for_each(|lab| ::run::mark_lab_as_external(*lab));
     Ok(::lessons::register_lessons(lessons)?)
+}
+
+/// Fails if the lab, with its default settings, claims a guarantee that no checker or invariant could ever give a verdict on.
+fn check_guarantee_ids(lab: &dyn Lab) -> Result<(), String> {
+    let is_checked = |id: &str| {
+        id.parse::<Guarantee>().is_ok() || lab.invariants().iter().any(|invariant| invariant.name == id)
+    };
+    let claims = lab.claims(&Parameters::defaults(lab.parameters()));
+    let Some(unknown) = claims.iter().find(|claim| !is_checked(claim.guarantee)) else { return Ok(()) };
+    let (lab, id) = (lab.about().id, unknown.guarantee);
+    Err(format!(
+        "the lab “{lab}” claims the guarantee “{id}”, but no consistency check or invariant has that ID. \
+         Correct the ID, or declare an invariant with #[always(\"{id}\")]"
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn every_built_in_lab_claims_only_guarantees_that_are_checked() {
+        for lab in catalog::LABS {
+            assert_eq!(super::check_guarantee_ids(*lab), Ok(()));
+        }
+    }
 }

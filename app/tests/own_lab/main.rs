@@ -37,6 +37,7 @@ fn main() -> ExitCode {
     match std::env::var(ROLE).as_deref() {
         Ok("program") => return potholes::main_with_labs_and_lessons(LABS, LESSONS),
         Ok("duplicate") => return potholes::main_with_labs(&[&backup::LAB, &backup::LAB]),
+        Ok("misspelt") => return potholes::main_with_labs(&[&misspelt::LAB]),
         _ => {}
     }
     // Follow the standard harness in treating arguments as filters.
@@ -128,12 +129,31 @@ fn pictures(folder: &Path) {
 fn bad_ids(folder: &Path) {
     let message = run_as("duplicate", folder, &["labs"], 2);
     assert!(message.contains("there is already a lab with the ID “backup”"), "{message}");
+    let message = run_as("misspelt", folder, &["labs"], 2);
+    assert!(message.contains("claims the guarantee “linearisible”, but no"), "{message}");
     let error = catalog::register_labs(&[&invalid::LAB]).unwrap_err();
     assert_eq!(error, catalog::LabRegistrationError::InvalidId("My lab"));
     assert_eq!(
         catalog::register_labs(&[catalog::LABS[0]]),
         Err(catalog::LabRegistrationError::DuplicateId("raft"))
     );
+}
+
+mod misspelt {
+    use sim::prelude::*;
+
+    #[derive(Clone, Debug)]
+    pub struct Misspelt;
+
+    #[sim::protocol(id = "misspelt", model = "register")]
+    #[guarantees("linearisible")]
+    impl Protocol for Misspelt {
+        type Actor = ();
+        type Message = crate::backup::Message;
+
+        fn start(_: &(), _: RecoveryInfo, _: &mut Context<'_>) {}
+        fn handle(_: &mut (), _: Event, _: &mut Context<'_>) {}
+    }
 }
 
 mod invalid {
