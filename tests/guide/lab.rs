@@ -1,7 +1,6 @@
 //! A primary-backup register that is linearizable, unless a planted bug sends reads to the backup.
 
-use serde::Serialize;
-use sim::prelude::*;
+use sim::prelude::drawing::*;
 
 const PRIMARY: ActorId = ActorId::node(1);
 const BACKUP: ActorId = ActorId::node(2);
@@ -125,8 +124,11 @@ pub enum Actor {
 #[derive(Clone, Debug)]
 pub struct PrimaryBackup;
 
-#[sim::protocol(id = "primary", title = "Primary-backup register", revision = 1, model = "register", nodes = 2, clients = 1, settings, fact, view = show)]
-#[guarantees("linearizable", despite(Delay, Duplication, Loss, Partition, Reordering))]
+#[sim::protocol(
+    id = "primary", title = "Primary-backup register", revision = 1, model = "register", nodes = 2, clients = 1,
+    settings, fact, view = show, invariants = Invariant, monitor = BackupMonitor, cast = roster, whiteboard = draw
+)]
+#[guarantees("linearizable", "backup-never-ahead", despite(Delay, Duplication, Loss, Partition, Reordering))]
 impl Protocol for PrimaryBackup {
     fn start(_: &(), _: RecoveryInfo, context: &mut Context<'_>) -> Actor {
         if context.me().is_node() {
@@ -142,4 +144,63 @@ fn show(_: ActorId, state: Option<&Actor>, _: &(), view: &mut ActorView) {
         view.badge = value.to_string();
         view.add_field("value", "Value", value, "stored");
     }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
+pub enum Invariant {
+    /// The backup never has a newer value than the primary.
+    #[always("backup-never-ahead")]
+    BackupNeverAhead,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct BackupMonitor {
+    primary_value: Option<i64>,
+}
+
+impl sim::Monitor<PrimaryBackup> for BackupMonitor {
+    fn new(_: &Settings, _: &Parameters) -> Self {
+        Self::default()
+    }
+
+    fn on_fact(
+        &mut self,
+        _: Time,
+        node: ActorId,
+        fact: &Fact,
+        _: Option<&Actor>,
+        report: &mut MonitorReport,
+    ) {
+        let Fact::Stored { value } = *fact;
+        if node == PRIMARY {
+            self.primary_value = Some(value);
+        } else if Some(value) > self.primary_value {
+            report
+                .violation(Invariant::BackupNeverAhead, format!("{node} stored {value} before the primary"));
+        }
+    }
+}
+
+/// Says what each node is, and who talks to whom. Without a roster, the window links every pair of nodes.
+fn roster(_: &Settings) -> Roster {
+    Roster::default()
+        .with_kind("primary", ActorIcon::Database, &[PRIMARY])
+        .with_kind("backup", ActorIcon::Database, &[BACKUP])
+        .with_connections(&[PRIMARY], &[BACKUP])
+        .with_connections(&client_ids(1), &[PRIMARY, BACKUP])
+}
+
+/// Draws a table of the replicas' values, with a note if a guarantee has been violated.
+fn draw(cluster: &Cluster<'_, PrimaryBackup>, past: &TraceSoFar<'_>) -> Whiteboard {
+    let mut grid = Grid::with_columns("Replica", ["Value"]);
+    for node in [PRIMARY, BACKUP] {
+        let value = cluster.actor_state(node).and_then(Actor::replica).and_then(|replica| replica.value);
+        let cell = value.map(|value| DiagramItem::new(&value.to_string(), ItemStyle::Plain));
+        grid.push_row(DiagramItem::new(&node.to_string(), ItemStyle::Plain), [cell]);
+    }
+    let mut panel = Panel::new("Stored values", Diagram::Grid(grid));
+    if past.shown_violation().is_some() {
+        panel.add_note("A guarantee was violated", ItemStyle::Violation);
+    }
+    Whiteboard { panels: vec![panel] }
 }

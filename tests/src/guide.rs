@@ -17,3 +17,15 @@ fn the_guide_shows_the_tested_files() {
         assert!(guide.contains(text), "copy the current {name} into protocols/sim/README.md");
     }
 }
+
+#[test]
+fn the_guides_monitor_reports_a_backup_that_is_ahead() {
+    use sim::Monitor as _;
+    use sim::prelude::{ActorId, MonitorReport, Time};
+
+    let (mut monitor, mut report) = (lab::BackupMonitor::default(), MonitorReport::default());
+    for (node, value, violations) in [(1, 1, 0), (2, 1, 0), (2, 3, 1)] {
+        monitor.on_fact(Time::ZERO, ActorId::node(node), &lab::Fact::Stored { value }, None, &mut report);
+        assert_eq!(report.all_violations().count(), violations);
+    }
+}
