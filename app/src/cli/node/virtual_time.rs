@@ -126,7 +126,7 @@ fn build_run(args: &NodeArgs, config: &RunConfig) -> Result<Run, CliError> {
         zero_based_ids: args.node_count.is_some(),
         topology: Some(args.topology),
     };
-    crate::cli::external::attach_program(program, &mut run)?;
+    crate::cli::external::attach_program(&program, &mut run)?;
     Ok(run)
 }
 

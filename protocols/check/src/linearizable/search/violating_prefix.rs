@@ -42,7 +42,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         for event in &self.events[..event_count as usize] {
             match *event {
                 SearchInputEvent::Invocation { call_class } => {
-                    drop(search.record_invocation(call(call_class)))
+                    search.record_invocation(call(call_class));
                 }
                 SearchInputEvent::Completion { op_number, position, outcome, call_class } => {
                     search.record_completion(op_number, position, outcome, call(call_class))
