@@ -41,7 +41,7 @@ macro_rules! plots {
 /// figure without reference curves needs neither.
 ///
 /// ```
-/// use sim::figure::{Axis, CurveIndexAndPoint, FigureComputationMethod};
+/// use sim::figure::{Axis, CurvePoint, FigureMethod};
 ///
 /// sim::figures! {
 ///     /// A majority is more than half of the nodes.
@@ -51,12 +51,12 @@ macro_rules! plots {
 ///         x: Axis::categories("nodes", &["3", "5"]),
 ///         y: Axis::linear("votes", ""),
 ///         published: &[sim::bars!("majority" => 2.0, 3.0)],
-///         ours: FigureComputationMethod::Computed { names: &["majority"], parts: 2, part: majority },
+///         ours: FigureMethod::Computed { names: &["majority"], parts: 2, part: majority },
 ///         tolerance: "equal",
 ///     }
 /// }
 ///
-/// fn majority(part: u32) -> Vec<CurveIndexAndPoint> {
+/// fn majority(part: u32) -> Vec<CurvePoint> {
 ///     let nodes = 2 * part + 3;
 ///     vec![(0, f64::from(part), f64::from(nodes / 2 + 1))]
 /// }

@@ -27,7 +27,7 @@ use crate::trace::{EventKind, Trace};
 ///
 /// sim::measures! {
 ///     |trace, end|
-///     let responses = ResponseStats::of_successes(trace, end);
+///     let responses = ResponseStats::from_successes(trace, end);
 ///
 ///     /// The median latency of successful requests.
 ///     latency_p50 in "ms" = responses.latency_percentile_ms(50);

@@ -9,7 +9,7 @@
 //! use sim::names::{DisplayNames, Name, NameKind};
 //!
 //! const NAMES: DisplayNames = DisplayNames::new(&[
-//!     Name::setting("ttl", "Lease duration").with_alias("lock_ttl").with_real_system_setting("etcd: lease TTL"),
+//!     Name::setting("ttl", "Lease duration").with_alias("lock_ttl").with_equivalent("etcd: lease TTL"),
 //!     Name::guarantee("a-lease-lasts", "Mutual exclusion", "Two lock holders").with_alias("mutual-exclusion"),
 //! ]);
 //! assert_eq!(NAMES.title(NameKind::Setting, "ttl"), "Lease duration");
