@@ -191,7 +191,7 @@ pub fn wants_reading() -> bool {
 /// Receives the downloaded lessons and other texts, or an empty string if the download failed. Returns whether the text is usable.
 #[wasm_bindgen]
 pub fn deliver_reading(file: String) -> bool {
-    downloads::receive_download(file);
+    downloads::receive_text_download(file);
     repaint();
     downloads::are_texts_available()
 }
@@ -205,7 +205,7 @@ pub fn wanted_source() -> Option<String> {
 /// Takes a lab's downloaded source code, or an empty string if the download failed.
 #[wasm_bindgen]
 pub fn deliver_source(lab: &str, file: String) {
-    downloads::sources::receive_download(lab, file);
+    downloads::sources::receive_source_download(lab, file);
     repaint();
 }
 
@@ -228,7 +228,7 @@ pub fn nodes_json(seen: f64) -> Option<String> {
     with_accessibility_tree(|shared| {
         // The revision grows by at most one per frame, so it stays far below 2^53.
         let revision = shared.revision as f64;
-        (revision != seen).then(|| json_responses::nodes_json(&shared.nodes, shared.revision))
+        (revision != seen).then(|| json_responses::accessible_nodes_json(&shared.nodes, shared.revision))
     })
     .flatten()
 }

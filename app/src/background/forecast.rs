@@ -54,7 +54,7 @@ impl BackgroundFailureForecast {
             }
         }
         #[cfg(target_arch = "wasm32")]
-        self.time_slicer.run_slice(|| self.forecast.advance_and_check_done(events_per_slice));
+        self.time_slicer.run_slice(|| self.estimator.advance_and_check_done(events_per_slice));
         self.is_running()
     }
 
